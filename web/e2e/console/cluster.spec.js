@@ -32,19 +32,6 @@ test('a follower shows every member, with the match indexes of the leader', asyn
   await expectAccessible(page);
 });
 
-test('members of release 0.4.0 count as unknown', async ({ page }) => {
-  const [, follower] = await roles();
-  await page.route('**/api/state', async (route) => {
-    const state = await (await route.fetch()).json();
-    state.members = state.members.map((member) => (member.id === state.self ? member : { ...member, release: '0.4.0', report: undefined }));
-    await route.fulfill({ json: state });
-  });
-  await open(page, follower);
-
-  await expect(page.getByRole('main')).toContainText(/Partly unknown\s*1 of 3 voters respond, 2 unknown/);
-  await page.unrouteAll({ behavior: 'ignoreErrors' });
-});
-
 test('a member with damaged entries shows it in its health', async ({ page }) => {
   const [, follower] = await roles();
   await page.route('**/api/state', async (route) => {

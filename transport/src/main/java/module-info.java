@@ -2,10 +2,8 @@
 @SuppressWarnings({"module", "requires-automatic", "requires-transitive-automatic"})
 module io.jangada.transport {
     requires transitive io.jangada.node;
-    requires transitive com.google.protobuf;
     requires transitive io.grpc;
     requires io.grpc.netty.shaded;
-    requires io.grpc.stub;
     requires static org.jspecify;
 
     // gRPC's jars are automatic modules, which cannot declare that they need these.
@@ -25,5 +23,4 @@ module io.jangada.transport {
             io.jangada.embedded;
     exports io.jangada.transport.internal.text to
             io.jangada.embedded;
-    exports io.jangada.transport.wire;
 }

@@ -8,9 +8,7 @@ import java.util.Locale;
 
 /** The choice of a backup's file format. */
 public enum BackupFormat {
-    /**
-     * {@link #JANGADA} while a member of 0.4.0 may have to restore the file, then {@link #ETCD}.
-     */
+    /** {@link #ETCD}, or {@link #JANGADA} at cluster version 1. */
     AUTO,
 
     /** etcd's snapshot file, which etcd and Jangada both restore. */

@@ -157,14 +157,6 @@ public final class AsyncClient {
         return call(idempotent(LeaseGrpc.getLeaseTimeToLiveMethod()), request, kvMapper::fromProto);
     }
 
-    /**
-     * @deprecated Use {@link #leaseTimeToLive}.
-     */
-    @Deprecated
-    public CompletableFuture<Lease.Left> leaseLeft(long id, boolean keys) {
-        return leaseTimeToLive(id, keys);
-    }
-
     /** Lists the IDs of all leases. */
     public CompletableFuture<Lease.All> leases() {
         var request = LeaseLeasesRequest.getDefaultInstance();

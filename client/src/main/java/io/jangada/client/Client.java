@@ -7,7 +7,6 @@ import io.jangada.api.etcdserverpb.AuthGrpc;
 import io.jangada.api.etcdserverpb.AuthenticateRequest;
 import io.jangada.api.etcdserverpb.AuthenticateResponse;
 import io.jangada.api.etcdserverpb.KVGrpc;
-import io.jangada.client.internal.ClientAccess;
 import io.jangada.client.internal.ClientTlsConfig;
 import io.jangada.client.internal.Endpoint;
 import io.jangada.client.retry.Endpoints;
@@ -53,10 +52,6 @@ public final class Client implements AutoCloseable {
 
     private static final Duration TIMEOUT_DEFAULT = Duration.ofSeconds(5);
     private static final Duration CONNECT_TIMEOUT_DEFAULT = Duration.ofSeconds(2);
-
-    static {
-        ClientAccess.register(client -> new ClientUnaryCaller((Client) client));
-    }
 
     final ClusterConnections connections;
     final @Nullable ClientSessions sessions;
@@ -107,14 +102,6 @@ public final class Client implements AutoCloseable {
     }
 
     /**
-     * @deprecated Use {@link #withTimeout}.
-     */
-    @Deprecated
-    public Client within(Duration timeout) {
-        return withTimeout(timeout);
-    }
-
-    /**
      * Returns a view of this client that is confined to the keys under {@code prefix}. The view
      * adds the prefix to every key, lock name and election name that it sends, and strips it from
      * every key that it returns. Closing either client closes both.
@@ -151,14 +138,6 @@ public final class Client implements AutoCloseable {
             }
         }
         throw new IllegalArgumentException(endpoint + " is not an endpoint of this client");
-    }
-
-    /**
-     * @deprecated Use {@link #pinnedTo}.
-     */
-    @Deprecated
-    public Client at(String endpoint) {
-        return pinnedTo(endpoint);
     }
 
     /** Writes one key. */
@@ -311,14 +290,6 @@ public final class Client implements AutoCloseable {
     /** Returns the remaining TTL of a lease and, if {@code keys} is true, its attached keys. */
     public Lease.Left leaseTimeToLive(long id, boolean keys) {
         return await(async.leaseTimeToLive(id, keys));
-    }
-
-    /**
-     * @deprecated Use {@link #leaseTimeToLive}.
-     */
-    @Deprecated
-    public Lease.Left leaseLeft(long id, boolean keys) {
-        return leaseTimeToLive(id, keys);
     }
 
     /** Lists the IDs of all leases. */
@@ -597,14 +568,6 @@ public final class Client implements AutoCloseable {
         }
 
         /**
-         * @deprecated Use {@link #caCertificates}.
-         */
-        @Deprecated
-        public Builder authorities(Path file) {
-            return caCertificates(file);
-        }
-
-        /**
          * Sets the client certificate and its private key, as PEM files, for mutual TLS. The files
          * are reloaded when they change.
          */
@@ -628,14 +591,6 @@ public final class Client implements AutoCloseable {
         public Builder insecureSkipVerify() {
             insecureSkipVerify = true;
             return this;
-        }
-
-        /**
-         * @deprecated Use {@link #insecureSkipVerify}.
-         */
-        @Deprecated
-        public Builder anyServer() {
-            return insecureSkipVerify();
         }
 
         private static CompletableFuture<String> logIn(

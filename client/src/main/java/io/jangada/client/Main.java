@@ -11,7 +11,7 @@ import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 
 /** The entry point of the command-line client. An interrupted command exits with status 130. */
-public final class Main {
+final class Main {
 
     private Main() {}
 
@@ -23,7 +23,12 @@ public final class Main {
                         new BufferedInputStream(System.in),
                         new FileOutputStream(FileDescriptor.out),
                         new FileOutputStream(FileDescriptor.err));
-        int status = CommandRunner.run(RawArguments.of(arguments), System.getenv(), console);
+        int status =
+                CommandRunner.run(
+                        RawArguments.of(arguments),
+                        System.getenv(),
+                        console,
+                        ClientUnaryCaller::new);
         Runtime.getRuntime().halt(status);
     }
 }

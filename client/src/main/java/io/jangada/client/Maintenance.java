@@ -111,14 +111,6 @@ public final class Maintenance {
     }
 
     /**
-     * @deprecated Use {@link #hashKv}.
-     */
-    @Deprecated
-    public Sum sum(String endpoint, long revision) {
-        return hashKv(endpoint, revision);
-    }
-
-    /**
      * Prepares a cluster of etcd 3.6 or later for a downgrade. Jangada rejects the request, because
      * it cannot read data written by a newer version.
      *

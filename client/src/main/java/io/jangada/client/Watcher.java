@@ -204,14 +204,6 @@ public final class Watcher implements AutoCloseable {
         }
     }
 
-    /**
-     * @deprecated Use {@link #requestProgress}.
-     */
-    @Deprecated
-    public synchronized void askProgress() {
-        requestProgress();
-    }
-
     private Watch.@Nullable Events handle(Message message, long deadlineNanos)
             throws InterruptedException {
         WatchResponse response = message.response();

@@ -9,7 +9,7 @@
  * handles that must be closed. {@link io.jangada.client.retry} decides when and where a call is
  * retried.
  *
- * <p>{@link Main} starts the command line, which is in {@code io.jangada.client.cli} and its
+ * <p>{@code Main} starts the command line, which is in {@code io.jangada.client.cli} and its
  * sub-packages. Neither they nor {@code io.jangada.client.internal} are part of the API.
  */
 @NullMarked

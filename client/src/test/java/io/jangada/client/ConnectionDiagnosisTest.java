@@ -17,7 +17,6 @@ import io.jangada.api.etcdserverpb.DowngradeResponse;
 import io.jangada.api.etcdserverpb.MaintenanceGrpc;
 import io.jangada.api.etcdserverpb.StatusRequest;
 import io.jangada.api.etcdserverpb.StatusResponse;
-import io.jangada.client.cli.CommandRunner;
 import io.jangada.client.cli.text.CommandConsole;
 import io.jangada.client.retry.Decision.Outcome;
 import io.jangada.client.retry.Failure;
@@ -206,7 +205,7 @@ final class ConnectionDiagnosisTest {
                             "--dial-timeout=1m",
                             "downgrade",
                             "cancel");
-            assertThat(CommandRunner.run(command, Map.of(), console)).isEqualTo(1);
+            assertThat(TestCommands.run(command, Map.of(), console)).isEqualTo(1);
             String text = err.toString(StandardCharsets.UTF_8);
             assertThat(text).endsWith("Error: context deadline exceeded\n");
             return text;

@@ -169,14 +169,6 @@ public final class Commands {
         return to.bytes();
     }
 
-    /**
-     * @deprecated Use {@link #withCaller}.
-     */
-    @Deprecated
-    public static Bytes by(Caller caller, Bytes command) {
-        return withCaller(caller, command);
-    }
-
     private static int version(int type) {
         return type < LEASE_GRANT ? VERSION : VERSION_WITH_LEASES;
     }

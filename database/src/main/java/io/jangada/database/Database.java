@@ -12,6 +12,8 @@ import io.jangada.kv.Store;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.kv.auth.Caller;
 import io.jangada.kv.auth.Guard;
+import io.jangada.kv.engine.MemoryEngineDirectory;
+import io.jangada.kv.engine.WriteBatch;
 import io.jangada.node.Loader;
 import io.jangada.node.StateMachine;
 import io.jangada.raft.Bytes;
@@ -22,18 +24,20 @@ import org.jspecify.annotations.Nullable;
  * The key-value store as a replicated state machine: each log entry is one command. The apply
  * thread is the store's only writer. Any thread may read {@link #store()} at any time; for a
  * linearizable read, it first waits for the node's read barrier.
+ *
+ * <p>By itself it keeps the store in memory, for tools and tests. {@link DurableDatabase} gives it
+ * one on disk.
  */
 public final class Database implements StateMachine<Result> {
-
-    /** From this cluster version on, snapshots keep the order of the events within a revision. */
-    static final int EVENT_ORDER_CLUSTER_VERSION = 2;
-
-    /** Whether the cluster has reached that version. Owned by the apply thread. */
-    private boolean keepsEventOrder;
+    /**
+     * From this cluster version on, the events of a revision keep the order in which they were
+     * written. Snapshots of version 1 cannot hold that order, so there they are in key order.
+     */
+    public static final int WRITE_ORDER_CLUSTER_VERSION = 2;
 
     /** Replaced when a snapshot is restored. Written by the apply thread. */
     private volatile Stores stores =
-            new Stores(new Store(), new AuthStore(AuthStore.State.INITIAL));
+            new Stores(emptyStore(), new AuthStore(AuthStore.State.INITIAL));
 
     private final Guard guard = new Guard(this::auth);
 
@@ -42,6 +46,12 @@ public final class Database implements StateMachine<Result> {
 
     /** Receives the commands that reach the store while it is copied. Apply thread only. */
     private @Nullable StoreCopy copy;
+
+    private static Store emptyStore() {
+        Store store = Store.inMemory();
+        store.sortEventsByKey();
+        return store;
+    }
 
     /**
      * Applies a command written by {@link Commands#encode}. Called on the apply thread.
@@ -89,9 +99,8 @@ public final class Database implements StateMachine<Result> {
     }
 
     /** Replaces the whole state. */
-    void replace(Store store, AuthStore auth, boolean keepEventOrder) {
+    void replace(Store store, AuthStore auth) {
         stores = new Stores(store, auth);
-        keepsEventOrder = keepEventOrder;
     }
 
     /** Returns the codec with which the node answers the retries of client sessions. */
@@ -100,16 +109,18 @@ public final class Database implements StateMachine<Result> {
         return DatabaseResultCodec.INSTANCE;
     }
 
-    /**
-     * Starts to keep the order of events in snapshots. Members that have restored a snapshot have
-     * the earlier events in key order, so all members adopt that order for them.
-     */
     @Override
     public void clusterVersionRaised(int version) {
-        if (version >= EVENT_ORDER_CLUSTER_VERSION && !keepsEventOrder) {
-            keepsEventOrder = true;
-            store().sortPastEventsByKey();
+        if (version >= WRITE_ORDER_CLUSTER_VERSION) {
+            store().keepWriteOrder();
         }
+    }
+
+    /** The store frees only what a committed compaction discards. */
+    @Override
+    public void applied(long index) {
+        store().commit(new WriteBatch());
+        store().engine().flush().join();
     }
 
     /** Frees a bounded number of compacted versions; returns whether more can be freed. */
@@ -122,7 +133,8 @@ public final class Database implements StateMachine<Result> {
     @Override
     public StoreImage snapshot() {
         Stores current = stores;
-        return new StoreImage(current.store.snapshot(), current.auth.state(), keepsEventOrder);
+        return new StoreImage(
+                current.store.snapshot(), current.auth.state(), !current.store.sortsEventsByKey());
     }
 
     @Override
@@ -133,35 +145,15 @@ public final class Database implements StateMachine<Result> {
     /** Returns a snapshot restorer. Reads and pins that began on the old store finish on it. */
     @Override
     public Loader restorer() {
-        return new StoreRestorer((store, auth, hasEventOrders) ->
-                replace(store, auth, keepsEventOrder || hasEventOrders));
-    }
-
-    /**
-     * @deprecated Use {@link #snapshot}.
-     */
-    @Deprecated
-    @Override
-    public StoreImage image() {
-        return snapshot();
-    }
-
-    /**
-     * @deprecated Use {@link #snapshotBytes}.
-     */
-    @Deprecated
-    @Override
-    public long imageBytes() {
-        return snapshotBytes();
-    }
-
-    /**
-     * @deprecated Use {@link #restorer}.
-     */
-    @Deprecated
-    @Override
-    public Loader loader() {
-        return restorer();
+        return new StoreRestorer(
+                new MemoryEngineDirectory().create(),
+                Store.MEMORY_CACHE_BYTES,
+                (store, auth, hasEventOrders) -> {
+                    if (store().sortsEventsByKey() && !hasEventOrders) {
+                        store.sortEventsByKey();
+                    }
+                    replace(store, auth);
+                });
     }
 
     /**

@@ -3,11 +3,7 @@ package io.jangada.database;
 import io.jangada.database.internal.engine.CheckpointImage;
 import io.jangada.database.internal.engine.CopyContext;
 import io.jangada.database.internal.engine.DatabaseEngine;
-import io.jangada.database.internal.engine.DatabaseMirror;
 import io.jangada.database.internal.engine.EngineRestorer;
-import io.jangada.database.internal.engine.FirstEngine;
-import io.jangada.database.internal.engine.PendingResults;
-import io.jangada.database.internal.legacy.StoreConverter;
 import io.jangada.database.internal.salvage.StoreSalvager;
 import io.jangada.kv.Result;
 import io.jangada.kv.ResultBudget;
@@ -16,7 +12,6 @@ import io.jangada.kv.auth.AuthStore;
 import io.jangada.kv.engine.EngineDirectory;
 import io.jangada.kv.engine.EngineException;
 import io.jangada.kv.engine.StorageEngine;
-import io.jangada.node.ClusterVersion;
 import io.jangada.node.DurableStateMachine;
 import io.jangada.node.Image;
 import io.jangada.node.Loader;
@@ -35,9 +30,9 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.LongSupplier;
 
 /**
- * A {@link Database} that keeps its store in a storage engine. At cluster version 1 the store is on
- * the heap and no engine is active. When the version rises, the store is converted in small steps
- * while commands continue. A new member avoids that with {@link #startOnDisk}.
+ * A {@link Database} that keeps its store in a storage engine. A database that finds no engine
+ * creates one, and its first commit activates that. A member of cluster version 1 whose store was
+ * in memory thus fills an engine from its snapshot and its log, and starts over after a crash.
  *
  * <p>The apply thread calls all methods, except where one says otherwise. A failure of the engine
  * is thrown as an {@link EngineException}, at the latest by the next {@link #maintain}, whichever
@@ -46,94 +41,64 @@ import java.util.function.LongSupplier;
  */
 public final class DurableDatabase implements DurableStateMachine<Result>, AutoCloseable {
 
-    /** From this cluster version on, the store is kept in the engine. */
-    public static final int ENGINE_CLUSTER_VERSION = 2;
-
     private static final System.Logger LOG = System.getLogger(DurableDatabase.class.getName());
     private static final String CORRUPT = "the store is corrupt: ";
 
-    static {
-        DatabaseMirror.install(database -> database.mirror);
-    }
+    /** How much of a damaged store one step of its salvage copies. */
+    private static final int STEP_BYTES = 256 << 10;
 
     private final Database database = new Database();
     private final ResultBudget noResult = ResultBudget.none();
     private final EngineDirectory directory;
     private final long cacheBytes;
-    private final ConversionListener listener;
-    private final FirstEngine firstEngine;
-    private final StoreConverter converter;
     private final StoreSalvager salvager;
-    private final EngineMirror mirror;
-    private final PendingResults pendingResults = new PendingResults();
+    private final DatabaseMirror mirror;
     private final SortedMap<String, Bytes> records = new TreeMap<>();
 
     /** Closing an engine waits for the disk, which the thread of its last reader may not. */
     private final Queue<StorageEngine> unusedEngines = new ConcurrentLinkedQueue<>();
 
-    /** The engine of the current store; null while that is on the heap. Any thread may read it. */
+    /** Null until the store has been opened or needed, and is empty. Any thread may read it. */
     private volatile @Nullable DatabaseEngine current;
 
-    /** Why {@link #current} waits for the commit that activates it; null if it does not. */
-    private @Nullable Origin unactivated;
+    /** Whether {@link #current} waits for the commit that activates it. */
+    private boolean awaitsActivation;
 
     private @Nullable EngineRestorer restorer;
     private Position committed = Position.NONE;
     private long discardedResultsUpTo;
 
-    /** Whether the database has been given a command or a snapshot. */
-    private boolean used;
-
     /** Whether the last {@link #maintain} left nothing to do. Any thread may read it. */
     private volatile boolean maintained;
-
-    private enum Origin {
-        NEW_STORE,
-        CONVERSION,
-        RESTORE,
-        SALVAGE
-    }
 
     /**
      * Creates a database that {@link #close} closes together with {@code directory}.
      *
-     * @param cacheBytes the heap that the store may use for its caches once it is on disk
+     * @param cacheBytes the heap that the store may use for its caches
      */
     public DurableDatabase(EngineDirectory directory, long cacheBytes) {
-        this(directory, cacheBytes, () -> Long.MAX_VALUE, new ConversionListener() {});
+        this(directory, cacheBytes, () -> Long.MAX_VALUE);
     }
 
     /**
-     * Creates a database that converts its store only while the disk has room for it.
+     * Creates a database that copies a damaged store only while the disk has room for it.
      *
      * @param usableBytes supplies the free space on the directory's disk
      */
-    public DurableDatabase(
-            EngineDirectory directory,
-            long cacheBytes,
-            LongSupplier usableBytes,
-            ConversionListener listener) {
-        this(directory, cacheBytes, usableBytes, listener, StoreConverter.STEP_BYTES);
+    public DurableDatabase(EngineDirectory directory, long cacheBytes, LongSupplier usableBytes) {
+        this(directory, cacheBytes, usableBytes, STEP_BYTES);
     }
 
     /**
-     * Creates a database with conversion steps of another size, as a simulation with a small store
-     * needs.
-     *
-     * @param stepBytes how much of the store one step copies; 256 KiB by default
+     * Creates a database that copies in steps of another size, as a simulation's small store needs.
      */
     public DurableDatabase(
-            EngineDirectory directory,
-            long cacheBytes,
-            LongSupplier usableBytes,
-            ConversionListener listener,
-            int stepBytes) {
+            EngineDirectory directory, long cacheBytes, LongSupplier usableBytes, int stepBytes) {
         if (stepBytes <= 0) {
             throw new IllegalArgumentException("stepBytes must be positive, was " + stepBytes);
         }
         this.directory = directory;
         this.cacheBytes = cacheBytes;
-        this.listener = listener;
         CopyContext copies =
                 new CopyContext(
                         database,
@@ -142,10 +107,8 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
                         cacheBytes,
                         usableBytes,
                         stepBytes);
-        this.firstEngine = new FirstEngine(copies);
         this.salvager = new StoreSalvager(copies);
-        this.mirror = new EngineMirror(this, copies);
-        this.converter = new StoreConverter(copies, listener);
+        this.mirror = new DatabaseMirror(this, copies);
     }
 
     /**
@@ -164,40 +127,13 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
             AuthStore auth = new AuthStore(opened.readAuth());
             records.putAll(opened.readOwnerRecords());
             opened.markDurable();
-            database.replace(opened.store(), auth, true);
+            database.replace(opened.store(), auth);
             current = opened;
             committed = opened.position();
             return committed;
         } catch (RuntimeException failure) {
             engine.close();
             throw failure;
-        }
-    }
-
-    /**
-     * Lets the store begin in an engine, without a conversion, if cluster version 2 precedes the
-     * first command and the first snapshot, as it does in a cluster that is founded at that
-     * version. The first {@link #maintain} creates the engine, and the commit of that version
-     * activates it. Otherwise the engine is deleted, and the store begins on the heap.
-     *
-     * <p>Call this on the starting thread, if {@link #open} has found nothing and the member allows
-     * version 2.
-     *
-     * @throws IllegalStateException if the database has an engine, or has been given a command or a
-     *     snapshot
-     */
-    public void startOnDisk() {
-        if (used || current != null) {
-            throw new IllegalStateException("only a new, empty database can start on disk");
-        }
-        firstEngine.expect();
-    }
-
-    /** Called before a command or a snapshot changes the store. */
-    private void markUsed() {
-        if (!used) {
-            used = true;
-            firstEngine.discard();
         }
     }
 
@@ -219,21 +155,19 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
 
     /** See {@link Database#apply(long, Bytes, ResultBudget)}. */
     public Result apply(long index, Bytes command, ResultBudget budget) {
-        markUsed();
+        DatabaseEngine engine = requireEngine();
         Result result;
         try {
             result = database.apply(index, command, budget);
         } catch (EngineException failure) {
-            DatabaseEngine damaged = current;
-            DatabaseEngine copy =
-                    damaged != null && failure.isCorruption() ? salvager.salvageNow() : null;
-            if (damaged == null || copy == null) {
+            DatabaseEngine copy = failure.isCorruption() ? salvager.salvageNow() : null;
+            if (copy == null) {
                 throw failure;
             }
-            switchToCopy(damaged, copy);
+            switchToCopy(engine, copy);
             result = database.apply(index, command, budget);
         }
-        converter.keepPace();
+
         salvager.limitQueue();
         return result;
     }
@@ -242,7 +176,7 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
         String found = describeCorruption(damaged);
         damaged.copyResultsTo(copy);
         damaged.mirror().copyStateTo(copy.mirror());
-        switchTo(copy, database.auth(), Origin.SALVAGE);
+        switchTo(copy, database.auth(), store().sortsEventsByKey());
         LOG.log(
                 Level.WARNING,
                 found
@@ -254,10 +188,10 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
         DatabaseEngine replaced = Objects.requireNonNull(current);
         replaced.copyResultsTo(copy);
         replaced.mirror().copyStateTo(copy.mirror());
-        switchTo(copy, auth, Origin.RESTORE);
+        switchTo(copy, auth, false);
     }
 
-    /** Null while the store is on the heap. Any thread may call this. */
+    /** Null until the store has been opened or needed. Any thread may call this. */
     @Nullable DatabaseEngine engine() {
         return current;
     }
@@ -303,32 +237,32 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
         return database.resultCodec();
     }
 
-    /** Moves the store to an engine at version 2. A small one is there when this returns. */
     @Override
     public void clusterVersionRaised(int version) {
         database.clusterVersionRaised(version);
-        if (version < ENGINE_CLUSTER_VERSION || current != null) {
-            return;
+    }
+
+    /** Returns the engine, and first creates it if there is none. */
+    DatabaseEngine requireEngine() {
+        DatabaseEngine engine = current;
+        if (engine == null) {
+            StorageEngine created = directory.create();
+            engine = new DatabaseEngine(created, Store.open(created, cacheBytes));
+            switchTo(engine, database.auth(), store().sortsEventsByKey());
         }
-        DatabaseEngine first = firstEngine.take();
-        if (first != null) {
-            switchTo(first, database.auth(), Origin.NEW_STORE);
-            return;
-        }
-        DatabaseEngine converted = converter.begin();
-        if (converted != null) {
-            switchTo(converted, database.auth(), Origin.CONVERSION);
-        }
+        return engine;
     }
 
     /** Makes {@code next} the store that readers see. The next commit activates its engine. */
-    private void switchTo(DatabaseEngine next, AuthStore auth, Origin origin) {
-        pendingResults.moveTo(next);
+    private void switchTo(DatabaseEngine next, AuthStore auth, boolean sortEventsByKey) {
+        if (sortEventsByKey) {
+            next.store().sortEventsByKey();
+        }
         records.forEach(next::writeOwnerRecord);
         DatabaseEngine previous = current;
-        database.replace(next.store(), auth, true);
+        database.replace(next.store(), auth);
         current = next;
-        unactivated = origin;
+        awaitsActivation = true;
         if (previous != null) {
             previous.retire(unusedEngines::add);
             closeUnusedEngines();
@@ -344,42 +278,33 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
     @Override
     public void commit(Position position) {
         committed = position;
-        DatabaseEngine engine = current;
-        if (engine == null) {
-            return;
-        }
+        DatabaseEngine engine = requireEngine();
         engine.commit(position, database.auth().state());
-        if (unactivated != null) {
+        if (awaitsActivation) {
             directory.activate(engine.engineWithAllCommits());
             engine.markDurable();
-            if (unactivated == Origin.CONVERSION) {
-                listener.finished(position.index(), engine.store().bytes());
-            }
-            unactivated = null;
+            awaitsActivation = false;
         }
     }
 
     /**
-     * Does a step of the conversion, of garbage collection, or of deleting old session results. The
-     * step that ends the conversion makes {@link #isDurable} true, and a {@link #commit} must
-     * follow.
+     * Does a step of garbage collection, of a salvage, or of deleting old session results.
      *
      * @throws EngineException if any thread has met a failure other than corruption in the engine
      */
     @Override
     public boolean maintain() {
         boolean more = maintainStore();
-        DatabaseEngine engine = current;
+        DatabaseEngine engine = requireEngine();
         maintained =
                 !more
-                        && engine != null
                         && !engine.engine().isDiskFull()
                         && !engine.isFlushing()
                         && !engine.store().hasGarbage();
         return more;
     }
 
-    /** Always true while the store is on the heap. Any thread may call this. */
+    /** Any thread may call this. */
     @Override
     public boolean needsMaintenance() {
         return !maintained || !unusedEngines.isEmpty() || store().failure() != null;
@@ -387,10 +312,8 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
 
     private boolean maintainStore() {
         closeUnusedEngines();
-        DatabaseEngine engine = current;
-        if (engine == null) {
-            return maintainOnHeap();
-        }
+        // A new member creates its engine here, while it waits for the first election.
+        DatabaseEngine engine = requireEngine();
         engine.requireWorking();
         engine.pollFlushes();
         DatabaseEngine copy =
@@ -415,16 +338,6 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
         }
     }
 
-    private boolean maintainOnHeap() {
-        firstEngine.prepare();
-        DatabaseEngine converted = converter.maintain();
-        if (converted == null) {
-            return database.maintain() || converter.hasWork();
-        }
-        switchTo(converted, database.auth(), Origin.CONVERSION);
-        return true;
-    }
-
     @Override
     public void flush() {
         DatabaseEngine engine = current;
@@ -443,16 +356,15 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
         return engine.durableIndex();
     }
 
+    /** Whether an engine holds a committed state. Any thread may call this. */
+    public boolean hasStoredState() {
+        return lastDurableIndex() > 0;
+    }
+
     /** The last value of {@link #durableIndex}, for monitoring. Any thread may call this. */
     public long lastDurableIndex() {
         DatabaseEngine engine = current;
         return engine == null ? 0 : engine.durableIndex();
-    }
-
-    /** Whether the store is in the engine. Any thread may call this. */
-    @Override
-    public boolean isDurable() {
-        return current != null;
     }
 
     /** Any thread may call this. */
@@ -464,12 +376,7 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
 
     @Override
     public void saveResult(long index, Bytes result) {
-        DatabaseEngine engine = current;
-        if (engine == null) {
-            pendingResults.add(index, result);
-        } else {
-            engine.saveResult(index, result);
-        }
+        requireEngine().saveResult(index, result);
     }
 
     @Override
@@ -509,13 +416,15 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
         return database.snapshot();
     }
 
-    /** Once the store is on disk, a follower gets the engine's files, which it need not rebuild. */
+    /**
+     * A follower gets the engine's files, which it need not rebuild. Cluster version 1 has only the
+     * logical format.
+     */
     @Override
     public Image snapshotForFollower() {
-        DatabaseEngine engine = current;
-        return engine == null
+        return store().sortsEventsByKey()
                 ? snapshot()
-                : new CheckpointImage(engine.engineWithAllCommits().checkpoint());
+                : new CheckpointImage(requireEngine().engineWithAllCommits().checkpoint());
     }
 
     @Override
@@ -523,34 +432,31 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
         return database.snapshotBytes();
     }
 
-    /** Restores a snapshot to where the store is now. */
+    /** Restores a snapshot with the order of events that it holds. */
     @Override
     public Loader restorer() {
-        return restorer(isDurable() ? ENGINE_CLUSTER_VERSION : ClusterVersion.INITIAL);
+        return restorer(Database.WRITE_ORDER_CLUSTER_VERSION);
     }
 
     /**
-     * Returns a restorer for a snapshot of either kind. From cluster version 2 on it builds a new
-     * engine, which the next {@link #commit} activates. A conversion or a restore in progress is
-     * abandoned.
+     * Returns a restorer for a snapshot of either kind. It builds a new engine, which the next
+     * {@link #commit} activates. A salvage or a restore in progress is abandoned.
      */
     @Override
     public Loader restorer(int clusterVersion) {
-        markUsed();
-        converter.cancel();
         salvager.cancel();
         mirror.abortCopy();
         abortImport();
-        if (clusterVersion < ENGINE_CLUSTER_VERSION && current == null) {
-            return database.restorer();
-        }
         restorer =
                 new EngineRestorer(
                         directory,
                         cacheBytes,
                         (engine, auth) -> {
                             restorer = null;
-                            switchTo(engine, auth, Origin.RESTORE);
+                            switchTo(
+                                    engine,
+                                    auth,
+                                    clusterVersion < Database.WRITE_ORDER_CLUSTER_VERSION);
                         });
         return restorer;
     }
@@ -558,7 +464,7 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
     /** The commit that activates a new engine also makes it durable. */
     @Override
     public boolean canImport(int clusterVersion) {
-        return clusterVersion >= ENGINE_CLUSTER_VERSION;
+        return true;
     }
 
     @Override
@@ -569,9 +475,14 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
         }
     }
 
-    /** See {@link Database#store}. Any thread may call this. A conversion also replaces it. */
+    /** See {@link Database#store}. Any thread may call this. */
     public Store store() {
         return database.store();
+    }
+
+    /** Lets the database hold the data of another store. */
+    public DatabaseMirror mirror() {
+        return mirror;
     }
 
     /** See {@link Database#auth}. Any thread may call this. */
@@ -579,13 +490,9 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
         return database.auth();
     }
 
-    long queuedConversionBytes() {
-        return converter.queuedBytes();
-    }
-
     /**
-     * Closes the directory without flushing, which deletes an unfinished conversion or restore. Any
-     * thread may call this; calls in progress then fail. Idempotent.
+     * Closes the directory without flushing, which deletes an unfinished restore. Any thread may
+     * call this; calls in progress then fail. Idempotent.
      */
     @Override
     public void close() {

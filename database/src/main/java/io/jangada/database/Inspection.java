@@ -31,7 +31,7 @@ public final class Inspection {
                     new StoreSnapshotReader.Sink() {
                         @Override
                         public void eventOrder(EventOrder order) {
-                            clusterVersion = Database.EVENT_ORDER_CLUSTER_VERSION;
+                            clusterVersion = Database.WRITE_ORDER_CLUSTER_VERSION;
                         }
 
                         @Override

@@ -82,14 +82,6 @@ public final class StoreImage implements Image {
         return new StoreImage(store.reopen(), auth, false, false);
     }
 
-    /**
-     * @deprecated Use {@link #reopen}.
-     */
-    @Deprecated
-    public StoreImage again() {
-        return reopen();
-    }
-
     /** The store's revision when the snapshot was taken. */
     public long revision() {
         return store.revision();
@@ -150,14 +142,6 @@ public final class StoreImage implements Image {
             }
         }
         return (int) sum.getValue();
-    }
-
-    /**
-     * @deprecated Use {@link #hash(long)}.
-     */
-    @Deprecated
-    public int sum(long until) {
-        return hash(until);
     }
 
     @Override

@@ -247,12 +247,14 @@ final class DurableDatabaseTest {
     }
 
     @Test
-    void restoresSnapshotOfClusterVersion1ToTheHeap() {
-        restore(log.stateAt(RAISE - 1), 1);
-        database.commit(new Position(RAISE - 1, RandomLog.TERM));
-
+    void restoresSnapshotOfClusterVersion1AndGoesOnThroughTheRaise() {
+        restore(log.stateAt(RAISE - 20), 1);
+        database.commit(new Position(RAISE - 20, RandomLog.TERM));
+        assertHasStateAt(RAISE - 20);
+        log.apply(database, RAISE - 1);
         assertHasStateAt(RAISE - 1);
-        assertThat(directory.engines).isEmpty();
+        log.apply(database, RAISE + 20);
+        assertHasStateAt(RAISE + 20);
     }
 
     @ParameterizedTest

@@ -20,6 +20,7 @@ import io.jangada.kv.Txn;
 import io.jangada.kv.Value;
 import io.jangada.kv.Watcher;
 import io.jangada.kv.Watches;
+import io.jangada.kv.engine.MemoryEngineDirectory;
 import io.jangada.node.Image;
 import io.jangada.node.Loader;
 import io.jangada.raft.Bytes;
@@ -249,7 +250,8 @@ class EventOrderTest {
 
     /** Restores a store whose revision 2 wrote key a twice and key b once. */
     private static void assemble(long compactRevision, EventOrder... orders) {
-        Assembly assembly = new Assembly(2, compactRevision, false);
+        Assembly assembly =
+                new Assembly(new MemoryEngineDirectory().create(), 0, 2, compactRevision, false);
         List.of(orders).forEach(assembly::add);
         assembly.add(new KeyValue(Key.of("a"), 2, 2, 1, Value.EMPTY, 0));
         assembly.add(new KeyValue(Key.of("a"), 2, 2, 2, Value.EMPTY, 0));

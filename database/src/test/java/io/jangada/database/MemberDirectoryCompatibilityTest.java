@@ -12,9 +12,13 @@ import io.jangada.kv.Value;
 import io.jangada.node.Config;
 import io.jangada.node.LocalNetwork;
 import io.jangada.node.Node;
+import io.jangada.node.NodeRuntime;
 import io.jangada.node.Outcome;
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.Recording;
+import io.jangada.node.VersionSupport;
+import io.jangada.node.boot.BootGuard;
+import io.jangada.node.internal.thread.PartScheduler;
 import io.jangada.node.storage.FileDisk;
 import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Limits;
@@ -152,13 +156,18 @@ final class MemberDirectoryCompatibilityTest {
     private Node<Result> start(Database database) throws IOException {
         Opening opening = open();
         assertThat(opening).isInstanceOf(Opening.Recovered.class);
-        return Node.start(
+        Opening.Recovered storage = (Opening.Recovered) opening;
+        PartScheduler scheduler = System::nanoTime;
+        return NodeRuntime.start(
                 Config.of(SELF, Members.of(SELF), Settings.of(20, 200)).withFlightRecorder(1 << 16),
-                (Opening.Recovered) opening,
+                storage,
+                BootGuard.open(storage, scheduler.newChance(), scheduler),
                 database,
                 new LocalNetwork().transport(SELF),
-                System::nanoTime,
-                (reason, _) -> System.out.println(reason));
+                scheduler,
+                (reason, _) -> System.out.println(reason),
+                _ -> "",
+                VersionSupport.DEFAULT);
     }
 
     private Opening open() throws IOException {

@@ -3,7 +3,6 @@ package io.jangada.database;
 import static io.jangada.database.RandomLog.bytes;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.node.DurableStateMachine.Position;
@@ -11,39 +10,21 @@ import io.jangada.node.Loader;
 import io.jangada.raft.Bytes;
 
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Random;
 
-/** Tests {@link DurableDatabase#startOnDisk}. */
+/** A database that starts without a store: a new one, or one whose log is of cluster version 1. */
 final class NewStoreTest {
+    private static final int RAISE = 60;
+
     private final RandomLog foundedAtVersion2 = new RandomLog(1, 1);
-    private final RandomLog heldUntilIndex10 = new RandomLog(1, 10);
-    private final List<String> conversions = new ArrayList<>();
-    private final ObservedDirectory directory = new ObservedDirectory();
-    private long usableBytes = Long.MAX_VALUE;
+    private final RandomLog heldAtVersion1 = new RandomLog(1, RAISE);
+    private ObservedDirectory directory = new ObservedDirectory();
     private DurableDatabase database = start();
 
     private DurableDatabase start() {
-        ConversionListener listener =
-                new ConversionListener() {
-                    @Override
-                    public void postponed(long neededBytes, long usable) {
-                        conversions.add("postponed");
-                    }
-
-                    @Override
-                    public void finished(long index, long storeBytes) {
-                        conversions.add("finished");
-                    }
-                };
-        DurableDatabase started =
-                new DurableDatabase(directory, 1 << 16, () -> usableBytes, listener);
-        if (started.open().equals(Position.NONE)) {
-            started.startOnDisk();
-        }
+        DurableDatabase started = new DurableDatabase(directory, 1 << 16);
+        Position _ = started.open();
         return started;
     }
 
@@ -62,17 +43,16 @@ final class NewStoreTest {
     }
 
     @Test
-    void storeBeginsInTheEngineThatWasCreatedBeforeTheVersionRose() {
+    void storeBeginsInTheEngineThatWasCreatedBeforeTheFirstCommand() {
         database.setRecord("owner", Bytes.utf8("me"));
         maintain();
         assertThat(directory.openCount()).isOne();
-        assertThat(database.isDurable()).isFalse();
+        assertThat(database.hasStoredState()).isFalse();
 
         foundedAtVersion2.apply(database, 50);
-
         assertThat(directory.engines).containsExactly(database.store().engine());
-        assertThat(conversions).isEmpty();
         assertThat(database.durableIndex()).isEqualTo(50);
+
         restart();
         assertHasState(foundedAtVersion2, 50);
         assertThat(database.records()).containsEntry("owner", Bytes.utf8("me"));
@@ -83,77 +63,61 @@ final class NewStoreTest {
     void crashAtAnyStepBeforeTheActivationLeavesNoEngine() {
         maintain();
         restart();
-        assertThat(database.isDurable()).isFalse();
+        assertThat(database.position()).isEqualTo(Position.NONE);
 
         database.clusterVersionRaised(2);
         restart();
-        assertThat(database.isDurable()).isFalse();
+        assertThat(database.position()).isEqualTo(Position.NONE);
 
         directory.failActivation = true;
         assertThatThrownBy(() -> foundedAtVersion2.apply(database, 5))
                 .hasMessageContaining("before the activation");
         restart();
-        assertThat(database.isDurable()).isFalse();
+        assertThat(database.position()).isEqualTo(Position.NONE);
 
         foundedAtVersion2.apply(database, 5);
         restart();
         assertHasState(foundedAtVersion2, 5);
-        assertThat(conversions).isEmpty();
     }
 
     @Test
-    void commandAtVersion1DeletesTheEngineAndTheStoreIsConvertedLater() {
-        maintain();
+    void replayOfClusterVersion1SurvivesACrashAfterAnyEntry() {
+        Random random = new Random(3);
+        for (int last = 1; last < RAISE + 10; last++) {
+            directory = new ObservedDirectory();
+            database = start();
+            for (int index = 1; index <= last; index++) {
+                heldAtVersion1.apply(database, index);
+                maintain();
+            }
+            long durable = database.durableIndex();
+            directory.memory.crash(random.nextInt(directory.memory.unflushedBatches() + 1));
+            database = start();
+            assertThat(database.position().index()).isGreaterThanOrEqualTo(durable);
+            assertHasState(heldAtVersion1, database.position().index());
 
-        heldUntilIndex10.apply(database, 9);
-        maintain();
-
-        assertThat(directory.openCount()).isZero();
-        assertThat(database.store().isOnDisk()).isFalse();
-        heldUntilIndex10.apply(database, 20);
-        restart();
-        assertHasState(heldUntilIndex10, 20);
-        assertThat(conversions).containsExactly("finished");
+            heldAtVersion1.apply(database, RAISE + 20);
+            assertHasState(heldAtVersion1, RAISE + 20);
+        }
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {1, 2})
-    void snapshotDeletesTheEngine(int clusterVersion) {
-        maintain();
-        Bytes snapshot = heldUntilIndex10.stateAt(9);
+    @Test
+    void followerAtClusterVersion1GetsTheSnapshotThatEveryReleaseReads() {
+        heldAtVersion1.apply(database, RAISE - 1);
+        assertThat(bytes(database.snapshotForFollower()))
+                .isEqualTo(heldAtVersion1.stateAt(RAISE - 1));
+    }
 
-        Loader restorer = database.restorer(clusterVersion);
-        assertThat(directory.openCount()).isZero();
-        restorer.take(snapshot);
+    @Test
+    void snapshotReplacesTheEngineThatWasCreatedMeanwhile() {
+        maintain();
+        Loader restorer = database.restorer(1);
+        restorer.take(heldAtVersion1.stateAt(9));
         restorer.end();
         database.commit(new Position(9, RandomLog.TERM));
-        heldUntilIndex10.apply(database, 20);
+        heldAtVersion1.apply(database, RAISE + 20);
 
-        assertHasState(heldUntilIndex10, 20);
+        assertHasState(heldAtVersion1, RAISE + 20);
         assertThat(directory.openCount()).isOne();
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void storeBeginsOnTheHeapIfTheDiskIsFullWhenTheVersionRises(boolean hadRoomAtFirst) {
-        usableBytes = hadRoomAtFirst ? Long.MAX_VALUE : 0;
-        maintain();
-        usableBytes = 0;
-
-        foundedAtVersion2.apply(database, 20);
-
-        assertThat(directory.openCount()).isZero();
-        assertThat(conversions).containsExactly("postponed");
-        assertHasState(foundedAtVersion2, 20);
-    }
-
-    @Test
-    void databaseWithAStateCannotStartOnDisk() {
-        heldUntilIndex10.apply(database, 1);
-        assertThatIllegalStateException().isThrownBy(database::startOnDisk);
-
-        heldUntilIndex10.apply(database, 10);
-        restart();
-        assertThatIllegalStateException().isThrownBy(database::startOnDisk);
     }
 }

@@ -22,7 +22,7 @@ import java.util.Random;
 
 /**
  * A seeded log of commands on a few keys, in which the cluster version rises at one index. It
- * applies itself as a member would, and knows the state that a store on the heap has at each index.
+ * applies itself as a member would, and knows the state that a {@link Database} has at each index.
  */
 final class RandomLog {
     static final long TERM = 7;
@@ -87,7 +87,7 @@ final class RandomLog {
         database.commit(new Position(last, TERM));
     }
 
-    /** The snapshot of a store on the heap after the entries up to {@code last}. */
+    /** The snapshot of a {@link Database} after the entries up to {@code last}. */
     Bytes stateAt(long last) {
         Database twin = new Database();
         for (long index = 1; index <= last; index++) {

@@ -41,9 +41,7 @@ final class StoreSalvageTest {
     private DurableDatabase database = open();
 
     private DurableDatabase open() {
-        DurableDatabase opened =
-                new DurableDatabase(
-                        directory, 0, () -> usableBytes, new ConversionListener() {}, 1024);
+        DurableDatabase opened = new DurableDatabase(directory, 0, () -> usableBytes, 1024);
         Position _ = opened.open();
         return opened;
     }

@@ -12,7 +12,8 @@ public final class GroupReplica {
     private final long memberId;
     private final Path directory;
 
-    GroupReplica(long group, long memberId, Path directory) {
+    /** Describes a replica, for example to test a {@link ReplicaFactory}. */
+    public GroupReplica(long group, long memberId, Path directory) {
         this.group = group;
         this.memberId = memberId;
         this.directory = directory;

@@ -24,7 +24,8 @@ public final class Membership {
     private final SortedSet<Long> learners = new TreeSet<>();
     private final SortedMap<Long, String> addresses = new TreeMap<>();
 
-    Membership(Members members) {
+    /** Describes a configuration of the underlying {@code Node}. */
+    public Membership(Members members) {
         Addresses urls = Memberships.addressesOf(members);
         for (ServerId member : members.all()) {
             (members.isVoter(member) ? voters : learners).add(member.value());

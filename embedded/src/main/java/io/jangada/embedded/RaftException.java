@@ -1,7 +1,5 @@
 package io.jangada.embedded;
 
-import io.jangada.embedded.internal.member.FacadeAccess;
-
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,14 +9,11 @@ import org.jspecify.annotations.Nullable;
 public final class RaftException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    static {
-        FacadeAccess.install(new PackageAccess());
-    }
-
     private final FailureReason reason;
     private final boolean mayHaveTakenEffect;
 
-    RaftException(
+    /** Creates an exception without a stack trace, as a member does. */
+    public RaftException(
             FailureReason reason,
             String message,
             boolean mayHaveTakenEffect,

@@ -12,6 +12,7 @@ import io.jangada.embedded.internal.group.HostSettings;
 import io.jangada.embedded.internal.group.HostedReplicas;
 import io.jangada.embedded.internal.group.ReplicaMove;
 import io.jangada.embedded.internal.group.TaskWindow;
+import io.jangada.embedded.internal.member.RunningMember;
 import io.jangada.raft.Bytes;
 import io.jangada.transport.Addresses;
 
@@ -209,12 +210,12 @@ public final class RaftHost<R> implements AutoCloseable {
      * @throws IllegalStateException if the replica could not be opened; the message says why
      */
     public RaftNode<R> group(long group) {
-        return replicas.require(group);
+        return replicas.require(group).facade();
     }
 
     /** Like {@link #group}, but is empty where that throws. */
     public Optional<RaftNode<R>> findGroup(long group) {
-        return Optional.ofNullable(replicas.nodes().get(group));
+        return Optional.ofNullable(replicas.nodes().get(group)).map(RunningMember::facade);
     }
 
     /** Returns the ids of the groups that have a replica here now, failed ones included. */
@@ -236,7 +237,7 @@ public final class RaftHost<R> implements AutoCloseable {
                 group,
                 () -> {
                     replicas.requireLive(group);
-                    return replicas.open(group);
+                    return replicas.open(group).facade();
                 });
     }
 

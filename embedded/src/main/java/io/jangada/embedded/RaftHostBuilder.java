@@ -7,11 +7,11 @@ import io.jangada.embedded.internal.TlsSource;
 import io.jangada.embedded.internal.admin.AdminSettings;
 import io.jangada.embedded.internal.client.GroupLookup;
 import io.jangada.embedded.internal.group.GroupLimits;
-import io.jangada.embedded.internal.group.HostAccess;
 import io.jangada.embedded.internal.group.HostPlatform;
 import io.jangada.embedded.internal.group.HostRuntime;
 import io.jangada.embedded.internal.group.HostSettings;
 import io.jangada.embedded.internal.group.SystemPlatform;
+import io.jangada.embedded.internal.member.ReplicaBuilder;
 import io.jangada.transport.PeerTls;
 
 import org.jspecify.annotations.Nullable;
@@ -34,17 +34,6 @@ import java.util.concurrent.Executor;
 public final class RaftHostBuilder<R> {
     /** Leaves room for a dot and a group id in the 64 characters of a group's name. */
     private static final int NAME_CHARS_MAX = 44;
-
-    static {
-        HostAccess.install(
-                new HostAccess() {
-                    @Override
-                    protected <T> RaftHost<T> startOn(
-                            RaftHostBuilder<T> builder, HostPlatform platform) throws IOException {
-                        return builder.start(platform);
-                    }
-                });
-    }
 
     private final ReplicaFactory<R> factory;
     private @Nullable String cluster;
@@ -205,10 +194,16 @@ public final class RaftHostBuilder<R> {
 
     RaftHost<R> start(HostPlatform platform) throws IOException {
         HostSettings settings = settings();
-        HostRuntime<R> runtime = HostRuntime.start(settings, factory, platform);
+        HostRuntime<R> runtime = HostRuntime.start(settings, this::newReplica, platform);
         RaftHost<R> host = new RaftHost<>(settings, runtime);
-        runtime.remote.serve(new GroupLookup.OfHost(host, runtime.replicas::changes));
+        runtime.remote.serve(
+                new GroupLookup.OfHost(host, runtime.replicas::require, runtime.replicas::changes));
         return host;
+    }
+
+    private ReplicaBuilder<R> newReplica(GroupReplica replica) throws IOException {
+        return Arguments.requireNonNull("the factory's result", factory.create(replica))
+                .asReplicaBuilder();
     }
 
     private HostSettings settings() throws IOException {

@@ -12,6 +12,7 @@ import io.jangada.embedded.internal.membership.MembershipChange;
 import io.jangada.node.DurableStateMachine;
 import io.jangada.node.FollowerStatus;
 import io.jangada.node.Node;
+import io.jangada.node.NodeRuntime;
 import io.jangada.node.RaftCodec;
 import io.jangada.node.ReadMode;
 import io.jangada.node.StateMachine;
@@ -68,7 +69,7 @@ public final class RaftNode<R> implements AutoCloseable {
     private static final Duration SESSION_IDLE_TIMEOUT = Duration.ofHours(1);
 
     final RunningMember<R> member;
-    private final Node<R> node;
+    private final NodeRuntime<R> node;
     private final RequestGate gate;
     private final ProposalSubmitter<R> proposals;
     private final Duration requestTimeout;

@@ -467,21 +467,21 @@ public final class RaftNodeBuilder<R> {
                         administration,
                         new SecretFile(settings.directory()));
         try {
-            RaftNode<R> node =
+            RunningMember<R> member =
                     start(
                             settings,
                             environment.apply(remote),
                             openMachine -> new LibraryBootstrap(settings, logLimits, openMachine));
-            node.member.setRemoteAccessCloser(remote::close);
-            remote.serve(new GroupLookup.OfNode(node));
-            return node;
+            member.setRemoteAccessCloser(remote::close);
+            remote.serve(new GroupLookup.OfNode(member));
+            return member.facade();
         } catch (Throwable failure) {
             remote.close();
             throw failure;
         }
     }
 
-    private RaftNode<R> start(
+    private RunningMember<R> start(
             MemberSettings settings,
             HostEnvironment environment,
             MemberBootstrap.Factory bootstraps)
@@ -492,7 +492,7 @@ public final class RaftNodeBuilder<R> {
                 call -> start(call, settings, environment, bootstraps));
     }
 
-    private RaftNode<R> start(
+    private RunningMember<R> start(
             BlockingCall call,
             MemberSettings settings,
             HostEnvironment environment,
@@ -508,7 +508,7 @@ public final class RaftNodeBuilder<R> {
             bootstrap.open(host);
             call.throwIfAborted();
             started = true; // From here on the state machine may have applied commands.
-            return new RaftNode<>(new RunningMember<>(settings, host, machine));
+            return new RunningMember<>(settings, host, machine, RaftNode::new);
         } catch (Throwable failure) {
             Closeable acquired = () -> call.release(host);
             try (acquired) {
@@ -599,6 +599,11 @@ public final class RaftNodeBuilder<R> {
         }
 
         @Override
+        public RaftNodeBuilder<R> facade() {
+            return RaftNodeBuilder.this;
+        }
+
+        @Override
         public StateMachine<R> machine() {
             return machine;
         }
@@ -609,7 +614,7 @@ public final class RaftNodeBuilder<R> {
         }
 
         @Override
-        public RaftNode<R> start(
+        public RunningMember<R> start(
                 MemberSettings settings,
                 HostEnvironment environment,
                 MemberBootstrap.Factory bootstraps)

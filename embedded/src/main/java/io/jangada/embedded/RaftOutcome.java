@@ -40,7 +40,12 @@ public sealed interface RaftOutcome<R> {
 
         private final boolean repeated;
 
-        Applied(long index, @Nullable R result, @Nullable Bytes summary, boolean repeated) {
+        /**
+         * Creates an outcome, as a member does.
+         *
+         * @param summary null if {@code result} is the command's result
+         */
+        public Applied(long index, @Nullable R result, @Nullable Bytes summary, boolean repeated) {
             this.index = index;
             this.result = result;
             this.summary = summary;

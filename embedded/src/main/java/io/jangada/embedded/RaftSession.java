@@ -5,7 +5,7 @@ import io.jangada.embedded.internal.host.RetryLoop;
 import io.jangada.embedded.internal.member.NodeOutcomes;
 import io.jangada.embedded.internal.member.ProposalSubmitter;
 import io.jangada.embedded.internal.member.RequestGate;
-import io.jangada.node.Node;
+import io.jangada.node.NodeRuntime;
 import io.jangada.node.RaftCodec;
 import io.jangada.node.session.RequestId;
 import io.jangada.node.session.RequestTracker;
@@ -27,7 +27,7 @@ import java.util.concurrent.CompletableFuture;
  * @param <R> the result type of the state machine
  */
 public final class RaftSession<R> implements AutoCloseable {
-    private final Node<R> node;
+    private final NodeRuntime<R> node;
     private final ProposalSubmitter<R> proposals;
     private final RequestGate gate;
     private final RequestTracker requests;
@@ -35,7 +35,7 @@ public final class RaftSession<R> implements AutoCloseable {
     private volatile boolean closed;
 
     RaftSession(
-            Node<R> node,
+            NodeRuntime<R> node,
             ProposalSubmitter<R> proposals,
             RequestGate gate,
             SessionId id,

@@ -1,6 +1,6 @@
 package io.jangada.embedded;
 
-import io.jangada.node.Node;
+import io.jangada.node.NodeRuntime;
 import io.jangada.node.Readiness;
 import io.jangada.node.boot.BootGuard;
 import io.jangada.raft.ServerId;
@@ -20,7 +20,7 @@ public final class RaftStatus {
     private final List<Long> refusedMembers;
     private final @Nullable String stopReason;
 
-    RaftStatus(Node<?> node, BootGuard guard, @Nullable String stopReason) {
+    RaftStatus(NodeRuntime<?> node, BootGuard guard, @Nullable String stopReason) {
         this.core = node.status();
         this.clusterVersion = node.clusterVersion();
         this.readiness = forLibrary(node.readiness(), stopReason);

@@ -4,6 +4,7 @@ import io.jangada.embedded.internal.Arguments;
 import io.jangada.embedded.internal.LibraryDirectory;
 import io.jangada.embedded.internal.LoopbackNetwork;
 import io.jangada.embedded.internal.group.LoopbackPlatform;
+import io.jangada.embedded.internal.member.RunningMember;
 
 import java.io.Closeable;
 import java.io.IOException;
@@ -118,8 +119,8 @@ public final class RaftTestHosts<R> implements AutoCloseable {
     public void stop(long id) {
         RaftHost<R> host = running.remove(requireHost(id));
         if (host != null) {
-            for (RaftNode<R> replica : host.runtime.replicas.nodes().values()) {
-                replica.member.refuseRequests("host " + host.address() + " was stopped");
+            for (RunningMember<R> replica : host.runtime.replicas.nodes().values()) {
+                replica.refuseRequests("host " + host.address() + " was stopped");
             }
             host.close();
         }

@@ -33,7 +33,8 @@ final class TestWaits {
                                 && !confirming.containsKey(status.id())) {
                             confirming.put(
                                     status.id(),
-                                    node.node()
+                                    node.member
+                                            .node()
                                             .confirmLeadership()
                                             .thenApply(leads -> leads && leader.complete(node)));
                         }

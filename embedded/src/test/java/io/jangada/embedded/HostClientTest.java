@@ -68,7 +68,8 @@ final class HostClientTest extends ClusterTestBase {
     void referralsShareOneVisitOfTheGroupsUntilItIsOutdated() throws IOException {
         try (var a = host(1).start()) {
             AtomicLong changes = new AtomicLong();
-            GroupLookup groups = new GroupLookup.OfHost(a, changes::get);
+            GroupLookup groups =
+                    new GroupLookup.OfHost(a, group -> a.group(group).member, changes::get);
             PeerContacts contacts = new PeerContacts();
             var first = contacts.get(groups, 0);
             assertThat(contacts.get(groups, 1)).isSameAs(first);

@@ -2,7 +2,6 @@ package io.jangada.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.embedded.internal.member.RunningMember;
 import io.jangada.testing.Await;
 
 import org.junit.jupiter.api.Test;
@@ -13,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 
 class HostLogDamageTest extends HostTestBase {
@@ -81,8 +79,7 @@ class HostLogDamageTest extends HostTestBase {
     void replicaThatIsRefusedForAnotherCauseNamesTheCommandAtEachStart() throws IOException {
         start(a);
         host(a).createGroup(1, List.of(a)).join();
-        Objects.requireNonNull(RunningMember.of(host(a).group(1)).transport().bootGuard())
-                .markRefused();
+        host(a).group(1).member.bootGuard().markRefused();
         stop(a);
         try (var warnings = new CapturedWarnings()) {
             start(a);

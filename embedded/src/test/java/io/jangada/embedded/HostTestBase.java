@@ -3,8 +3,6 @@ package io.jangada.embedded;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.embedded.internal.group.HostLeadership;
-import io.jangada.embedded.internal.member.Memberships;
-import io.jangada.embedded.internal.member.RunningMember;
 import io.jangada.testing.FreePorts;
 
 import org.junit.jupiter.api.AfterEach;
@@ -71,8 +69,7 @@ abstract class HostTestBase {
             host.groups()
                     .forEach(group ->
                             host.findGroup(group)
-                                    .ifPresent(node ->
-                                            RunningMember.of(node).refuseRequests("stopped")));
+                                    .ifPresent(node -> node.member.refuseRequests("stopped")));
             host.close();
             hosts.remove(address);
         }
@@ -91,7 +88,7 @@ abstract class HostTestBase {
 
     Collection<String> members(String address, long group) {
         add(address, group, 0);
-        return Memberships.of(host(address).group(group).node().members()).addresses().values();
+        return new Membership(host(address).group(group).node().members()).addresses().values();
     }
 
     static void assertFails(CompletableFuture<?> call, String... texts) {

@@ -14,6 +14,7 @@ import io.jangada.node.FollowerStatus;
 import io.jangada.node.Frame;
 import io.jangada.node.LocalNetwork;
 import io.jangada.node.Node;
+import io.jangada.node.NodeRuntime;
 import io.jangada.node.Transport;
 import io.jangada.raft.Members;
 import io.jangada.raft.Message;
@@ -207,7 +208,11 @@ class MembershipTest extends ClusterTestBase {
                             () -> null);
             MembershipRequests changer =
                     new MembershipRequests(
-                            node, null, events, gate, Duration.ofMillis(50).toNanos());
+                            (NodeRuntime<Long>) node,
+                            null,
+                            events,
+                            gate,
+                            Duration.ofMillis(50).toNanos());
             MembershipChange add =
                     new MembershipChange.Add(new ServerId(3), List.of("http://c:1"), false);
 

@@ -129,7 +129,7 @@ class RequestsTest extends ClusterTestBase {
     private static boolean isAnswered(RaftNode<Long> node, Bytes request) {
         CompletableFuture<Boolean> answered = new CompletableFuture<>();
         TransferForwarder.answer(
-                node.node(), request, response -> answered.complete(response != null));
+                node.member.node(), request, response -> answered.complete(response != null));
         return answered.join();
     }
 

@@ -4,11 +4,9 @@ import static io.jangada.kv.internal.mvcc.StoreHistory.FIRST_WRITE_REVISION;
 
 import io.jangada.kv.engine.StorageEngine;
 import io.jangada.kv.internal.disk.EngineAssembly;
-import io.jangada.kv.internal.heap.HeapAssembly;
 import io.jangada.kv.internal.lease.SortedLeases;
 import io.jangada.kv.internal.mvcc.SizeAccounting;
 import io.jangada.kv.internal.mvcc.StoreState;
-import io.jangada.kv.internal.restore.AssemblyTarget;
 
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +23,7 @@ public final class Assembly {
     private SortedLeases leases = SortedLeases.EMPTY;
     private long leaseKeeper;
     private long leaseGrants;
-    private final AssemblyTarget target;
+    private final EngineAssembly target;
     private @Nullable KeyValue last;
     private long lastOrderRevision = Long.MIN_VALUE;
 
@@ -33,35 +31,22 @@ public final class Assembly {
     private long nextRevision;
 
     /**
-     * Starts a restore with the snapshot's revision, compact revision (-1 for none) and quota
-     * alarm.
-     */
-    public Assembly(long revision, long compactRevision, boolean full) {
-        this(revision, compactRevision, full, new HeapAssembly(revision, compactRevision));
-    }
-
-    /**
      * Starts a restore that streams the versions into an engine. Its memory does not depend on
      * their number. {@link #end} returns the store committed, but not flushed. After a failure the
      * caller must discard the engine.
      *
      * @param cacheBytes as for {@link Store#open}
+     * @param compactRevision -1 for none
+     * @param full whether the quota alarm is raised
      * @throws IllegalArgumentException also if the engine holds a store already
      */
-    public static Assembly onEngine(
+    public Assembly(
             StorageEngine empty,
             long cacheBytes,
             long revision,
             long compactRevision,
             boolean full) {
-        return new Assembly(
-                revision,
-                compactRevision,
-                full,
-                new EngineAssembly(empty, cacheBytes, revision, compactRevision));
-    }
 
-    private Assembly(long revision, long compactRevision, boolean full, AssemblyTarget target) {
         check(revision >= 1, "the revision must be at least 1, was " + revision);
         check(
                 compactRevision >= -1 && compactRevision <= revision,
@@ -69,7 +54,7 @@ public final class Assembly {
         this.revision = revision;
         this.compactRevision = compactRevision;
         this.full = full;
-        this.target = target;
+        this.target = new EngineAssembly(empty, cacheBytes, revision, compactRevision);
         this.nextRevision = Math.max(FIRST_WRITE_REVISION, compactRevision + 1);
     }
 
@@ -177,8 +162,8 @@ public final class Assembly {
     }
 
     /**
-     * Ends the input, and does a part of the work of {@link #end}, which on an engine reads every
-     * uncompacted change. A caller that must not pause repeats this until it returns false.
+     * Ends the input, and does a part of the work of {@link #end}, which reads every uncompacted
+     * change. A caller that must not pause repeats this until it returns false.
      *
      * @param changesMax about how many changes to read; a revision is never split
      */

@@ -1,7 +1,7 @@
 package io.jangada.kv;
 
-import io.jangada.kv.internal.restore.EventOrders;
-import io.jangada.kv.internal.restore.EventOrders.PlacedRun;
+import io.jangada.kv.internal.disk.EventOrders;
+import io.jangada.kv.internal.disk.EventOrders.PlacedRun;
 
 import org.jspecify.annotations.Nullable;
 

@@ -12,7 +12,6 @@ import io.jangada.kv.internal.mvcc.KeyVersions;
 import io.jangada.kv.internal.mvcc.PairCollector;
 import io.jangada.kv.internal.mvcc.ResultMeter;
 import io.jangada.kv.internal.mvcc.RevisionPin;
-import io.jangada.kv.internal.mvcc.VersionReader;
 import io.jangada.kv.internal.record.StoredVersion;
 
 import org.jspecify.annotations.Nullable;
@@ -37,7 +36,7 @@ public final class Image implements AutoCloseable {
     private static final long INLINE_REVISION_BYTES_MAX = 1 << 20;
 
     private final RevisionPin pin;
-    private final VersionReader reader;
+    private final EngineVersionReader reader;
     private final long keyOrderUntil;
     private final long revision;
     private final boolean full;
@@ -46,8 +45,7 @@ public final class Image implements AutoCloseable {
     private final boolean readsValues;
     private final Iterator<? extends KeyVersions> histories;
 
-    /** Null on the heap. */
-    private final @Nullable ValueScanner values;
+    private final ValueScanner values;
 
     /** The remaining versions of the current key. */
     private Iterator<? extends KeyVersion> versions = Collections.emptyIterator();
@@ -68,7 +66,7 @@ public final class Image implements AutoCloseable {
      */
     Image(
             RevisionPin compacted,
-            VersionReader reader,
+            EngineVersionReader reader,
             long keyOrderUntil,
             long revision,
             boolean full,
@@ -83,8 +81,7 @@ public final class Image implements AutoCloseable {
         this.revision = revision;
         this.full = full;
         this.leases = leases;
-        this.values =
-                reader instanceof EngineVersionReader engine ? new ValueScanner(engine) : null;
+        this.values = new ValueScanner(reader);
         this.histories = reader.in(Span.from(Key.EMPTY)).iterator();
     }
 
@@ -102,14 +99,6 @@ public final class Image implements AutoCloseable {
      */
     public Image reopenForMeasuring() {
         return new Image(pin, reader, keyOrderUntil, revision, full, leases, hasGarbage, false);
-    }
-
-    /**
-     * @deprecated Use {@link #reopen}.
-     */
-    @Deprecated
-    public Image again() {
-        return reopen();
     }
 
     /** The {@link Store#revision} when the snapshot was taken. */
@@ -159,7 +148,7 @@ public final class Image implements AutoCloseable {
     }
 
     /** Like {@link #reopen}, on other records of the same versions. */
-    Image reopen(Function<RevisionPin, VersionReader> readers) {
+    public Image reopen(Function<RevisionPin, EngineVersionReader> readers) {
         return new Image(
                 pin,
                 readers.apply(pin),
@@ -172,9 +161,7 @@ public final class Image implements AutoCloseable {
     }
 
     private KeyValue load(KeyVersion version) {
-        if (values == null || !(version instanceof StoredVersion stored)) {
-            return reader.load(version);
-        }
+        StoredVersion stored = (StoredVersion) version;
         return readsValues
                 ? values.load(stored)
                 : KeyVersion.withValue(stored, Value.wrap(new byte[stored.valueSize()]));
@@ -205,8 +192,8 @@ public final class Image implements AutoCloseable {
     /**
      * Returns the versions and tombstones of the next revision, in the order of their watch events;
      * an empty list after the last. This walk starts at the compact revision and is independent of
-     * {@link #next}, which also returns the older versions that are still readable. For a store on
-     * disk, a large list reads each pair on demand, and only until this snapshot is closed.
+     * {@link #next}, which also returns the older versions that are still readable. A large list
+     * reads each pair on demand, and only until this snapshot is closed.
      */
     public List<KeyValue> nextRevision() {
         ChangeCursor cursor = changes();
@@ -249,16 +236,13 @@ public final class Image implements AutoCloseable {
      * False only if a transaction that bypassed {@link Rules} wrote the key again in the compact
      * revision.
      */
-    @SuppressWarnings("ReferenceEquality")
     private boolean isRetained(KeyVersion event) {
         if (event.modRevision() != compactRevision()) {
             return true;
         }
         KeyVersions history = reader.get(event.key());
         KeyVersion last = history == null ? null : history.at(event.modRevision());
-        return last instanceof StoredVersion stored
-                ? stored.id() == ((StoredVersion) event).id()
-                : last == event;
+        return last instanceof StoredVersion stored && stored.id() == ((StoredVersion) event).id();
     }
 
     /**

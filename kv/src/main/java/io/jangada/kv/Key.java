@@ -1,7 +1,5 @@
 package io.jangada.kv;
 
-import io.jangada.kv.internal.record.ApiAccess;
-
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -14,10 +12,6 @@ public final class Key implements Comparable<Key> {
 
     /** The key of zero bytes. */
     public static final Key EMPTY = new Key(new byte[0]);
-
-    static {
-        ApiAccess.install(new PackageAccess());
-    }
 
     private final byte[] bytes;
 
@@ -42,12 +36,12 @@ public final class Key implements Comparable<Key> {
     }
 
     /** Takes ownership of {@code bytes}, which nothing may modify afterwards. */
-    static Key wrap(byte[] bytes) {
+    public static Key wrap(byte[] bytes) {
         return new Key(bytes);
     }
 
     /** The bytes themselves, which the caller must not modify. */
-    byte[] array() {
+    public byte[] array() {
         return bytes;
     }
 

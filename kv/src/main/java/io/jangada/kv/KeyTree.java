@@ -1,6 +1,5 @@
 package io.jangada.kv;
 
-import io.jangada.kv.internal.mvcc.KeyCounter;
 import io.jangada.kv.internal.mvcc.KeyInterval;
 import io.jangada.kv.internal.mvcc.KeyVersion;
 import io.jangada.kv.internal.mvcc.KeyVersions;
@@ -15,7 +14,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
-import java.util.stream.StreamSupport;
 
 /**
  * Reads one level of a store's keys, in pages. Keys that are equal up to the first delimiter after
@@ -58,8 +56,7 @@ public final class KeyTree {
     }
 
     /**
-     * Lists and counts the first entries of the keys in {@code window}. A store on the heap visits
-     * every key that it counts.
+     * Lists and counts the first entries of the keys in {@code window}.
      *
      * @param revision 0 for the current one
      * @param limit the most entries; 0 for a full page
@@ -110,11 +107,7 @@ public final class KeyTree {
     }
 
     private static long count(RevisionView view, KeyInterval keys) {
-        KeyCounter counter = view.versions().counter(view.revision());
-        return counter != null
-                ? counter.count(keys)
-                : StreamSupport.stream(view.live(keys, Long.MAX_VALUE).spliterator(), false)
-                        .count();
+        return view.versions().counter(view.revision()).count(keys);
     }
 
     /**

@@ -1,5 +1,7 @@
 package io.jangada.kv;
 
+import io.jangada.kv.internal.mvcc.KeyVersion;
+
 /**
  * One version of a key.
  *
@@ -10,7 +12,7 @@ package io.jangada.kv;
  */
 public record KeyValue(
         Key key, long createRevision, long modRevision, long version, Value value, long lease)
-        implements Version {
+        implements KeyVersion {
 
     /** Returns the marker of a deletion, which holds only the key and the deleting revision. */
     public static KeyValue tombstone(Key key, long revision) {

@@ -57,12 +57,12 @@ public final class ResultBudget {
     }
 
     /**
-     * Lets a store {@linkplain Store#isOnDisk on disk} leave pairs there: once the result has more
-     * than {@code inlineBytes}, as {@link #bytesOf} counts them, the list being built and all later
-     * ones are {@link StoredPairs}, and the previous values of puts {@linkplain
-     * StoredPairs#isStored are read when they are used}. The caller must then {@linkplain
-     * StoredPairs#release release} the result, even if the budget is exceeded. This changes neither
-     * the contents of a result nor whether it exceeds the budget.
+     * Lets the store leave pairs on disk: once the result has more than {@code inlineBytes}, as
+     * {@link #bytesOf} counts them, the list being built and all later ones are {@link
+     * StoredPairs}, and the previous values of puts {@linkplain StoredPairs#isStored are read when
+     * they are used}. The caller must then {@linkplain StoredPairs#release release} the result,
+     * even if the budget is exceeded. This changes neither the contents of a result nor whether it
+     * exceeds the budget.
      *
      * @return this budget
      */

@@ -43,14 +43,6 @@ public record Span(Key key, Key end) {
         return end.isEmpty();
     }
 
-    /**
-     * @deprecated Use {@link #isSingleKey}.
-     */
-    @Deprecated
-    public boolean isOne() {
-        return isSingleKey();
-    }
-
     /** Whether this range has no upper bound. */
     public boolean isOpen() {
         return end.size() == 1 && end.at(0) == 0;

@@ -3,6 +3,7 @@ package io.jangada.kv;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.kv.engine.EngineException;
+import io.jangada.kv.engine.MemoryEngineDirectory;
 import io.jangada.kv.engine.NotCachedException;
 import io.jangada.kv.engine.StorageEngine;
 import io.jangada.kv.engine.WriteBatch;
@@ -10,15 +11,12 @@ import io.jangada.kv.internal.command.CommandExecutor;
 import io.jangada.kv.internal.command.QueryExecutor;
 import io.jangada.kv.internal.command.RevisionImporter;
 import io.jangada.kv.internal.disk.EngineVersionStorage;
-import io.jangada.kv.internal.heap.HeapStorage;
+import io.jangada.kv.internal.disk.OpenedStorage;
 import io.jangada.kv.internal.lease.LeaseTable;
-import io.jangada.kv.internal.lease.SortedLeases;
 import io.jangada.kv.internal.mvcc.RevisionPin;
 import io.jangada.kv.internal.mvcc.SizeAccounting;
 import io.jangada.kv.internal.mvcc.StoreHistory;
 import io.jangada.kv.internal.mvcc.StoreState;
-import io.jangada.kv.internal.mvcc.VersionStorage;
-import io.jangada.kv.internal.restore.OpenedStorage;
 
 import org.jspecify.annotations.Nullable;
 
@@ -28,30 +26,31 @@ import java.util.Iterator;
 import java.util.List;
 
 /**
- * The multi-version (MVCC) key-value store, on the heap or {@linkplain #open on a storage engine}.
- * Both give the same results. Only one thread, the writer, may call {@link #apply}, {@link
- * #commit}, {@link #collectGarbage} and {@link #snapshot}. Any thread may call the other methods.
+ * The multi-version (MVCC) key-value store on a storage engine. Only one thread, the writer, may
+ * call {@link #apply}, {@link #commit}, {@link #collectGarbage} and {@link #snapshot}. Any thread
+ * may call the other methods.
  *
  * <p>A reader pins the last {@link #revision() published} revision and reads only versions up to
  * it. A revision is published after its whole command, so readers see all of a transaction or none
  * of it.
  *
- * <p>A store on the heap never blocks. On an engine, a method that reads or writes keys may wait
- * for the disk, and throws {@link EngineException} if the engine fails. Once {@link #apply} has
- * thrown, reads and snapshots see the state before that command, and the store must be opened again
- * for the next.
+ * <p>A method that reads or writes keys may wait for the disk, and throws {@link EngineException}
+ * if the engine fails. Once {@link #apply} has thrown, reads and snapshots see the state before
+ * that command, and the store must be opened again for the next.
  */
 public final class Store {
+    /** The caches of a store whose engine is in memory anyway. */
+    public static final long MEMORY_CACHE_BYTES = 256 << 10;
 
-    private final VersionStorage storage;
+    private final EngineVersionStorage storage;
     private final LeaseTable leases;
     private final StoreHistory history;
     private final CommandExecutor commands;
     private final QueryExecutor queries;
 
-    /** An empty store on the heap. */
-    public Store() {
-        this(new OpenedStorage(new HeapStorage(), StoreState.EMPTY, SortedLeases.EMPTY));
+    /** Returns an empty store on a {@link MemoryEngineDirectory}, for tools and tests. */
+    public static Store inMemory() {
+        return open(new MemoryEngineDirectory().create(), MEMORY_CACHE_BYTES);
     }
 
     Store(OpenedStorage contents) {
@@ -98,7 +97,7 @@ public final class Store {
      *
      * @param ownerWrites writes to the table {@code METADATA}, whose keys must not be empty or
      *     start with a zero byte. The batch is not changed
-     * @throws IllegalStateException if the store is on the heap, or a command has thrown
+     * @throws IllegalStateException if a command has thrown
      */
     public void commit(WriteBatch ownerWrites) {
         commitBuffered(ownerWrites);
@@ -111,35 +110,30 @@ public final class Store {
      * engine is flushed, copied or read directly.
      */
     public void commitBuffered(WriteBatch ownerWrites) {
-        EngineVersionStorage.of(history).commitBuffered(commands.state(), ownerWrites);
+        storage.commitBuffered(commands.state(), ownerWrites);
     }
 
     /**
      * Gives the engine what {@link #commitBuffered} has held back. Only the writer may call this,
      * between commands.
      *
-     * @throws IllegalStateException if the store is on the heap, or a command has thrown
+     * @throws IllegalStateException if a command has thrown
      */
     public void writeCommits() {
-        EngineVersionStorage.of(history).writeCommits();
+        storage.writeCommits();
     }
 
-    RevisionImporter importer() {
+    public RevisionImporter importer() {
         return commands.importer();
     }
 
-    StoreHistory history() {
+    public StoreHistory history() {
         return history;
     }
 
-    /** Whether the store is on an engine, so that reading keys may wait for the disk. */
-    public boolean isOnDisk() {
-        return storage.isOnDisk();
-    }
-
-    /** The engine that holds this store; null if it is on the heap. */
-    public @Nullable StorageEngine engine() {
-        return storage instanceof EngineVersionStorage onEngine ? onEngine.engine() : null;
+    /** The engine that holds this store. */
+    public StorageEngine engine() {
+        return storage.engine();
     }
 
     /**
@@ -148,7 +142,7 @@ public final class Store {
      * never blocks or throws.
      */
     public @Nullable EngineException failure() {
-        return storage instanceof EngineVersionStorage onEngine ? onEngine.failure() : null;
+        return storage.failure();
     }
 
     /**
@@ -186,15 +180,15 @@ public final class Store {
      * writer may call this, between commands. With three steps for each change made, the space in
      * use follows {@link #bytes}.
      *
-     * <p>On an engine, this frees only what a {@linkplain #commit committed} compaction discards,
-     * and needs no commit itself. It also asks the engine to give freed space back to the file
-     * system, so call it now and then even if it has returned false.
+     * <p>This frees only what a {@linkplain #commit committed} compaction discards, and needs no
+     * commit itself. It also asks the engine to give freed space back to the file system, so call
+     * it now and then even if it has returned false.
      *
      * @param steps the maximum number of changes to visit
      * @return whether more can be freed now
      */
     public boolean collectGarbage(int steps) {
-        return storage.collectGarbage(history.compactRevision(), steps);
+        return storage.collectGarbage(steps);
     }
 
     /**
@@ -203,14 +197,6 @@ public final class Store {
      */
     public boolean hasGarbage() {
         return storage.isCollecting(history.compactRevision());
-    }
-
-    /**
-     * @deprecated Use {@link #collectGarbage}.
-     */
-    @Deprecated
-    public boolean tidy(int steps) {
-        return collectGarbage(steps);
     }
 
     /**
@@ -285,12 +271,21 @@ public final class Store {
     }
 
     /**
-     * Puts the events within each revision so far into key order, in constant time; later revisions
-     * keep their write order. Stores that were restored without their {@link EventOrder}s then
-     * agree with those that were not. Only the writer may call this, between commands.
+     * Returns the events of each revision in key order, until {@link #keepWriteOrder} is called.
+     * The choice is part of the next commit. Only the writer may call this, between commands.
      */
-    public void sortPastEventsByKey() {
-        history.sortPastEventsByKey();
+    public void sortEventsByKey() {
+        history.setKeyOrderUntil(Long.MAX_VALUE);
+    }
+
+    /** Ends {@link #sortEventsByKey}: later revisions keep the order in which they were written. */
+    public void keepWriteOrder() {
+        history.setKeyOrderUntil(Math.min(history.keyOrderUntil(), revision()));
+    }
+
+    /** Whether {@link #sortEventsByKey} is in effect. */
+    public boolean sortsEventsByKey() {
+        return history.keyOrderUntil() == Long.MAX_VALUE;
     }
 
     /**
@@ -307,17 +302,8 @@ public final class Store {
                 history.revision(),
                 isFull(),
                 leases.snapshot(),
-                !(storage instanceof EngineVersionStorage onEngine)
-                        || onEngine.hasGarbage(history.compactRevision()),
+                storage.hasGarbage(history.compactRevision()),
                 true);
-    }
-
-    /**
-     * @deprecated Use {@link #snapshot}.
-     */
-    @Deprecated
-    public Image image() {
-        return snapshot();
     }
 
     /** Returns the number of leases ever granted. */
@@ -365,20 +351,12 @@ public final class Store {
     }
 
     /**
-     * @deprecated Use {@link #leasedKeys(long)}.
-     */
-    @Deprecated
-    public List<Key> leased(long id) {
-        return leasedKeys(id);
-    }
-
-    /**
      * Returns the first key at or after {@code from} that is attached to a lease, or null if there
      * is none. Unlike {@link #leasedKeys(long)}, this copies nothing.
      */
     @SuppressWarnings("try")
     public @Nullable Key nextLeasedKey(long id, Key from) {
-        try (Pin ignored = isOnDisk() ? pin() : null) { // keeps a retired store open
+        try (Pin ignored = pin()) { // keeps a retired store open
             Iterator<Key> attached = leases.keys(id, from).iterator();
             return attached.hasNext() ? attached.next() : null;
         }

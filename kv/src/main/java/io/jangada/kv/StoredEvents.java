@@ -35,9 +35,7 @@ public final class StoredEvents implements AutoCloseable {
 
     /** Loads all events onto the heap. */
     public List<Event> load() {
-        if (events.loaded() == null) {
-            checkOpen();
-        }
+        checkOpen();
         return events.load();
     }
 

@@ -48,7 +48,9 @@ public final class StoredPairs extends AbstractList<KeyValue> implements AutoClo
     private final VersionReader reader;
     private final RevisionPin pin;
 
-    StoredPairs(VersionIndex versions, PairSizes sizes, VersionReader reader, RevisionPin pin) {
+    /** Takes over {@code pin}. */
+    public StoredPairs(
+            VersionIndex versions, PairSizes sizes, VersionReader reader, RevisionPin pin) {
         this.versions = versions;
         this.sizes = sizes;
         this.keysOnly = sizes.keysOnly();

@@ -42,11 +42,11 @@ public final class Value implements Comparable<Value> {
     }
 
     /** Takes ownership of {@code bytes}, which nothing may modify afterwards. */
-    static Value wrap(byte[] bytes) {
+    public static Value wrap(byte[] bytes) {
         return new Value(bytes);
     }
 
-    static Value wrap(ExternalValue content) {
+    public static Value wrap(ExternalValue content) {
         return new Value(content);
     }
 
@@ -56,7 +56,7 @@ public final class Value implements Comparable<Value> {
     }
 
     /** The bytes themselves, which the caller must not modify. */
-    byte[] array() {
+    public byte[] array() {
         return content instanceof byte[] bytes ? bytes : ((ExternalValue) content).read();
     }
 

@@ -82,14 +82,6 @@ public final class Watches {
     }
 
     /**
-     * @deprecated Use {@link #doWork}.
-     */
-    @Deprecated
-    public boolean turn() {
-        return doWork();
-    }
-
-    /**
      * Whether any watcher is synced. If not, calling {@link #doWork} every few hundred changes is
      * enough to release compacted versions.
      */

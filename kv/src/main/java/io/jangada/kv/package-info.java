@@ -1,6 +1,6 @@
 /**
- * The multi-version (MVCC) key-value store, on the heap or on a storage engine. It is
- * deterministic, knows nothing of replication, reads no clock and starts no thread.
+ * The multi-version (MVCC) key-value store on a storage engine. It is deterministic, knows nothing
+ * of replication, reads no clock and starts no thread.
  *
  * <p>The data types are {@link Key}, {@link Value}, {@link KeyValue} and {@link Span} (a key
  * range). Requests are the {@link Command}s and {@link Range}; {@link Rules} validates them, and
@@ -10,8 +10,7 @@
  *
  * <p>These types are facades. Behind them, {@code internal.command} executes requests and {@code
  * internal.watch} dispatches events, both over the interfaces of {@code internal.mvcc}. {@code
- * internal.disk} and {@code internal.heap} implement those, and only {@link Store} and {@link
- * Assembly} choose between the two.
+ * internal.disk} implements those.
  */
 @NullMarked
 package io.jangada.kv;

@@ -7,29 +7,18 @@ import io.jangada.kv.engine.WriteBatch;
 import io.jangada.kv.internal.mvcc.SizeAccounting;
 
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.List;
 
 /** Tests that restoring rejects snapshot contents that no store could have produced. */
-@ParameterizedClass
-@ValueSource(booleans = {false, true})
 class AssemblyTest {
 
-    @Parameter boolean onEngine;
-
     private Assembly start(long revision, long compacted) {
-        return onEngine
-                ? Assembly.onEngine(new ObservedEngine(), 1 << 20, revision, compacted, false)
-                : new Assembly(revision, compacted, false);
+        return new Assembly(new ObservedEngine(), 1 << 20, revision, compacted, false);
     }
 
     private void commitAndCollectGarbage(Store store) {
-        if (onEngine) {
-            store.commit(new WriteBatch());
-        }
+        store.commit(new WriteBatch());
         StoreFixtures.collectAllGarbage(store);
     }
 

@@ -21,7 +21,7 @@ import java.util.List;
 /** Tests compaction, garbage collection, and the pins that hold it back. */
 class CompactTest {
 
-    private final Store store = new Store();
+    private final Store store = Store.inMemory();
 
     @Test
     void emptyStoreCanBeCompactedAtZero() {

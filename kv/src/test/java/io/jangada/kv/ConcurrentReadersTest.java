@@ -31,7 +31,7 @@ class ConcurrentReadersTest {
 
     private static final int KEYS = 8;
 
-    private Store store = new Store();
+    private Store store = Store.inMemory();
     private long revisions = 60_000;
 
     @Test
@@ -76,7 +76,7 @@ class ConcurrentReadersTest {
             if (revision % 50 == 0) {
                 store.apply(new Compact(revision - 20), QUOTA);
             }
-            if (store.isOnDisk() && revision % 3 == 0) {
+            if (revision % 3 == 0) {
                 store.commit(new WriteBatch());
             }
             store.collectGarbage(7);

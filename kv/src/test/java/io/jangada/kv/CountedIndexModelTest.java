@@ -212,7 +212,7 @@ final class CountedIndexModelTest {
                     engine = new ObservedEngine();
                     store =
                             contents.restore(all ->
-                                    Assembly.onEngine(
+                                    new Assembly(
                                             engine,
                                             cacheBytes,
                                             all.revision(),

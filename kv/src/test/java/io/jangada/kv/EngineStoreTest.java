@@ -172,7 +172,7 @@ final class EngineStoreTest {
         apply(store, txn(DeleteRange.of(upperHalf), DeleteRange.of(Span.ALL)));
         assertThat(SnapshotContents.of(store).orders().getFirst().runs())
                 .containsExactly(new EventOrder.Run(1_000, 1_000), new EventOrder.Run(0, 1_000));
-        store.sortPastEventsByKey();
+        StoreFixtures.sortPastEventsByKey(store);
         assertThat(SnapshotContents.of(store).revisions().getLast().stream().map(KeyValue::key))
                 .hasSize(2_000)
                 .isSorted();
@@ -187,11 +187,11 @@ final class EngineStoreTest {
         SnapshotContents contents = SnapshotContents.of(store);
         ObservedEngine target = new ObservedEngine();
 
-        contents.restore(all -> Assembly.onEngine(target, CACHE_BYTES, all.revision(), -1, false));
+        contents.restore(all -> new Assembly(target, CACHE_BYTES, all.revision(), -1, false));
 
         assertThat(target.largestBatchBytes).isLessThan(CACHE_BYTES / 4);
         assertThat(SnapshotContents.of(Store.open(target, 0))).isEqualTo(contents);
-        assertThatThrownBy(() -> Assembly.onEngine(target, 0, 1, -1, false))
+        assertThatThrownBy(() -> new Assembly(target, 0, 1, -1, false))
                 .hasMessage("the engine holds a store already");
     }
 
@@ -243,7 +243,7 @@ final class EngineStoreTest {
             assertThatThrownBy(() -> store.commit(batch))
                     .isInstanceOf(IllegalArgumentException.class);
         }
-        assertThatThrownBy(() -> new Store().commit(new WriteBatch()))
+        assertThatThrownBy(() -> Store.inMemory().commit(new WriteBatch()))
                 .isInstanceOf(IllegalStateException.class);
         assertThatThrownBy(() -> Store.open(engine, -1))
                 .hasMessage("cacheBytes must not be negative, was -1");

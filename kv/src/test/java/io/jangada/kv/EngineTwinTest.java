@@ -29,8 +29,8 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
 /**
- * Holds a store on an engine against one on the heap, operation for operation, through commits,
- * garbage collection, crashes and restores.
+ * Holds a store against a twin that never crashes and has the default caches, operation for
+ * operation, through commits, garbage collection, crashes and restores.
  */
 final class EngineTwinTest {
 
@@ -40,13 +40,13 @@ final class EngineTwinTest {
     private static final long[] CACHE_BYTES = {0, 4_000, 20_000, 1 << 20};
 
     @Test
-    void engineMatchesHeap() {
+    void engineMatchesItsTwin() {
         run(0, 24);
     }
 
     @Test
     @Tag("long")
-    void engineMatchesHeapOnManySeeds() {
+    void engineMatchesItsTwinOnManySeeds() {
         run(24, Integer.getInteger("jangada.twinSeeds", Sampling.count(60, 400)));
     }
 
@@ -74,8 +74,8 @@ final class EngineTwinTest {
         private final List<Consumer<Store>> log = new ArrayList<>();
 
         private final List<Held> held = new ArrayList<>();
-        private SnapshotContents base = SnapshotContents.of(new Store());
-        private Store heap = new Store();
+        private SnapshotContents base = SnapshotContents.of(Store.inMemory());
+        private Store twin = Store.inMemory();
         private StorageEngine engine = directory.create();
         private Store disk;
 
@@ -97,12 +97,13 @@ final class EngineTwinTest {
             }
             closeHeld();
             commit();
-            collectAllGarbage(heap);
+            twin.commit(new WriteBatch());
+            collectAllGarbage(twin);
             collectAllGarbage(disk);
             for (int i = 0; i < 10; i++) {
                 compareReads(true);
             }
-            same(SnapshotContents.of(disk), SnapshotContents.of(heap), "last snapshot");
+            same(SnapshotContents.of(disk), SnapshotContents.of(twin), "last snapshot");
             closeHeld();
             checkNothingLeaks();
         }
@@ -117,7 +118,7 @@ final class EngineTwinTest {
             long quota = random.nextInt(12) > 0 ? QUOTA : 4_000 + random.nextInt(20_000);
             compareResults(command, true, (store, budget) -> store.apply(command, quota, budget));
             log.add(store -> store.apply(command, quota));
-            requests.around(heap.revision());
+            requests.around(twin.revision());
         }
 
         /** Operations that often write a key twice, and read it in between. */
@@ -144,7 +145,8 @@ final class EngineTwinTest {
             if (random.nextInt(3) == 0) {
                 commit();
             }
-            heap.collectGarbage(random.nextInt(4));
+            twin.commit(new WriteBatch());
+            twin.collectGarbage(random.nextInt(4));
             disk.collectGarbage(random.nextInt(8));
             switch (random.nextInt(60)) {
                 case 0, 1, 2, 3 -> {
@@ -153,12 +155,12 @@ final class EngineTwinTest {
                 case 4, 5, 6 -> crash();
                 case 7 -> restore();
                 case 8 -> {
-                    heap.sortPastEventsByKey();
-                    disk.sortPastEventsByKey();
-                    log.add(Store::sortPastEventsByKey);
+                    StoreFixtures.sortPastEventsByKey(twin);
+                    StoreFixtures.sortPastEventsByKey(disk);
+                    log.add(StoreFixtures::sortPastEventsByKey);
                 }
                 case 9, 10, 11, 12 ->
-                        same(SnapshotContents.of(disk), SnapshotContents.of(heap), "snapshot");
+                        same(SnapshotContents.of(disk), SnapshotContents.of(twin), "snapshot");
                 case 13, 14, 15, 16, 17, 18 -> compareEvents();
                 default -> {}
             }
@@ -186,22 +188,22 @@ final class EngineTwinTest {
             byte[] applied = engine.get(Table.METADATA, APPLIED_KEY);
             log.subList(applied == null ? 0 : ByteBuffer.wrap(applied).getInt(), log.size())
                     .clear();
-            heap = base.restoreOnHeap();
-            log.forEach(step -> step.accept(heap));
-            same(SnapshotContents.of(disk), SnapshotContents.of(heap), "snapshot after a crash");
+            twin = base.restoreInMemory();
+            log.forEach(step -> step.accept(twin));
+            same(SnapshotContents.of(disk), SnapshotContents.of(twin), "snapshot after a crash");
         }
 
         /** Restores each store from a snapshot of the other. */
         private void restore() {
             closeHeld();
-            SnapshotContents ofHeap = SnapshotContents.of(heap);
+            SnapshotContents ofTwin = SnapshotContents.of(twin);
             base = SnapshotContents.of(disk);
             log.clear();
-            heap = base.restoreOnHeap();
+            twin = base.restoreInMemory();
             engine = directory.create();
             disk =
-                    ofHeap.restore(all ->
-                            Assembly.onEngine(
+                    ofTwin.restore(all ->
+                            new Assembly(
                                     engine,
                                     cacheBytes,
                                     all.revision(),
@@ -212,18 +214,18 @@ final class EngineTwinTest {
         }
 
         private void compareState() {
-            same(disk.revision(), heap.revision(), "revision");
-            same(disk.compactRevision(), heap.compactRevision(), "compact revision");
-            same(disk.bytes(), heap.bytes(), "bytes");
-            same(disk.keys(), heap.keys(), "keys");
-            same(disk.isFull(), heap.isFull(), "alarm");
-            same(disk.leases(), heap.leases(), "leases");
-            same(disk.leaseGrants(), heap.leaseGrants(), "grants");
-            for (Lease lease : heap.leases()) {
+            same(disk.revision(), twin.revision(), "revision");
+            same(disk.compactRevision(), twin.compactRevision(), "compact revision");
+            same(disk.bytes(), twin.bytes(), "bytes");
+            same(disk.keys(), twin.keys(), "keys");
+            same(disk.isFull(), twin.isFull(), "alarm");
+            same(disk.leases(), twin.leases(), "leases");
+            same(disk.leaseGrants(), twin.leaseGrants(), "grants");
+            for (Lease lease : twin.leases()) {
                 long id = lease.id();
                 Key from = requests.put().key();
-                same(disk.leasedKeys(id), heap.leasedKeys(id), lease);
-                same(disk.nextLeasedKey(id, from), heap.nextLeasedKey(id, from), lease);
+                same(disk.leasedKeys(id), twin.leasedKeys(id), lease);
+                same(disk.nextLeasedKey(id, from), twin.nextLeasedKey(id, from), lease);
             }
             same(disk.failure(), null, "failure");
         }
@@ -255,7 +257,7 @@ final class EngineTwinTest {
             long keysMax = limit(8);
             long scannedMax = limitScans ? limit(10) : Long.MAX_VALUE;
             long payloadMax = limit(200);
-            ResultBudget ofHeap =
+            ResultBudget ofTwin =
                     new ResultBudget(bytesMax, keysMax, scannedMax).limitPayload(payloadMax);
             ResultBudget ofDisk =
                     new ResultBudget(bytesMax, keysMax, scannedMax).limitPayload(payloadMax);
@@ -274,14 +276,14 @@ final class EngineTwinTest {
                 ofDisk.limitSortedKeys(random.nextBoolean() ? 0 : random.nextInt(12))
                         .sortInPasses();
             }
-            Result expected = run.apply(heap, ofHeap);
+            Result expected = run.apply(twin, ofTwin);
             Result actual = run.apply(disk, ofDisk);
             if (request instanceof Command && ofDisk.isSortLimitExceeded()) {
                 StoredPairs.release(actual); // A command makes no passes to apply a limit.
                 return;
             }
-            same(ofDisk.isExceeded(), ofHeap.isExceeded(), request);
-            same(ofDisk.keys(), ofHeap.keys(), request);
+            same(ofDisk.isExceeded(), ofTwin.isExceeded(), request);
+            same(ofDisk.keys(), ofTwin.keys(), request);
             same(ResultBudget.bytesOf(actual), ResultBudget.bytesOf(expected), request);
             Held result =
                     new Held(
@@ -316,8 +318,8 @@ final class EngineTwinTest {
             long from =
                     Math.max(
                             1,
-                            Math.max(heap.compactRevision(), heap.revision() - random.nextInt(20)));
-            same(events(disk, from), events(heap, from), "events from " + from);
+                            Math.max(twin.compactRevision(), twin.revision() - random.nextInt(20)));
+            same(events(disk, from), events(twin, from), "events from " + from);
         }
 
         private static List<Event> events(Store store, long from) {
@@ -339,21 +341,21 @@ final class EngineTwinTest {
         private void hold() {
             if (random.nextInt(15) == 0) {
                 Pin ofDisk = disk.pin();
-                Pin ofHeap = heap.pin();
+                Pin ofTwin = twin.pin();
                 Runnable compare =
                         () -> {
                             Range range = requests.range();
-                            same(ofDisk.range(range), ofHeap.range(range), range);
+                            same(ofDisk.range(range), ofTwin.range(range), range);
                             same(
                                     ofDisk.page(range.span(), 3, 600, range.keysOnly()),
-                                    ofHeap.page(range.span(), 3, 600, range.keysOnly()),
+                                    ofTwin.page(range.span(), 3, 600, range.keysOnly()),
                                     range);
                         };
-                held.add(new Held(compare, () -> List.of(ofDisk, ofHeap).forEach(Pin::close)));
+                held.add(new Held(compare, () -> List.of(ofDisk, ofTwin).forEach(Pin::close)));
             }
             if (random.nextInt(30) == 0) {
                 Image image = disk.snapshot();
-                SnapshotContents expected = SnapshotContents.of(heap);
+                SnapshotContents expected = SnapshotContents.of(twin);
                 held.add(
                         new Held(
                                 () -> same(SnapshotContents.of(image), expected, "old snapshot"),

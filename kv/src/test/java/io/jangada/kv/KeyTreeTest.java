@@ -47,10 +47,8 @@ final class KeyTreeTest {
         return entries.stream().mapToLong(entry -> entry.liveBytes() + entry.historyBytes()).sum();
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void agreesWithRangesAndTheQuotaAtAnOlderRevision(boolean onHeap) {
-        store = onHeap ? new Store() : store;
+    @Test
+    void agreesWithRangesAndTheQuotaAtAnOlderRevision() {
         Random random = new Random(1);
         for (int round = 0; round < 10; round++) {
             long revision = store.revision();
@@ -74,9 +72,7 @@ final class KeyTreeTest {
                     Span.from(Key.of("a/b")));
             StoreFixtures.apply(store, new Compact(revision + 100));
             assertThat(tree(Span.ALL).usage(Span.ALL, revision, 0)).isNull();
-            if (!onHeap) {
-                store.commit(new WriteBatch());
-            }
+            store.commit(new WriteBatch());
             store.collectGarbage(300);
         }
     }
@@ -104,10 +100,8 @@ final class KeyTreeTest {
         assertThat(listed).isEqualTo(expected).isEqualTo(measured);
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void measuresOneLongHistoryInSteps(boolean onHeap) {
-        store = onHeap ? new Store() : store;
+    @Test
+    void measuresOneLongHistoryInSteps() {
         for (int i = 0; i < 3000; i++) {
             put("hot");
             StoreFixtures.apply(store, StoreFixtures.delete("hot"));

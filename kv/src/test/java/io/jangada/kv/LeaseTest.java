@@ -19,7 +19,7 @@ import java.util.List;
 /** Tests leases and the keys attached to them. */
 class LeaseTest {
 
-    private final Store store = new Store();
+    private final Store store = Store.inMemory();
 
     private static Put leased(String key, long lease) {
         return new Put(Key.of(key), Value.of("v"), lease, false, false, false);

@@ -27,7 +27,7 @@ class QuotaTest {
 
     private static final long PUT = 256 + 2;
 
-    private final Store store = new Store();
+    private final Store store = Store.inMemory();
 
     @Test
     void versionCostsItsBytesPlusOverhead() {
@@ -66,7 +66,7 @@ class QuotaTest {
     void rejectsPutThatWouldReachQuota() {
         assertThat(store.apply(put("a", "1"), PUT)).isEqualTo(Refusal.NO_SPACE);
         assertThat(store.isFull()).isTrue();
-        Store other = new Store();
+        Store other = Store.inMemory();
         assertThat(other.apply(put("a", "1"), PUT + 1)).isInstanceOf(Result.PutResult.class);
         assertThat(other.isFull()).isFalse();
     }
@@ -139,7 +139,7 @@ class QuotaTest {
                         List.of(put("a", "1")),
                         List.of(put("a", "1"), txn(put("b", "1"))));
         assertThat(store.apply(txn, 2 * PUT)).isEqualTo(Refusal.NO_SPACE);
-        assertThat(new Store().apply(txn, 2 * PUT + 1)).isInstanceOf(Result.TxnResult.class);
+        assertThat(Store.inMemory().apply(txn, 2 * PUT + 1)).isInstanceOf(Result.TxnResult.class);
     }
 
     @Test

@@ -23,7 +23,7 @@ import java.nio.ByteBuffer;
 /** Tests range reads: key ranges, revisions, limits, filters and sorting. */
 class RangeTest {
 
-    private final Store store = new Store();
+    private final Store store = Store.inMemory();
 
     @Test
     void emptyStoreIsAtRevisionOne() {

@@ -24,7 +24,7 @@ final class ResultBudgetTest {
     private static final long PAIR = 258;
 
     private static Store threeKeys() {
-        Store store = new Store();
+        Store store = Store.inMemory();
         List.of("a", "b", "c").forEach(key -> puts(store, key, "1"));
         return store;
     }
@@ -35,8 +35,8 @@ final class ResultBudgetTest {
         for (int seed = 0; seed < 60; seed++) {
             Random random = new Random(seed);
             RandomRequests requests = new RandomRequests(random);
-            Store full = new Store();
-            Store limited = new Store();
+            Store full = Store.inMemory();
+            Store limited = Store.inMemory();
             for (int i = 0; i < 200; i++) {
                 Command command = requests.unchecked();
                 ResultBudget budget =
@@ -141,7 +141,7 @@ final class ResultBudgetTest {
 
     @Test
     void sortedRangeWithLimitKeepsTiesInKeyOrderAcrossBatches() {
-        Store store = new Store();
+        Store store = Store.inMemory();
         Random random = new Random(1);
         for (int i = 0; i < 5000; i++) {
             puts(store, "k" + i, "v" + random.nextInt(500));

@@ -4,7 +4,6 @@ import io.jangada.kv.internal.mvcc.KeyVersion;
 import io.jangada.kv.internal.mvcc.KeyVersions;
 import io.jangada.kv.internal.mvcc.RevisionPin;
 import io.jangada.kv.internal.mvcc.VersionReader;
-import io.jangada.kv.internal.record.ApiAccess;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +16,7 @@ final class RetainedVersions {
     /** Every version of every key, deletions too, oldest first. */
     static List<KeyValue> versions(Store store) {
         List<KeyValue> versions = new ArrayList<>();
-        try (RevisionPin pin = ApiAccess.get().history(store).pin()) {
+        try (RevisionPin pin = store.history().pin()) {
             VersionReader reader = pin.view().versions();
             for (KeyVersions history : reader.in(Span.from(Key.EMPTY))) {
                 int first = versions.size();

@@ -2,6 +2,7 @@ package io.jangada.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.kv.engine.MemoryEngineDirectory;
 import io.jangada.kv.internal.mvcc.KeyVersion;
 
 import org.jspecify.annotations.Nullable;
@@ -90,7 +91,13 @@ record SnapshotContents(
         return assembly.end();
     }
 
-    Store restoreOnHeap() {
-        return restore(_ -> new Assembly(revision, compactRevision, full));
+    Store restoreInMemory() {
+        return restore(_ ->
+                new Assembly(
+                        new MemoryEngineDirectory().create(),
+                        Store.MEMORY_CACHE_BYTES,
+                        revision,
+                        compactRevision,
+                        full));
     }
 }

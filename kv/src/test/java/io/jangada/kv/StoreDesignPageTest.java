@@ -44,7 +44,7 @@ final class StoreDesignPageTest {
     }
 
     private static long bytesAfter(Command command) {
-        Store store = new Store();
+        Store store = Store.inMemory();
         Result _ = store.apply(command, Long.MAX_VALUE);
         return store.bytes();
     }

@@ -8,6 +8,7 @@ import io.jangada.kv.Result.DeleteResult;
 import io.jangada.kv.Result.PutResult;
 import io.jangada.kv.Result.RangeResult;
 import io.jangada.kv.Result.TxnResult;
+import io.jangada.kv.engine.MemoryEngineDirectory;
 
 import java.util.HashMap;
 import java.util.List;
@@ -119,5 +120,21 @@ public final class StoreFixtures {
         if (!surplus.isEmpty()) {
             throw new AssertionError("outlines without a pair, or the reverse: " + surplus);
         }
+    }
+
+    /** Starts a restore of the snapshot into a new engine in memory. */
+    static Assembly assemblyOf(Image image) {
+        return new Assembly(
+                new MemoryEngineDirectory().create(),
+                Store.MEMORY_CACHE_BYTES,
+                image.revision(),
+                image.compactRevision(),
+                image.isFull());
+    }
+
+    /** Does what the raise to cluster version 2 does to the events so far. */
+    public static void sortPastEventsByKey(Store store) {
+        store.sortEventsByKey();
+        store.keepWriteOrder();
     }
 }

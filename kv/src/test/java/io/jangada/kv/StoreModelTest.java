@@ -36,7 +36,7 @@ class StoreModelTest {
         private final int seed;
         private final Random random;
         private final RandomRequests requests;
-        private final Store store = new Store();
+        private final Store store = Store.inMemory();
         private final ReferenceStore reference = new ReferenceStore();
         private final List<Pin> pins = new ArrayList<>();
 

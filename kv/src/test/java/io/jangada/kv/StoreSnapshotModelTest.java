@@ -33,8 +33,8 @@ class StoreSnapshotModelTest {
         private final int seed;
         private final Random random;
         private final RandomRequests requests;
-        private final Store store = new Store();
-        private final Store twin = new Store();
+        private final Store store = Store.inMemory();
+        private final Store twin = Store.inMemory();
 
         Scenario(int seed) {
             this.seed = seed;
@@ -94,8 +94,7 @@ class StoreSnapshotModelTest {
                     next = image.next();
                 }
                 assertSame(versions, StoreSnapshotTest.remainingVersions(same), "snapshot");
-                Assembly assembly =
-                        new Assembly(image.revision(), image.compactRevision(), image.isFull());
+                Assembly assembly = StoreFixtures.assemblyOf(image);
                 assembly.leaseKeeper(image.leaseKeeper());
                 assembly.leaseGrants(image.leaseGrants());
                 image.leases().forEach(assembly::add);

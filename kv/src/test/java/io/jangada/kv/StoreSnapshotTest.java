@@ -23,7 +23,7 @@ import java.util.concurrent.Future;
 /** Tests what a snapshot of the store contains, and how long it pins versions. */
 class StoreSnapshotTest {
 
-    private final Store store = new Store();
+    private final Store store = Store.inMemory();
 
     static List<KeyValue> remainingVersions(Image image) {
         List<KeyValue> versions = new ArrayList<>();
@@ -43,8 +43,7 @@ class StoreSnapshotTest {
 
     static Store copyOf(Store store) {
         try (Image image = store.snapshot()) {
-            Assembly assembly =
-                    new Assembly(image.revision(), image.compactRevision(), image.isFull());
+            Assembly assembly = StoreFixtures.assemblyOf(image);
             remainingVersions(image).forEach(assembly::add);
             return assembly.end();
         }
@@ -207,7 +206,7 @@ class StoreSnapshotTest {
     }
 
     private static long walk(Image image) {
-        Assembly assembly = new Assembly(image.revision(), image.compactRevision(), image.isFull());
+        Assembly assembly = StoreFixtures.assemblyOf(image);
         try (image) {
             remainingVersions(image).forEach(assembly::add);
         }

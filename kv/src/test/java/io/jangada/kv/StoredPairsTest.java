@@ -32,11 +32,11 @@ final class StoredPairsTest {
 
     private final ObservedEngine engine = new ObservedEngine();
     private final Store disk = Store.open(engine, 256 << 10);
-    private final Store heap = new Store();
+    private final Store unstreamed = Store.inMemory();
 
     private void fill(int puts) {
         Random random = new Random(1);
-        List<Store> both = List.of(heap, disk);
+        List<Store> both = List.of(unstreamed, disk);
         both.forEach(store -> apply(store, new LeaseGrant(-7, 10)));
         for (int i = 0; i < puts; i++) {
             Key key = Key.of("k" + random.nextInt(2 * puts));
@@ -54,7 +54,7 @@ final class StoredPairsTest {
     @Test
     void answersSizesAndNumbersWithoutTheEngine() {
         fill(200);
-        List<KeyValue> expected = ((RangeResult) heap.range(ALL)).kvs();
+        List<KeyValue> expected = ((RangeResult) unstreamed.range(ALL)).kvs();
         Result result = disk.range(ALL, streaming());
         engine.calls.clear();
 
@@ -73,7 +73,8 @@ final class StoredPairsTest {
                                     pairs.lease(i)))
                     .isEqualTo(pair);
         }
-        assertThat(ResultBudget.bytesOf(result)).isEqualTo(ResultBudget.bytesOf(heap.range(ALL)));
+        assertThat(ResultBudget.bytesOf(result))
+                .isEqualTo(ResultBudget.bytesOf(unstreamed.range(ALL)));
         assertThat(engine.calls).isEmpty();
         assertThat(expected.equals(pairs)).isTrue();
     }
@@ -103,7 +104,7 @@ final class StoredPairsTest {
         collectAllGarbage(disk);
 
         assertThat(deleted).isInstanceOf(StoredPairs.class);
-        assertThat(result).isEqualTo(apply(heap, txn));
+        assertThat(result).isEqualTo(apply(unstreamed, txn));
         StoredPairs.release(result);
         assertThatThrownBy(deleted::getFirst).isInstanceOf(IllegalStateException.class);
         collectAllGarbage(disk);
@@ -122,7 +123,7 @@ final class StoredPairsTest {
     void filteredRangeIsScannedAgainInConstantMemory() {
         fill(600);
         Range range = ALL.filter(new Range.Filter(100, 0, 0, 550));
-        List<KeyValue> expected = ((RangeResult) heap.range(range)).kvs();
+        List<KeyValue> expected = ((RangeResult) unstreamed.range(range)).kvs();
         StoredPairs pairs = pairsOf(disk.range(range, rescanning()));
         apply(disk, DeleteRange.of(Span.ALL));
         apply(disk, new Compact(disk.revision()));
@@ -147,7 +148,7 @@ final class StoredPairsTest {
         TxnResult result = (TxnResult) disk.txn(twice, rescanning().keepKeysWhile(grants::add));
         engine.calls.clear();
 
-        assertThat(result.results().getFirst()).isEqualTo(heap.range(ALL.withKeysOnly()));
+        assertThat(result.results().getFirst()).isEqualTo(unstreamed.range(ALL.withKeysOnly()));
         assertThat(engine.calls).isEmpty();
         assertThat(pairsOf(result.results().getFirst()).heapBytes()).isLessThan(grants.getLast());
         assertThat(pairsOf(result.results().getLast()).scanBytes()).isPositive();
@@ -156,13 +157,13 @@ final class StoredPairsTest {
     @Test
     void listThatOutgrowsItsGrantIsScannedAgain() {
         fill(200);
-        List.of(heap, disk)
+        List.of(unstreamed, disk)
                 .forEach(store -> apply(store, StoreFixtures.put("k3" + "0".repeat(10_000), "")));
         Result result =
                 disk.range(ALL.withKeysOnly(), streaming().keepKeysWhile(bytes -> bytes < 200_000));
 
         assertThat(pairsOf(result).heapBytes()).isLessThan(1_000);
-        assertThat(result).isEqualTo(heap.range(ALL.withKeysOnly()));
+        assertThat(result).isEqualTo(unstreamed.range(ALL.withKeysOnly()));
     }
 
     @Test
@@ -183,7 +184,7 @@ final class StoredPairsTest {
         assertThat(pairsOf(result.results().get(2)).scanBytes()).isPositive();
         assertThat(((StoredPairs) ((DeleteResult) result.results().get(5)).prevs()).scanBytes())
                 .isPositive();
-        assertThat(result).isEqualTo(apply(heap, txn));
+        assertThat(result).isEqualTo(apply(unstreamed, txn));
     }
 
     @Test
@@ -217,7 +218,7 @@ final class StoredPairsTest {
         ResultBudget tooSmall = rescanning().limitSortedKeys(9);
         Txn txn = txn(sorted, ALL, sorted);
 
-        assertThat(disk.txn(txn, enough)).isEqualTo(heap.txn(txn));
+        assertThat(disk.txn(txn, enough)).isEqualTo(unstreamed.txn(txn));
         disk.txn(txn, tooSmall);
         assertThat(enough.isExceeded()).isFalse();
         assertThat(tooSmall.isExceeded() && tooSmall.isSortLimitExceeded()).isTrue();
@@ -229,13 +230,13 @@ final class StoredPairsTest {
 
     @ParameterizedTest
     @EnumSource
-    void sortsInPassesAsTheHeapDoes(Range.Target target) {
+    void sortsInPassesAsAWholeListIsSorted(Range.Target target) {
         fill(150);
         for (Range.Order order : List.of(Range.Order.ASCENDING, Range.Order.DESCENDING)) {
             for (int limit : new int[] {0, 85}) {
                 Range range = ALL.sort(new Range.Sort(order, target)).limit(limit);
                 Result result = disk.range(range, inPasses(80).rescanAbove(0));
-                Result expected = heap.range(range);
+                Result expected = unstreamed.range(range);
                 assertThat(pairsOf(result).scanBytes()).isPositive();
                 assertThat(result).as("%s", range).isEqualTo(expected);
                 assertThat(ResultBudget.bytesOf(result)).isEqualTo(ResultBudget.bytesOf(expected));
@@ -269,13 +270,15 @@ final class StoredPairsTest {
     /** There are more candidates than one batch of the sort, and more than its memory holds. */
     @ParameterizedTest
     @EnumSource
-    void sortsManyPairsAsTheHeapDoes(Range.Target target) {
+    void sortsManyPairsAsAWholeListIsSorted(Range.Target target) {
         fill(1_600);
         for (Range.Order order : List.of(Range.Order.ASCENDING, Range.Order.DESCENDING)) {
             for (int limit : new int[] {0, 40}) {
                 Range range = ALL.sort(new Range.Sort(order, target)).limit(limit);
                 ResultBudget budget = limit == 0 ? streaming() : ResultBudget.unlimited();
-                assertThat(disk.range(range, budget)).as("%s", range).isEqualTo(heap.range(range));
+                assertThat(disk.range(range, budget))
+                        .as("%s", range)
+                        .isEqualTo(unstreamed.range(range));
             }
         }
     }

@@ -27,7 +27,7 @@ import java.util.List;
 /** Tests transactions: compares, nesting, revisions and rejections. */
 class TxnTest {
 
-    private final Store store = new Store();
+    private final Store store = Store.inMemory();
 
     @Test
     void successBranchNeedsAllComparesTrue() {

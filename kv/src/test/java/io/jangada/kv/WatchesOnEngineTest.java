@@ -291,7 +291,7 @@ final class WatchesOnEngineTest {
     private Store copyToEngine(Store from) {
         return SnapshotContents.of(from)
                 .restore(image ->
-                        Assembly.onEngine(
+                        new Assembly(
                                 newEngine(),
                                 0,
                                 image.revision(),
@@ -300,16 +300,16 @@ final class WatchesOnEngineTest {
     }
 
     /**
-     * A reference watcher on the heap always keeps up. The others are on a store that starts on the
-     * heap, moves to an engine and is restored, whose reads fail now and then.
+     * A reference watcher on a store of its own always keeps up. The others are on a store that
+     * moves to another engine and is restored, whose reads fail now and then.
      */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4})
-    void givesTheEventsOfTheHeapStoreThroughPausesSwapsAndFailures(long seed) {
+    void givesTheEventsOfTheReferenceThroughPausesSwapsAndFailures(long seed) {
         Random random = new Random(seed);
-        Store reference = new Store();
+        Store reference = Store.inMemory();
         Watches referenceWatches = new Watches(() -> reference);
-        store = new Store();
+        store = Store.inMemory();
         List<Recorder> expected = new ArrayList<>();
         List<Recorder> actual = new ArrayList<>();
         for (int step = 0; step < 120; step++) {
@@ -419,7 +419,7 @@ final class WatchesOnEngineTest {
         }
         apply(store, txn(puts));
         dispatchAll();
-        store.sortPastEventsByKey();
+        StoreFixtures.sortPastEventsByKey(store);
 
         List<Event> written = recorder.large.getFirst().load();
         List<Event> sorted =

@@ -9,12 +9,10 @@ import static io.jangada.kv.StoreFixtures.txn;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.kv.engine.MemoryEngineDirectory;
 import io.jangada.kv.engine.WriteBatch;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -23,23 +21,14 @@ import java.util.List;
 import java.util.Random;
 
 /** Tests that every watcher receives each of its events exactly once, in order. */
-@ParameterizedClass(name = "on disk: {0}")
-@ValueSource(booleans = {false, true})
 final class WatchesTest {
-    private final boolean onDisk;
-    private Store store;
-    private final Watches watches;
+    private Store store = Store.inMemory();
+    private final Watches watches = new Watches(() -> store);
 
-    WatchesTest(boolean onDisk) {
-        this.onDisk = onDisk;
-        store = onDisk ? Store.open(new MemoryEngineDirectory().create(), 1 << 20) : new Store();
-        watches = new Watches(() -> store);
-    }
-
-    /** A store on disk collects only what a committed compaction has discarded. */
+    /** A store collects only what a committed compaction has discarded. */
     private Result apply(Store target, Command command) {
         Result result = StoreFixtures.apply(target, command);
-        if (onDisk && command instanceof Compact) {
+        if (command instanceof Compact) {
             target.commit(new WriteBatch());
         }
         return result;
@@ -343,16 +332,7 @@ final class WatchesTest {
 
     private Store restoredCopy(Store from) {
         try (Image image = from.snapshot()) {
-            Assembly assembly =
-                    onDisk
-                            ? Assembly.onEngine(
-                                    new MemoryEngineDirectory().create(),
-                                    1 << 20,
-                                    image.revision(),
-                                    image.compactRevision(),
-                                    image.isFull())
-                            : new Assembly(
-                                    image.revision(), image.compactRevision(), image.isFull());
+            Assembly assembly = StoreFixtures.assemblyOf(image);
             for (KeyValue kv = image.next(); kv != null; kv = image.next()) {
                 assembly.add(kv);
             }
@@ -362,7 +342,7 @@ final class WatchesTest {
 
     @Test
     void deliversAllEventsWithConcurrentWriter() throws Exception {
-        int puts = onDisk ? 10_000 : 100_000;
+        int puts = 10_000;
         RecordingListener listener = new RecordingListener(Span.prefix(Key.of("k")), 2);
         Thread writer =
                 Thread.ofPlatform()
@@ -396,7 +376,7 @@ final class WatchesTest {
         List<RecordingListener> listeners = new ArrayList<>();
         List<Long> begins = new ArrayList<>();
         RecordingListener witness = new RecordingListener(Span.ALL, 2);
-        for (int step = 0; step < (onDisk ? 1000 : 3000); step++) {
+        for (int step = 0; step < 1000; step++) {
             switch (random.nextInt(12)) {
                 case 0 -> {
                     long from = Math.max(1, store.revision() + 1 - random.nextInt(50));

@@ -22,7 +22,7 @@ import java.util.List;
 /** Tests {@link Put} and {@link DeleteRange}. */
 class WriteTest {
 
-    private final Store store = new Store();
+    private final Store store = Store.inMemory();
 
     @Test
     void eachWriteAdvancesRevisionByOne() {

@@ -3,9 +3,12 @@ package io.jangada.micrometer;
 import io.jangada.node.Config;
 import io.jangada.node.LocalNetwork;
 import io.jangada.node.Node;
+import io.jangada.node.NodeRuntime;
 import io.jangada.node.Outcome;
 import io.jangada.node.StreamingStateMachine;
 import io.jangada.node.VersionSupport;
+import io.jangada.node.boot.BootGuard;
+import io.jangada.node.internal.thread.PartScheduler;
 import io.jangada.node.session.ResultCodec;
 import io.jangada.node.storage.FileDisk;
 import io.jangada.node.storage.Identity;
@@ -84,20 +87,23 @@ final class TestMembers implements AutoCloseable {
 
     Node<Bytes> start(long id, Members members) throws IOException {
         ServerId self = new ServerId(id);
-        Opening storage =
-                Recovery.open(
-                        FileDisk.open(root.resolve("member-" + id)),
-                        Identity.expected(1, self, id, "test"),
-                        members.all().size() == 1,
-                        LIMITS);
+        Opening.Recovered storage =
+                (Opening.Recovered)
+                        Recovery.open(
+                                FileDisk.open(root.resolve("member-" + id)),
+                                Identity.expected(1, self, id, "test"),
+                                members.all().size() == 1,
+                                LIMITS);
+        PartScheduler scheduler = System::nanoTime;
         Node<Bytes> node =
-                Node.start(
+                NodeRuntime.start(
                         Config.of(self, members, Settings.of(20, 200))
                                 .withRequestTimeout(Duration.ofSeconds(60).toNanos()),
-                        (Opening.Recovered) storage,
+                        storage,
+                        BootGuard.open(storage, scheduler.newChance(), scheduler),
                         new Register(),
                         network.transport(self),
-                        System::nanoTime,
+                        scheduler,
                         (_, _) -> {},
                         _ -> "",
                         VersionSupport.of("test", 2));

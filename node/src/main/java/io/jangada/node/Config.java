@@ -137,14 +137,6 @@ public record Config(
         return with(requestTimeout, bytes, snapshots, priority);
     }
 
-    /**
-     * @deprecated Use {@link #withFlightRecorder}.
-     */
-    @Deprecated
-    public Config withBlackBox(int bytes) {
-        return withFlightRecorder(bytes);
-    }
-
     /** Returns a copy with the given initial configuration. */
     public Config withMembers(Members initial) {
         return with(initial, proposalBytesMax, commandBytesMax);

@@ -71,16 +71,6 @@ public interface DurableStateMachine<R> extends StateMachine<R> {
     long durableIndex();
 
     /**
-     * Whether the state is on disk yet. While this is false, the member treats the machine like any
-     * other {@link StateMachine}. It may change from false to true, but not back, for a machine
-     * that moves its state from memory to disk. {@link #commit} is called only while it is true,
-     * and until the first commit {@link #open} must return {@link Position#NONE}.
-     */
-    default boolean isDurable() {
-        return true;
-    }
-
-    /**
      * Whether the machine lacks the disk space for more commands. The member then acts as if its
      * log were full: it rejects proposals with {@link Reason#NO_SPACE} and hands over leadership.
      * It also takes no snapshot for a follower, and does not flush when it closes. Committed
@@ -173,9 +163,6 @@ public interface DurableStateMachine<R> extends StateMachine<R> {
      * of the next {@link #commit}. The member needs it to rebuild its sessions after a restart,
      * because it does not apply that command again. Without it, a retry of such a command gets
      * {@link SessionOutcome.ResponseUnavailable} from this member.
-     *
-     * <p>This is also called before the machine is {@linkplain #isDurable durable}, as its first
-     * commit covers those commands too.
      */
     default void saveResult(long index, Bytes result) {}
 

@@ -43,7 +43,7 @@ public final class FollowerStatus {
     /**
      * Returns the index that the follower last reported as applied. The leader asks once per
      * heartbeat interval while the follower has entries to apply. It is empty until the follower
-     * has reported on its current connection, and for one that runs release 0.5.0 or older.
+     * has reported on its current connection.
      */
     public OptionalLong appliedIndex() {
         return appliedIndex < 0 ? OptionalLong.empty() : OptionalLong.of(appliedIndex);

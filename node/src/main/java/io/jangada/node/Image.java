@@ -57,12 +57,4 @@ public interface Image extends AutoCloseable {
     static Image withHeader(Bytes header, Image body) {
         return PrefixedImage.withHeader(header, body);
     }
-
-    /**
-     * @deprecated Use {@link #withHeader}.
-     */
-    @Deprecated
-    static Image behind(Bytes head, Image rest) {
-        return withHeader(head, rest);
-    }
 }

@@ -73,12 +73,4 @@ public interface Loader {
     static Loader withHeader(Consumer<Bytes> header, Loader body) {
         return new HeaderSplitter(bytes -> header.accept(bytes.readAll()), () -> body);
     }
-
-    /**
-     * @deprecated Use {@link #withHeader}.
-     */
-    @Deprecated
-    static Loader behind(Consumer<Bytes> head, Loader rest) {
-        return withHeader(head, rest);
-    }
 }

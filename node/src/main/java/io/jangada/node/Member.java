@@ -1,5 +1,6 @@
 package io.jangada.node;
 
+import io.jangada.node.boot.BootGuard;
 import io.jangada.node.internal.apply.Applier;
 import io.jangada.node.internal.apply.DurableMachineAdapter;
 import io.jangada.node.internal.apply.IndexWaiters;
@@ -43,7 +44,6 @@ import io.jangada.node.storage.ScrubPolicy;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Members;
 import io.jangada.raft.Probes;
-import io.jangada.raft.Raft;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Standing;
 import io.jangada.raft.Status;
@@ -120,106 +120,16 @@ public final class Member<R> {
     private final SessionProposer<R> sessions;
 
     /**
-     * Assembles the member that {@link Node} and the simulator run: with fast failover, the rules
-     * of {@link Raft#withShortcuts} and {@link ScrubPolicy#DEFAULT}. Its applier wakes the driver
-     * only if the driver waits, so {@link #status} may show an applied index that is one tick old.
+     * Assembles a member. Its applier wakes the driver only if the driver waits, so {@link #status}
+     * may show an applied index that is one tick old. It does not start {@code transport}; the
+     * caller does that with {@link #receiver}.
      *
-     * <p>It does not start {@code transport}; the caller does that with {@link #receiver}.
-     */
-    public static <R> Member<R> assemble(
-            Config config,
-            Opening.Recovered storage,
-            StateMachine<R> machine,
-            Transport transport,
-            Clock clock,
-            Chance chance,
-            Stop stop,
-            Wakes wakes,
-            Instruments instruments,
-            VersionSupport versions) {
-        return assemble(
-                config,
-                storage,
-                machine,
-                transport,
-                clock,
-                chance,
-                stop,
-                wakes,
-                instruments,
-                versions,
-                null);
-    }
-
-    static <R> Member<R> assemble(
-            Config config,
-            Opening.Recovered storage,
-            StateMachine<R> machine,
-            Transport transport,
-            Clock clock,
-            Chance chance,
-            Stop stop,
-            Wakes wakes,
-            Instruments instruments,
-            VersionSupport versions,
-            @Nullable HostBudget hostBudget) {
-        Member<R> member =
-                new Member<>(
-                        config,
-                        storage,
-                        machine,
-                        transport,
-                        clock,
-                        chance,
-                        stop,
-                        wakes,
-                        instruments,
-                        versions,
-                        true,
-                        hostBudget);
-        member.inbox.stopRoutineWakes();
-        member.setScrubPolicy(ScrubPolicy.DEFAULT);
-        return member;
-    }
-
-    /**
-     * Creates a bare member, which has nothing of what {@link #assemble} turns on. It does not
-     * start {@code transport}; the caller does that with {@link #receiver}.
+     * @param hostBudget what the member shares with the others of its host, or null if it is alone
      */
     public Member(
             Config config,
             Opening.Recovered storage,
-            StateMachine<R> machine,
-            Transport transport,
-            Clock clock,
-            Chance chance,
-            Stop stop,
-            Wakes wakes,
-            Instruments instruments) {
-        this(
-                config,
-                storage,
-                machine,
-                transport,
-                clock,
-                chance,
-                stop,
-                wakes,
-                instruments,
-                VersionSupport.DEFAULT,
-                false);
-    }
-
-    /**
-     * Creates a bare member that supports and allows the given cluster versions.
-     *
-     * @param shortcuts whether the member follows the rules of {@link Raft#withShortcuts}, and
-     *     replaces a leader early whose connections have closed. {@link #assemble} passes true, and
-     *     the other constructor false. The members of a cluster may differ in this
-     */
-    public Member(
-            Config config,
-            Opening.Recovered storage,
+            BootGuard guard,
             StateMachine<R> machine,
             Transport transport,
             Clock clock,
@@ -228,34 +138,6 @@ public final class Member<R> {
             Wakes wakes,
             Instruments instruments,
             VersionSupport versions,
-            boolean shortcuts) {
-        this(
-                config,
-                storage,
-                machine,
-                transport,
-                clock,
-                chance,
-                stop,
-                wakes,
-                instruments,
-                versions,
-                shortcuts,
-                null);
-    }
-
-    Member(
-            Config config,
-            Opening.Recovered storage,
-            StateMachine<R> machine,
-            Transport transport,
-            Clock clock,
-            Chance chance,
-            Stop stop,
-            Wakes wakes,
-            Instruments instruments,
-            VersionSupport versions,
-            boolean shortcuts,
             @Nullable HostBudget hostBudget) {
         NodeState state = new NodeState(versions, config.snapshots());
         MemberBudget budget = new MemberBudget(hostBudget);
@@ -272,6 +154,7 @@ public final class Member<R> {
                         config.core().electionTimeoutMin() / 1_000_000,
                         wakes.driver(),
                         budget.unwritten);
+        inbox.publishGuard(guard);
         inbox.publishVersions(versions, state::clusterVersion);
         this.proposals =
                 new PendingProposals<>(
@@ -327,7 +210,6 @@ public final class Member<R> {
                 new MemberContext<>(
                         config,
                         boot,
-                        shortcuts,
                         clock,
                         journal,
                         transport,
@@ -351,8 +233,7 @@ public final class Member<R> {
         this.metrics = new NodeMetrics(driver, context, queries);
         this.startupGate = new StartupGate(driver.versions().settled());
         this.readiness =
-                new ReadinessRules(
-                        driver, startupGate, transport.bootGuard(), this::stats, context.inbox());
+                new ReadinessRules(driver, startupGate, guard, this::stats, context.inbox());
         this.catchUp =
                 new CatchUpWorker(
                         driver,
@@ -362,6 +243,7 @@ public final class Member<R> {
                         budget.idle.hintPauseNanos());
         this.sessions = new SessionProposer<>(this, applier.entries().sessions().hasCodec());
         budget.open();
+        journal.setScrubPolicy(ScrubPolicy.DEFAULT);
     }
 
     private static <R> StateMachine<R> adapt(
@@ -648,14 +530,6 @@ public final class Member<R> {
                 .submit(clock.now() + config.requestTimeout(), toNanos(captureTimeout));
     }
 
-    /**
-     * @deprecated Use {@link #snapshot}.
-     */
-    @Deprecated
-    public CompletableFuture<ImageOutcome> image() {
-        return snapshot();
-    }
-
     /** See {@link Node#changeMembers}. */
     public CompletableFuture<ChangeOutcome> changeMembers(Members expected, Members next) {
         CompletableFuture<ChangeOutcome> done = new CompletableFuture<>();
@@ -695,14 +569,6 @@ public final class Member<R> {
             done.complete(new TransferOutcome.Failed(Reason.STOPPED));
         }
         return done;
-    }
-
-    /**
-     * @deprecated Use {@link #transferLeadership}.
-     */
-    @Deprecated
-    public CompletableFuture<TransferOutcome> transfer(@Nullable ServerId to) {
-        return transferLeadership(to);
     }
 
     /** Reports that a part has failed; the driver then stops the whole member. */
@@ -767,14 +633,6 @@ public final class Member<R> {
     }
 
     /**
-     * @deprecated Use {@link #snapshotWorker}.
-     */
-    @Deprecated
-    public Part images() {
-        return snapshotWorker();
-    }
-
-    /**
      * Returns the part that makes the first read after a start, and then notes the commit index on
      * disk. Run it when its {@link Part#patience} says so, and after the driver has called {@code
      * wake}. A member works without it, but then catches up only with the application's first read.
@@ -787,14 +645,6 @@ public final class Member<R> {
     /** Returns the part that writes the flight recorder's buffered records to its file. */
     public Part flightRecorder() {
         return driver.recorder();
-    }
-
-    /**
-     * @deprecated Use {@link #flightRecorder}.
-     */
-    @Deprecated
-    public Part box() {
-        return flightRecorder();
     }
 
     /** See {@link Node#status}. */
@@ -829,28 +679,12 @@ public final class Member<R> {
         return driver.isStopped();
     }
 
-    /**
-     * @deprecated Use {@link #isStopped}.
-     */
-    @Deprecated
-    public boolean isLatched() {
-        return isStopped();
-    }
-
     /** See {@link Node#isDiskFull}. */
     public boolean isDiskFull() {
         return context.isDiskFull();
     }
 
-    /**
-     * @deprecated Use {@link #isDiskFull}.
-     */
-    @Deprecated
-    public boolean spaceShort() {
-        return isDiskFull();
-    }
-
-    /** See {@link Node#setScrubPolicy}. A bare member scrubs only once this is called. */
+    /** See {@link Node#setScrubPolicy}. */
     public void setScrubPolicy(ScrubPolicy policy) {
         journal.setScrubPolicy(Objects.requireNonNull(policy, "policy"));
     }
@@ -893,14 +727,6 @@ public final class Member<R> {
                 journal.queuedBytes(),
                 journal.recentBytes(),
                 applier.entries().trackedBoots());
-    }
-
-    /**
-     * @deprecated Use {@link #queueDepths}.
-     */
-    @Deprecated
-    public Fill fill() {
-        return queueDepths();
     }
 
     /**

@@ -118,15 +118,6 @@ public final class Seed {
         }
     }
 
-    /**
-     * @deprecated Use {@link #bootstrap}.
-     */
-    @Deprecated
-    public static void sow(Disk disk, Identity identity, Members members, Image state)
-            throws IOException {
-        bootstrap(disk, identity, members, state);
-    }
-
     /** Writes the first snapshot. It uses only the snapshot files of the storage, not its log. */
     private static final class InitialSnapshotWriter implements Journal.Listener {
         private final Snapshots files;

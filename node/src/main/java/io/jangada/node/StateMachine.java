@@ -40,13 +40,6 @@ import org.jspecify.annotations.Nullable;
  * tries again after a pause. An exception from any other method stops the member; see {@link
  * Stop#fatal}.
  *
- * <h2>Deprecated method names</h2>
- *
- * <p>{@link #image}, {@link #imageBytes} and {@link #loader} are the deprecated names of {@link
- * #snapshot}, {@link #snapshotBytes} and {@link #restorer}. Override one method of each pair; a
- * call by either name then reaches it. A state machine that wraps another therefore needs to
- * forward only the standard names.
- *
  * @param <R> the result of a command, which is delivered to its proposer
  */
 public interface StateMachine<R> {
@@ -141,7 +134,7 @@ public interface StateMachine<R> {
      *     in which case the log is never compacted
      */
     default @Nullable Image snapshot() {
-        return MethodAlias.SNAPSHOT.<@Nullable Image>delegate(this, this::image, () -> null);
+        return null;
     }
 
     /**
@@ -151,7 +144,7 @@ public interface StateMachine<R> {
      * and it should depend only on the replicated state.
      */
     default long snapshotBytes() {
-        return MethodAlias.SNAPSHOT_BYTES.delegate(this, this::imageBytes, () -> 0L);
+        return 0;
     }
 
     /**
@@ -163,34 +156,7 @@ public interface StateMachine<R> {
      * @throws UnsupportedOperationException by default
      */
     default Loader restorer() {
-        return MethodAlias.RESTORER.delegate(this, this::loader, this::refuseRestore);
-    }
 
-    /**
-     * @deprecated Use {@link #snapshot}.
-     */
-    @Deprecated
-    default @Nullable Image image() {
-        return MethodAlias.SNAPSHOT.<@Nullable Image>delegate(this, this::snapshot, () -> null);
-    }
-
-    /**
-     * @deprecated Use {@link #snapshotBytes}.
-     */
-    @Deprecated
-    default long imageBytes() {
-        return MethodAlias.SNAPSHOT_BYTES.delegate(this, this::snapshotBytes, () -> 0L);
-    }
-
-    /**
-     * @deprecated Use {@link #restorer}.
-     */
-    @Deprecated
-    default Loader loader() {
-        return MethodAlias.RESTORER.delegate(this, this::restorer, this::refuseRestore);
-    }
-
-    private Loader refuseRestore() {
         throw new UnsupportedOperationException(
                 getClass().getName()
                         + " cannot restore a snapshot; implement StateMachine.restorer()");

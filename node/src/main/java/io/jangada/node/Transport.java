@@ -1,6 +1,5 @@
 package io.jangada.node;
 
-import io.jangada.node.boot.BootGuard;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 
@@ -23,7 +22,11 @@ import java.util.concurrent.ScheduledExecutorService;
  * not block. They may be called before {@code start}, and during or after {@code close}.
  */
 public interface Transport extends AutoCloseable {
-    /** Starts delivering incoming frames to {@code receiver}, on the transport's own threads. */
+    /**
+     * Starts delivering incoming frames to {@code receiver}, on the transport's own threads. A
+     * wrapper passes {@code receiver} on as it is, because the built-in transports find the
+     * member's boot guard through it.
+     */
     void start(Receiver receiver);
 
     /**
@@ -80,7 +83,7 @@ public interface Transport extends AutoCloseable {
 
     /**
      * Returns the {@link Receiver#electionTimeoutMillis} that {@code peer} announced before its
-     * latest control frame, or 0 if it announced none, as older versions do.
+     * latest control frame, or 0 if it announced none.
      *
      * <p>It returns {@link Long#MAX_VALUE} if no control frame has arrived yet, or if this
      * transport does not carry the value. In the latter case nothing checks the timeouts that
@@ -98,14 +101,6 @@ public interface Transport extends AutoCloseable {
      */
     default long receivedChunks(ServerId peer) {
         return 0;
-    }
-
-    /**
-     * Returns the guard whose claims this transport exchanges in its handshake, or null if it has
-     * none. The member calls it once, before {@link #start}, and enforces the guard's decisions.
-     */
-    default @Nullable BootGuard bootGuard() {
-        return null;
     }
 
     /**

@@ -19,14 +19,6 @@ public record VersionSupport(String release, int lowest, int highest, int allowe
     /** The default, which holds the cluster at {@link ClusterVersion#INITIAL}. */
     public static final VersionSupport DEFAULT = of("", ClusterVersion.INITIAL);
 
-    /** Stands for a peer that advertises nothing, which only release 0.4.0 does. */
-    public static final VersionSupport UNADVERTISED =
-            new VersionSupport(
-                    "0.4.0",
-                    ClusterVersion.INITIAL,
-                    ClusterVersion.INITIAL,
-                    ClusterVersion.INITIAL);
-
     /**
      * Validates the values.
      *

@@ -8,6 +8,7 @@ import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Limits;
 import io.jangada.node.storage.Opening;
 import io.jangada.node.storage.Recovery;
+import io.jangada.node.support.TestNodes;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
@@ -153,7 +154,7 @@ class NodeTest {
         return switch (Recovery.open(FileDisk.open(directory), identity, true, Limits.DEFAULT)) {
             case Opening.Refused(String reason) -> throw new IOException(reason);
             case Opening.Recovered storage ->
-                    Node.start(
+                    TestNodes.start(
                             Config.of(SELF, Members.of(SELF), Settings.of(30, 150)),
                             storage,
                             machine,

@@ -7,6 +7,7 @@ import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Limits;
 import io.jangada.node.storage.Opening;
 import io.jangada.node.storage.Recovery;
+import io.jangada.node.support.TestNodes;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
@@ -58,7 +59,7 @@ class NodeThreadsTest {
 
     private Node<Long> start(Tally machine) throws IOException {
         Identity identity = Identity.expected(1, SELF, 5, "one");
-        return Node.start(
+        return TestNodes.start(
                 Config.of(SELF, Members.of(SELF), Settings.of(10, 50))
                         .withRequestTimeout(PATIENCE.toNanos()),
                 (Opening.Recovered) Recovery.open(FileDisk.open(directory), identity, true, LIMITS),

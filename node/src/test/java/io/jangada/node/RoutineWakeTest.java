@@ -17,7 +17,6 @@ class RoutineWakeTest {
     private VirtualMember stall(VirtualMember follower) {
         world.await(world.leader().add(1));
         world.run(100 * MILLISECOND);
-        follower.member.context.inbox().stopRoutineWakes();
         follower.applying = false;
         return follower;
     }

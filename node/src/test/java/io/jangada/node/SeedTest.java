@@ -9,6 +9,7 @@ import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Limits;
 import io.jangada.node.storage.Opening;
 import io.jangada.node.storage.Recovery;
+import io.jangada.node.support.TestNodes;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
@@ -71,7 +72,7 @@ class SeedTest {
         return switch (opening) {
             case Opening.Refused(String reason) -> throw new IOException(reason);
             case Opening.Recovered storage ->
-                    Node.start(
+                    TestNodes.start(
                             Config.of(new ServerId(id), configured, Settings.of(30, 150)),
                             storage,
                             machine,

@@ -172,7 +172,7 @@ final class FollowerRules {
         follower.matchIndex = Math.max(follower.matchIndex, entries.last());
         long commitBefore = state.commitIndex;
         advanceCommit(Math.min(message.leaderCommit(), entries.last()));
-        if (state.shortcuts && entries.isEmpty() && state.commitIndex > commitBefore) {
+        if (entries.isEmpty() && state.commitIndex > commitBefore) {
             // The leader awaits no response to the announcement of a commit. If the message was a
             // probe as well, the next heartbeat response answers it.
             state.probes.hit("commit-announcement-not-acknowledged");

@@ -107,14 +107,6 @@ public record Members(
         return new Members(voters, outgoing, learners, joining, newAddresses);
     }
 
-    /**
-     * @deprecated Use {@link #withAddresses}.
-     */
-    @Deprecated
-    public Members at(Bytes newAddresses) {
-        return withAddresses(newAddresses);
-    }
-
     /** Returns a copy in which {@code learner} is a voter. */
     public Members promote(ServerId learner) {
         SortedSet<ServerId> others = without(learners, learner);

@@ -64,22 +64,7 @@ public sealed interface Output {
     record Restore(long write, Snapshot snapshot) implements Output {}
 
     /** The server's role, term or known leader has changed. */
-    record Changed(Standing standing, long term, @Nullable ServerId leader) implements Output {
-
-        /** The {@code standing} component under its standard name. */
-        public Standing role() {
-            return standing;
-        }
-
-        /**
-         * @deprecated Use {@link #role()}.
-         */
-        @Deprecated
-        @Override
-        public Standing standing() {
-            return standing;
-        }
-    }
+    record Changed(Standing role, long term, @Nullable ServerId leader) implements Output {}
 
     /**
      * A different configuration is now in effect, because one was appended, came with a snapshot,

@@ -10,7 +10,7 @@ package io.jangada.raft;
  * @param heard whether the peer has responded within the minimum election timeout
  * @param caughtUp whether the peer, as a learner, has caught up enough to be promoted (Raft thesis
  *     §4.2.1)
- * @param messagesUnderWay the number of non-empty AppendEntries messages in flight to the peer
+ * @param messagesInFlight the number of non-empty AppendEntries messages in flight to the peer
  */
 public record PeerStatus(
         ServerId peer,
@@ -19,19 +19,4 @@ public record PeerStatus(
         boolean probing,
         boolean heard,
         boolean caughtUp,
-        int messagesUnderWay) {
-
-    /** The {@code messagesUnderWay} component under its standard name. */
-    public int messagesInFlight() {
-        return messagesUnderWay;
-    }
-
-    /**
-     * @deprecated Use {@link #messagesInFlight()}.
-     */
-    @Deprecated
-    @Override
-    public int messagesUnderWay() {
-        return messagesUnderWay;
-    }
-}
+        int messagesInFlight) {}

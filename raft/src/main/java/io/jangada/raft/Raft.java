@@ -41,24 +41,6 @@ public final class Raft {
         state.timers.restartElection();
     }
 
-    /**
-     * Creates a server like the constructor does, but with two shortcuts that save messages. Such a
-     * server can share a cluster with others that take no shortcuts.
-     *
-     * <ul>
-     *   <li>As a leader, it answers a {@link Message.ReadIndex} without a heartbeat round if the
-     *       sender and the leader form a quorum.
-     *   <li>As a follower, it does not acknowledge an empty {@link Message.AppendEntries} that only
-     *       raises its commit index.
-     * </ul>
-     */
-    public static Raft withShortcuts(
-            Start start, Settings settings, Timeouts timeouts, Probes probes) {
-        Raft raft = new Raft(start, settings, timeouts, probes);
-        raft.state.shortcuts = true;
-        return raft;
-    }
-
     private Raft(RaftState state) {
         this.state = state;
         election = new ElectionRules(state);

@@ -19,7 +19,7 @@ import java.util.Objects;
 final class RaftState {
     // The bits of the encoded flags.
     private static final int HEARD_FROM_LEADER = 1;
-    private static final int SHORTCUTS = 2;
+    private static final int SHORTCUTS = 2; // always set
     private static final int DRIVER_PROMOTES = 4;
 
     final ServerId self;
@@ -61,12 +61,9 @@ final class RaftState {
     boolean heardFromLeader = true;
 
     /**
-     * Whether the rules of {@link Raft#withShortcuts} apply. It is part of the encoding, so that a
-     * recording is replayed under the rules that produced it.
+     * See {@link Raft#disableAutomaticPromotion}. It is part of the encoding, so that a recording
+     * is replayed under the rules that produced it.
      */
-    boolean shortcuts;
-
-    /** See {@link Raft#disableAutomaticPromotion}. It is encoded for the same reason. */
     boolean driverPromotes;
 
     /**
@@ -462,7 +459,7 @@ final class RaftState {
         to.writeVarint(lastApplied);
         to.writeByte(
                 (heardFromLeader ? HEARD_FROM_LEADER : 0)
-                        | (shortcuts ? SHORTCUTS : 0)
+                        | SHORTCUTS
                         | (driverPromotes ? DRIVER_PROMOTES : 0));
         to.writeOptionalServerId(transfer == null ? null : transfer.target());
         to.writeVarint(transfer == null ? 0 : transfer.ticket());
@@ -496,7 +493,9 @@ final class RaftState {
                 (flags & ~(HEARD_FROM_LEADER | SHORTCUTS | DRIVER_PROMOTES)) == 0,
                 "the state has unknown flags");
         state.heardFromLeader = (flags & HEARD_FROM_LEADER) != 0;
-        state.shortcuts = (flags & SHORTCUTS) != 0;
+        CodecReader.require(
+                (flags & SHORTCUTS) != 0,
+                "the state is of release 0.4.0, which follows other rules");
         state.driverPromotes = (flags & DRIVER_PROMOTES) != 0;
         ServerId target = from.readOptionalServerId();
         long ticket = from.readVarint();

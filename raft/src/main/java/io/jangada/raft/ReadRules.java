@@ -81,7 +81,7 @@ final class ReadRules {
      */
     void onReadIndex(ServerId from, Leader leader, Message.ReadIndex message) {
         Requester requester = new Requester(from, message.token());
-        if (state.shortcuts && state.hasCommittedInTerm() && formsQuorumWith(from)) {
+        if (state.hasCommittedInTerm() && formsQuorumWith(from)) {
             state.probes.hit("read-confirmed-by-requester");
             serve(requester, state.commitIndex);
         } else if (!enqueue(leader, requester)) {

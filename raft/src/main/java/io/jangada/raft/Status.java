@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A server's role, term and log positions at one moment.
  *
- * @param standing the server's role
+ * @param role the server's role
  * @param leader the leader of {@code currentTerm}, or null if it is unknown
  * @param firstLogIndex the first index that is not compacted; {@code lastLogIndex + 1} if the log
  *     is empty
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Status(
         ServerId self,
-        Standing standing,
+        Standing role,
         long currentTerm,
         @Nullable ServerId leader,
         long firstLogIndex,
@@ -22,19 +22,4 @@ public record Status(
         long lastLogIndex,
         long durableIndex,
         long commitIndex,
-        long lastApplied) {
-
-    /** The {@code standing} component under its standard name. */
-    public Standing role() {
-        return standing;
-    }
-
-    /**
-     * @deprecated Use {@link #role()}.
-     */
-    @Deprecated
-    @Override
-    public Standing standing() {
-        return standing;
-    }
-}
+        long lastApplied) {}

@@ -150,14 +150,6 @@ public final class TestServer {
         return Entries.of(first, terms, Sizes.of(sizes));
     }
 
-    /** Returns a new server 1 that takes shortcuts until it is rebooted. */
-    public static TestServer withShortcuts(Members members) {
-        Start start = Start.of(S1, members, HardState.INITIAL, Entries.none(1), 1, 1);
-        TestServer server = of(start, SETTINGS, SHORTEST);
-        server.raft = Raft.withShortcuts(start, SETTINGS, SHORTEST, Probes.NONE);
-        return server;
-    }
-
     // Events.
 
     public TestServer step(Input input) {

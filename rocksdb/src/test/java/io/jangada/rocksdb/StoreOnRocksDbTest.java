@@ -54,7 +54,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Holds a store on RocksDB against one on the heap, with keys and values of any bytes. */
+/**
+ * Holds a store on RocksDB against one on an engine in memory, with keys and values of any bytes.
+ */
 @Tag("long")
 @Timeout(120)
 final class StoreOnRocksDbTest {
@@ -83,10 +85,10 @@ final class StoreOnRocksDbTest {
 
     @ParameterizedTest
     @CsvSource({"1, 0", "2, 20000", "3, 4000000"})
-    void matchesTheHeapThroughCrashesAndARestore(int seed, long cacheBytes) {
+    void matchesMemoryThroughCrashesAndARestore(int seed, long cacheBytes) {
         random.setSeed(seed);
         List<Command> log = new ArrayList<>();
-        Store heap = new Store();
+        Store heap = Store.inMemory();
         Store disk = Store.open(engine, cacheBytes);
         for (int round = 0; round < 4; round++) {
             compareCommands(heap, disk, log);
@@ -96,7 +98,7 @@ final class StoreOnRocksDbTest {
             byte[] applied = engine.get(Table.METADATA, APPLIED_KEY);
             log.subList(applied == null ? 0 : ByteBuffer.wrap(applied).getInt(), log.size())
                     .clear();
-            heap = new Store();
+            heap = Store.inMemory();
             for (Command command : log) {
                 heap.apply(command, QUOTA);
             }
@@ -180,7 +182,7 @@ final class StoreOnRocksDbTest {
     private Store restore(Store source, long cacheBytes) {
         try (Image image = source.snapshot()) {
             Assembly assembly =
-                    Assembly.onEngine(
+                    new Assembly(
                             engine, cacheBytes, image.revision(), image.compactRevision(), false);
             assembly.leaseGrants(image.leaseGrants());
             for (EventOrder order = image.nextEventOrder();

@@ -18,7 +18,6 @@ import io.jangada.sim.seed.SeedRunner;
 import io.jangada.sim.seed.SeedSelection;
 import io.jangada.sim.seed.WorkloadKind;
 import io.jangada.sim.world.MinimumActivity;
-import io.jangada.sim.world.Profile;
 import io.jangada.sim.world.Variant;
 import io.jangada.sim.world.World;
 import io.jangada.simtools.backup.BackupRun;
@@ -126,22 +125,13 @@ final class SimCommand implements Callable<Integer> {
                         + " disks are wiped, rolled back and cloned), sessions (clients retry their"
                         + " writes in sessions), durable (sessions on a state machine that keeps"
                         + " its state on disk), durable-database or durable-sessions (database or"
-                        + " sessions with the store on a storage engine), shortcuts (key-value, at"
-                        + " times with one member that lacks fast failover), repair (key-value"
-                        + " while the logs of all members are damaged), consistency (members"
-                        + " compare their stores, some of which diverge), or hosts (three groups"
-                        + " share each machine and its log). By default each seed of the mix runs"
-                        + " the first two, every seventh of a series also hosts, and the other"
-                        + " families run key-value.")
+                        + " sessions with the store on a storage engine),  repair (key-value while"
+                        + " the logs of all members are damaged), consistency (members compare"
+                        + " their stores, some of which diverge), or hosts (three groups share each"
+                        + " machine and its log). By default each seed of the mix runs the first"
+                        + " two, every seventh of a series also hosts, and the other families run"
+                        + " key-value.")
     @Nullable String workload;
-
-    @Option(
-            names = "--profile",
-            paramLabel = "NAME",
-            description =
-                    "What the members are made of: shipped (the default), as real members are, or"
-                            + " legacy, for seeds that were saved up to release 0.5.0.")
-    String profile = "shipped";
 
     @Option(
             names = "--variant",
@@ -252,7 +242,7 @@ final class SimCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException, IOException {
         SeedSelection chosen;
         try {
-            chosen = select(Family.of(family), Profile.of(profile));
+            chosen = select(Family.of(family));
             family = chosen.family().displayName();
         } catch (IllegalArgumentException unknown) {
             return Main.fail(String.valueOf(unknown.getMessage()));
@@ -287,10 +277,8 @@ final class SimCommand implements Callable<Integer> {
         if (workload != null && (write || mutating)) {
             return Main.fail("--workload cannot be combined with --write, --mutants or --mutant");
         }
-        if ((variant != null || chosen.profile() != Profile.SHIPPED) && (write || mutating)) {
-            return Main.fail(
-                    "--profile and --variant cannot be combined with --write, --mutants or"
-                            + " --mutant");
+        if (variant != null && (write || mutating)) {
+            return Main.fail("--variant cannot be combined with --write, --mutants or --mutant");
         }
         if (variant != null && file != null) {
             return Main.fail("--variant cannot be combined with --file");
@@ -332,11 +320,10 @@ final class SimCommand implements Callable<Integer> {
                 : BackupSeeds.run(name, simulation, seed, 1, 1, trace);
     }
 
-    private SeedSelection select(Family faults, Profile members) {
+    private SeedSelection select(Family faults) {
         return new SeedSelection(
                 faults,
                 workload == null ? null : WorkloadKind.of(workload),
-                members,
                 variant == null ? null : Variant.of(variant));
     }
 
@@ -346,9 +333,9 @@ final class SimCommand implements Callable<Integer> {
 
     /** Runs each seed listed in the file, and shrinks the first one that fails. */
     private int runSeedFile(Path seeds) throws IOException, SavedSeed.UnusableSeedException {
-        for (SavedSeed next : SavedSeed.parse(Files.readAllLines(seeds), Profile.of(profile))) {
+        for (SavedSeed next : SavedSeed.parse(Files.readAllLines(seeds))) {
             family = next.family().displayName();
-            int exit = runOne(select(next.family(), next.profile()), next.seed());
+            int exit = runOne(select(next.family()), next.seed());
             if (exit != 0) {
                 return exit;
             }
@@ -482,10 +469,6 @@ final class SimCommand implements Callable<Integer> {
         if (variant != null) {
             options += " --variant " + variant;
             name = "variant-" + variant + "-" + name;
-        }
-        if (Profile.of(profile) != Profile.SHIPPED) {
-            options += " --profile " + profile;
-            name = profile + "-" + name;
         }
         String code = SeedCheckpoint.codeChecksum(System.getProperty("java.class.path"));
         return new SeedCheckpoint(

@@ -12,6 +12,9 @@ import io.jangada.tls.Identity;
 import io.jangada.tls.Names;
 import io.jangada.tls.Tls;
 import io.jangada.tls.Trust;
+import io.jangada.transport.internal.connection.PeerTransport;
+import io.jangada.transport.internal.socket.ShadedPeerSockets;
+import io.jangada.transport.internal.socket.TransportHost;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -54,7 +57,7 @@ final class HostApplication {
     private final Path folder;
     private final Addresses addresses;
     private final PeerTls tls;
-    private final Map<ServerId, GrpcTransport> transports = new ConcurrentHashMap<>();
+    private final Map<ServerId, PeerTransport> transports = new ConcurrentHashMap<>();
 
     private HostApplication(Path folder, String firstPort, String secondPort) throws IOException {
         this.folder = folder;
@@ -126,7 +129,12 @@ final class HostApplication {
                                     "host",
                                     tls,
                                     TransportLimits.DEFAULT);
-                    transports.put(self, new GrpcTransport(settings, incarnations));
+                    transports.put(
+                            self,
+                            new PeerTransport(
+                                    TransportHost.of(new ShadedPeerSockets()),
+                                    settings,
+                                    incarnations));
                     return transport(self);
                 },
                 (reason, cause) -> System.err.println("member " + self + " stopped: " + reason));
@@ -142,7 +150,7 @@ final class HostApplication {
         return Objects.requireNonNull(addresses.sockets().get(member)).getFirst();
     }
 
-    private GrpcTransport transport(ServerId member) {
+    private PeerTransport transport(ServerId member) {
         return Objects.requireNonNull(transports.get(member));
     }
 

@@ -103,24 +103,6 @@ public record Address(InetSocketAddress socket, boolean tls) {
         }
     }
 
-    /**
-     * Returns the host as it is spelled in {@code url}, or null if there is none. {@code uri} must
-     * be that URL parsed with its underscores replaced by hyphens, because container names may
-     * contain underscores and {@link URI} rejects them.
-     *
-     * @deprecated {@link #of} parses the whole URL, and accepts more host names
-     */
-    @Deprecated
-    public static @Nullable String host(String url, URI uri) {
-        String host = uri.getHost();
-        if (host == null) {
-            return null;
-        }
-        String authority = uri.getRawAuthority();
-        int start = url.indexOf("//") + 2 + authority.indexOf(host, authority.indexOf('@') + 1);
-        return url.substring(start, start + host.length());
-    }
-
     /** Returns the path of the Unix domain socket, or null for a host and a port. */
     public @Nullable String socketPath() {
         String host = socket.getHostString();

@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -58,30 +57,9 @@ public final class IncarnationFile implements Incarnations {
         return new IncarnationFile(file, known);
     }
 
-    /**
-     * Like {@link #open}, but logs and deletes a file that is unreadable or corrupt. Use it only
-     * with a {@code BootGuard}, which keeps its own record of the peers' incarnations.
-     *
-     * @throws IOException if such a file cannot be deleted
-     */
-    public static IncarnationFile openOrReset(Path file) throws IOException {
-        try {
-            return open(file);
-        } catch (IOException damaged) {
-            System.getLogger(IncarnationFile.class.getName())
-                    .log(
-                            System.Logger.Level.WARNING,
-                            file
-                                    + " is damaged, and is written again as the peers connect: "
-                                    + damaged.getMessage());
-            Files.delete(file);
-            return open(file);
-        }
-    }
-
-    /** Returns the stored incarnations, in the order of their members' ids. */
-    public synchronized List<Long> incarnations() {
-        return List.copyOf(known.values());
+    /** Returns the stored incarnations, by member id. */
+    public synchronized SortedMap<ServerId, Long> incarnations() {
+        return new TreeMap<>(known);
     }
 
     @Override

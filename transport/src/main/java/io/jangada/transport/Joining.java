@@ -1,7 +1,6 @@
 package io.jangada.transport;
 
 import io.jangada.raft.Members;
-import io.jangada.transport.internal.socket.PeerSocketsAdapter;
 import io.jangada.transport.internal.socket.SeedCalls;
 import io.jangada.transport.internal.socket.ShadedPeerSockets;
 
@@ -9,7 +8,6 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.function.Supplier;
 
 /**
  * The information needed to join a cluster. A server that was added, but does not know its id yet,
@@ -31,31 +29,6 @@ public record Joining(long clusterId, String initialCluster, Members members, Ad
      */
     public static Joining fetch(Address address, @Nullable PeerTls tls, Duration timeout)
             throws IOException {
-        return fetch(address, tls, timeout, ShadedPeerSockets::new);
-    }
-
-    /**
-     * Like {@link #fetch(Address, PeerTls, Duration)}, on other sockets than those of
-     * grpc-netty-shaded.
-     *
-     * @param newSockets called once; the result is shut down before this method returns
-     */
-    public static Joining fetch(
-            Address address,
-            @Nullable PeerTls tls,
-            Duration timeout,
-            Supplier<PeerSockets> newSockets)
-            throws IOException {
-        return SeedCalls.fetchMembers(
-                address, tls, timeout, () -> PeerSocketsAdapter.adapt(newSockets.get()));
-    }
-
-    /**
-     * @deprecated Use {@link #fetch(Address, PeerTls, Duration)}.
-     */
-    @Deprecated
-    public static Joining ask(Address address, @Nullable PeerTls tls, Duration timeout)
-            throws IOException {
-        return fetch(address, tls, timeout);
+        return SeedCalls.fetchMembers(address, tls, timeout, ShadedPeerSockets::new);
     }
 }

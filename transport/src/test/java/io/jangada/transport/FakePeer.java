@@ -61,12 +61,11 @@ final class FakePeer implements AutoCloseable {
 
     private StreamListener handleVerdict(InboundStream call, HelloExchange.Verdict verdict) {
         return switch (verdict) {
-            case HelloExchange.Accepted(_, ConnectionType type, _, _, _)
-                    when !unknown.contains(type) ->
-                    accept(call, type);
-            case HelloExchange.Accepted(_, ConnectionType type, _, _, _) ->
-                    refuse(call, "lane " + type.code() + " is unknown");
-            case HelloExchange.Refused refused -> refuse(call, refused.description());
+            case HelloExchange.Accepted(var header) when !unknown.contains(header.type()) ->
+                    accept(call, header.type());
+            case HelloExchange.Accepted(var header) ->
+                    refuse(call, "lane " + header.type().code() + " is unknown");
+            case HelloExchange.Refused refused -> refuse(call, refused.refusal().description());
             case HelloExchange.Provisional provisional -> refuse(call, provisional + " is unknown");
         };
     }
@@ -114,7 +113,7 @@ final class FakePeer implements AutoCloseable {
     }
 
     /** Accepts every connection type from now on. */
-    void upgrade() {
+    void acceptAll() {
         unknown = EnumSet.noneOf(ConnectionType.class);
     }
 

@@ -23,7 +23,6 @@ import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -237,29 +236,6 @@ class GrpcTransportTest {
                                 loops.socketLoop(ConnectionType.SNAPSHOT)))
                 .doesNotHaveDuplicates();
         assertThat(sockets.shutdown(Duration.ofSeconds(5))).isTrue();
-    }
-
-    @Test
-    void runsOnAnApplicationsOwnSockets() {
-        PeerSockets shaded = new ShadedPeerSockets();
-        PeerSockets onlyPublicApi =
-                (PeerSockets)
-                        Proxy.newProxyInstance(
-                                PeerSockets.class.getClassLoader(),
-                                new Class<?>[] {PeerSockets.class},
-                                (_, method, arguments) -> method.invoke(shaded, arguments));
-        int own = FreePorts.free();
-        int other = FreePorts.free();
-        try (TestTransport receiver = new TestTransport(TestTransport.settings(1, own, 2, other));
-                GrpcTransport custom =
-                        new GrpcTransport(receiver.settings, receiver, null, () -> onlyPublicApi);
-                TestTransport peer = new TestTransport(TestTransport.settings(2, other, 1, own))) {
-            assertThat(custom.eventLoop()).isNull();
-            custom.start(receiver);
-            peer.start().awaitConnected();
-            Await.until(() -> custom.traffic().getFirst().activeOut() == 2);
-        }
-        assertThat(shaded.nextEventLoop().isShutdown()).isTrue();
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.transport.internal.codec.ConnectionType;
 import io.jangada.transport.internal.handshake.HelloExchange;
+import io.jangada.transport.internal.handshake.PeerDirectory;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -21,10 +22,10 @@ class HelloStorageFailureTest {
     private final TestTransport member = new TestTransport(TestTransport.settings(2, 1, 1, 1));
 
     private HelloExchange helloExchange(Path peers) throws IOException {
-        HelloExchange exchange =
-                TestTransport.newHelloExchange(member.settings, IncarnationFile.open(peers));
-        exchange.attach(member);
-        return exchange;
+        PeerDirectory directory =
+                new PeerDirectory(member.settings, TestTransport.WARNINGS, System::nanoTime);
+        return new HelloExchange(
+                member.settings, directory, IncarnationFile.open(peers), member, null);
     }
 
     private HelloExchange.Verdict call(HelloExchange callee) {
@@ -38,8 +39,8 @@ class HelloStorageFailureTest {
         Path peers = directory.resolve("peers");
         Files.createDirectory(directory.resolve("peers.new"));
 
-        assertThat(call(helloExchange(peers)))
-                .isEqualTo(new HelloExchange.Refused(REFUSAL + "its disk has failed"));
+        assertThat(TestTransport.refusalOf(call(helloExchange(peers))))
+                .isEqualTo(REFUSAL + "its disk has failed");
         assertThat(member.storageFailures).containsExactly(peers + " cannot be written");
     }
 
@@ -49,8 +50,7 @@ class HelloStorageFailureTest {
         Path full = Files.createSymbolicLink(directory.resolve("peers.new"), Path.of("/dev/full"));
         HelloExchange exchange = helloExchange(directory.resolve("peers"));
 
-        assertThat(call(exchange))
-                .isEqualTo(new HelloExchange.Refused(REFUSAL + "its disk is full"));
+        assertThat(TestTransport.refusalOf(call(exchange))).isEqualTo(REFUSAL + "its disk is full");
         Files.delete(full);
         assertThat(call(exchange)).isInstanceOf(HelloExchange.Accepted.class);
         assertThat(member.storageFailures).isEmpty();

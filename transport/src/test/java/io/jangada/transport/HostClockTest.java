@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.testing.Await;
 import io.jangada.testing.FreePorts;
+import io.jangada.transport.internal.connection.PeerTransport;
 import io.jangada.transport.internal.socket.ShadedPeerSockets;
 import io.jangada.transport.internal.socket.TransportHost;
+import io.jangada.transport.internal.socket.TransportSockets;
 
 import org.junit.jupiter.api.Test;
 
@@ -31,14 +33,14 @@ final class HostClockTest {
                 };
         TransportHost host = new TransportHost(new ShadedPeerSockets(), () -> NOW, timer, null);
         try (TestTransport receiver = new TestTransport(TestTransport.settings(1, own, 2, other));
-                GrpcTransport hosted = host.newTransport(receiver.settings, receiver, null);
+                PeerTransport hosted = new PeerTransport(host, receiver.settings, receiver);
                 TestTransport peer = new TestTransport(TestTransport.settings(2, other, 1, own))) {
             hosted.start(receiver);
-            Await.until(() -> backoffs.size() == PeerSockets.EVENT_LOOP_COUNT);
-            for (int i = 0; i < PeerSockets.EVENT_LOOP_COUNT; i++) {
+            Await.until(() -> backoffs.size() == TransportSockets.EVENT_LOOP_COUNT);
+            for (int i = 0; i < TransportSockets.EVENT_LOOP_COUNT; i++) {
                 backoffs.remove().run();
             }
-            Await.until(() -> backoffs.size() == PeerSockets.EVENT_LOOP_COUNT);
+            Await.until(() -> backoffs.size() == TransportSockets.EVENT_LOOP_COUNT);
 
             // These backoffs never end, so only the peer's call can cause the next attempts.
             peer.start().awaitConnected();

@@ -25,6 +25,7 @@ import io.jangada.transport.internal.socket.GrpcFormat;
 import io.jangada.transport.internal.socket.GrpcLogThrottle;
 import io.jangada.transport.internal.socket.GrpcSockets;
 import io.jangada.transport.internal.socket.ShadedPeerSockets;
+import io.jangada.transport.internal.socket.TransportSockets;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -55,12 +56,12 @@ import java.util.stream.Stream;
  * peer.
  */
 class InvalidPeerTrafficTest {
-    private final PeerSockets sockets = new ShadedPeerSockets();
+    private final TransportSockets sockets = new ShadedPeerSockets();
     private TransportSettings settingsA = TestTransport.settings(1, 1, 2, 1);
     private TestTransport b = new TestTransport(settingsA);
     private ManagedChannel channel =
             GrpcSockets.peerChannelBuilder(
-                            settingsA, TestTransport.loopback(1), sockets, sockets.nextEventLoop())
+                            settingsA, TestTransport.loopback(1), sockets.nextEventLoop())
                     .build();
 
     @BeforeEach
@@ -75,10 +76,7 @@ class InvalidPeerTrafficTest {
         b = new TestTransport(settingsB).start();
         channel =
                 GrpcSockets.peerChannelBuilder(
-                                settingsA,
-                                TestTransport.loopback(portB),
-                                sockets,
-                                sockets.nextEventLoop())
+                                settingsA, TestTransport.loopback(portB), sockets.nextEventLoop())
                         .build();
     }
 

@@ -10,7 +10,10 @@ import io.jangada.raft.ServerId;
 import io.jangada.raft.Settings;
 import io.jangada.testing.Await;
 import io.jangada.testing.FreePorts;
+import io.jangada.transport.internal.connection.PeerTransport;
 import io.jangada.transport.internal.socket.ShadedPeerSockets;
+import io.jangada.transport.internal.socket.TransportHost;
+import io.jangada.transport.internal.socket.TransportSockets;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,7 +40,7 @@ final class NodeOnEventLoopTest {
 
     @TempDir Path directory;
 
-    private Node<Long> start(ServerId self, PeerSockets sockets) throws IOException {
+    private Node<Long> start(ServerId self, TransportSockets sockets) throws IOException {
         Incarnations known = IncarnationFile.open(directory.resolve("peers-" + self));
         return Node.open(
                 directory.resolve("member-" + self),
@@ -45,8 +48,10 @@ final class NodeOnEventLoopTest {
                         .withPriority(member -> member.equals(ONE) ? 1 : 0),
                 (index, _) -> index,
                 own ->
-                        new GrpcTransport(
-                                TransportSettings.of(own, all, "both"), known, null, () -> sockets),
+                        new PeerTransport(
+                                TransportHost.of(sockets),
+                                TransportSettings.of(own, all, "both"),
+                                known),
                 (reason, _) -> problems.add(reason));
     }
 

@@ -235,13 +235,12 @@ final class PeerTlsTest {
      * Opens a stream to member 2 with these settings, and returns the status with which it ends.
      */
     private Status hello(TransportSettings by) {
-        PeerSockets sockets = new ShadedPeerSockets();
+        TransportSockets sockets = new ShadedPeerSockets();
         ManagedChannel channel =
                 GrpcSockets.channelBuilder(
                                 address(2),
                                 by.tls(),
                                 Duration.ofSeconds(30),
-                                sockets,
                                 sockets.nextEventLoop())
                         .build();
         try (TestTransport silent = new TestTransport(by)) {
@@ -286,7 +285,7 @@ final class PeerTlsTest {
             PeerDirectory directory =
                     new PeerDirectory(settingsB, TestTransport.WARNINGS, now::get);
             directory.updateMembers(members(1), 5, members(1));
-            HelloExchange verifier = new HelloExchange(settingsB, directory, b, null);
+            HelloExchange verifier = new HelloExchange(settingsB, directory, b, b, null);
             assertThat(verifier.verify(helloFrom(1, 5), certificate(1)))
                     .isInstanceOf(HelloExchange.Accepted.class);
             assertThat(verifier.verify(helloFrom(4, 6), certificate(4)))
@@ -332,7 +331,7 @@ final class PeerTlsTest {
             PeerDirectory directory =
                     new PeerDirectory(settingsA, TestTransport.WARNINGS, System::nanoTime);
             directory.updateMembers(members(host), index, members(host));
-            return new HelloExchange(settingsA, directory, a, null)
+            return new HelloExchange(settingsA, directory, a, a, null)
                     .helloHeaders(TestTransport.id(2), ConnectionType.CONTROL, 150);
         }
     }

@@ -76,7 +76,6 @@ class SnapshotConnectionTest {
         }
     }
 
-    /** Older releases have no snapshot connection. */
     @Test
     void sendsChunksOnAppendConnectionWhilePeerRefusesSnapshotConnection()
             throws IOException, InterruptedException {
@@ -86,7 +85,7 @@ class SnapshotConnectionTest {
             Await.until(() -> a.send(2, TestTransport.chunk(0, 100)));
             assertThat(b.next(ConnectionType.APPEND)).isEqualTo(TestTransport.chunk(0, 100));
             assertThat(a.lost).isEmpty();
-            b.upgrade();
+            b.acceptAll();
             b.nextStream(ConnectionType.SNAPSHOT);
             Await.until(() -> {
                 a.send(2, TestTransport.chunk(0, 100));

@@ -5,6 +5,7 @@ import io.jangada.node.Frame;
 import io.jangada.node.Transport;
 import io.jangada.node.VersionSupport;
 import io.jangada.node.boot.BootGuard;
+import io.jangada.node.internal.handshake.Handshake;
 import io.jangada.node.storage.FileDisk;
 import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Payload;
@@ -14,13 +15,19 @@ import io.jangada.raft.Message;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Sizes;
 import io.jangada.testing.Await;
+import io.jangada.transport.internal.codec.Headers;
+import io.jangada.transport.internal.connection.PeerTransport;
 import io.jangada.transport.internal.handshake.HelloExchange;
 import io.jangada.transport.internal.handshake.PeerDirectory;
 import io.jangada.transport.internal.handshake.RateLimitedLog;
+import io.jangada.transport.internal.socket.ShadedPeerSockets;
+import io.jangada.transport.internal.socket.TransportHost;
 
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -43,6 +50,7 @@ public final class TestTransport implements Transport.Receiver, Incarnations, Au
 
     private static final AtomicLong BOOT_IDS = new AtomicLong();
 
+    public static final String HELLO = "jangada-hello-bin";
     public static final long CLUSTER = 0xc1;
     public static final String INITIAL = "a=1,b=2";
 
@@ -65,7 +73,8 @@ public final class TestTransport implements Transport.Receiver, Incarnations, Au
     public record Received(ServerId from, Frame frame) {}
 
     public final TransportSettings settings;
-    final GrpcTransport transport;
+    final PeerTransport transport;
+    private final Transport.Receiver receiver;
     public final BlockingQueue<Received> inbox = new LinkedBlockingQueue<>();
     final BlockingQueue<ServerId> lost = new LinkedBlockingQueue<>();
     public final BlockingQueue<ServerId> removed = new LinkedBlockingQueue<>();
@@ -91,16 +100,52 @@ public final class TestTransport implements Transport.Receiver, Incarnations, Au
 
     TestTransport(TransportSettings settings, @Nullable BootGuard bootGuard) {
         this.settings = settings;
-        this.transport = new GrpcTransport(settings, this, bootGuard);
+        this.transport =
+                new PeerTransport(TransportHost.of(new ShadedPeerSockets()), settings, this);
+        this.receiver = guarded(this, bootGuard);
     }
 
-    public static HelloExchange newHelloExchange(
-            TransportSettings settings, Incarnations incarnations) {
+    public static HelloExchange newHelloExchange(TransportSettings settings, TestTransport member) {
         return new HelloExchange(
                 settings,
                 new PeerDirectory(settings, WARNINGS, System::nanoTime),
-                incarnations,
+                member,
+                member,
                 null);
+    }
+
+    /** Returns {@code member} as the receiver of a member with that boot guard, if there is one. */
+    public static Transport.Receiver guarded(Transport.Receiver member, @Nullable BootGuard guard) {
+        if (guard == null) {
+            return member;
+        }
+        InvocationHandler handler =
+                (_, method, arguments) ->
+                        switch (method.getName()) {
+                            case "bootGuard" -> guard;
+                            case "codecs" -> null;
+                            default -> method.invoke(member, arguments);
+                        };
+        return (Transport.Receiver)
+                Proxy.newProxyInstance(
+                        Handshake.class.getClassLoader(),
+                        new Class<?>[] {Transport.Receiver.class, Handshake.Source.class},
+                        handler);
+    }
+
+    /** Returns why the hello was refused, and fails if it was not. */
+    public static String refusalOf(HelloExchange.Verdict verdict) {
+        if (verdict instanceof HelloExchange.Refused refused) {
+            return refused.refusal().description();
+        }
+        throw new AssertionError("the hello was not refused: " + verdict);
+    }
+
+    /** Returns headers with only this encoded hello. */
+    public static Headers headersOf(byte[] hello) {
+        Headers headers = new Headers();
+        headers.put(HELLO, Bytes.owned(hello));
+        return headers;
     }
 
     /** Records a new boot of the member in {@code directory}. */
@@ -112,7 +157,7 @@ public final class TestTransport implements Transport.Receiver, Incarnations, Au
     }
 
     public TestTransport start() {
-        transport.start(this);
+        transport.start(receiver);
         return this;
     }
 

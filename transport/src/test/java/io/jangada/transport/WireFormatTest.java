@@ -6,26 +6,36 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 
+import io.grpc.Status;
+import io.jangada.node.VersionSupport;
 import io.jangada.node.boot.Boot;
+import io.jangada.node.boot.BootClaim;
+import io.jangada.node.boot.BootHistory;
 import io.jangada.node.boot.LogPosition;
 import io.jangada.node.boot.Readmission;
 import io.jangada.node.boot.Ruling;
+import io.jangada.node.internal.codec.CodecSupport;
+import io.jangada.node.internal.handshake.HelloRefusal;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Codec;
 import io.jangada.raft.Malformed;
 import io.jangada.raft.Members;
+import io.jangada.raft.ServerId;
 import io.jangada.testing.Fuzz;
+import io.jangada.transport.internal.codec.ConnectionType;
 import io.jangada.transport.internal.codec.Headers;
 import io.jangada.transport.internal.codec.PeerMessages;
-import io.jangada.transport.internal.handshake.BootExchange;
+import io.jangada.transport.internal.codec.ProtoReader;
 import io.jangada.transport.internal.handshake.HelloHeader;
+import io.jangada.transport.internal.handshake.RefusalTrailers;
+import io.jangada.transport.internal.wire.Answer;
 import io.jangada.transport.internal.wire.BootRuling;
 import io.jangada.transport.internal.wire.Boots;
 import io.jangada.transport.internal.wire.Hello;
-import io.jangada.transport.wire.Answer;
-import io.jangada.transport.wire.MembersReply;
-import io.jangada.transport.wire.Question;
+import io.jangada.transport.internal.wire.MembersReply;
+import io.jangada.transport.internal.wire.Question;
 
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,6 +44,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 
 /** Compares the transport's own protobuf encoding with that of the generated classes. */
 class WireFormatTest {
@@ -41,13 +53,13 @@ class WireFormatTest {
 
     private static final Hello FULL_HELLO =
             Hello.newBuilder()
-                    .setProtocolVersion(3)
+                    .setProtocolVersion(2)
                     .setClusterId(0x8102030405060708L)
                     .setFrom(1)
                     .setTo(2)
                     .setIncarnation(-1)
                     .setInitialCluster("são=1,🛶=2," + "x".repeat(200))
-                    .setLane(-1)
+                    .setLane(2)
                     .setBelongs(Long.MIN_VALUE)
                     .addAllPeerUrls(List.of("https://a:1", "", "unix://b"))
                     .setElectionTimeoutMillis(128)
@@ -64,38 +76,50 @@ class WireFormatTest {
                                     .setRefused(true))
                     .build();
 
+    private static HelloHeader decode(byte[] hello) throws Malformed {
+        return HelloHeader.decode(TestTransport.headersOf(hello));
+    }
+
     private static HelloHeader convert(Hello hello) {
         Boots boots = hello.getBoots();
-        return new HelloHeader(
-                hello.getProtocolVersion(),
-                hello.getClusterId(),
-                hello.getFrom(),
-                hello.getTo(),
-                hello.getIncarnation(),
-                hello.getInitialCluster(),
-                hello.getLane(),
-                hello.getBelongs(),
-                List.copyOf(hello.getPeerUrlsList()),
-                hello.getElectionTimeoutMillis(),
-                new HelloHeader.Versions(
-                        hello.getRelease(),
-                        hello.getLowestClusterVersion(),
-                        hello.getHighestClusterVersion(),
-                        hello.getAllowedClusterVersion(),
-                        hello.getClusterVersion()),
+        BootClaim claim =
                 hello.hasBoots()
-                        ? new HelloHeader.Boots(
-                                boots.getEpoch(),
-                                List.copyOf(boots.getIdsList()),
+                        ? new BootClaim(
+                                hello.getIncarnation(),
+                                new BootHistory(boots.getEpoch(), List.copyOf(boots.getIdsList())),
                                 boots.getReadmission(),
                                 boots.getRefused(),
                                 boots.getEmptyLog(),
                                 boots.getSoleVoter())
-                        : null);
+                        : null;
+        VersionSupport versions =
+                hello.getHighestClusterVersion() == 0
+                        ? new VersionSupport("", 1, 1, 1)
+                        : new VersionSupport(
+                                hello.getRelease(),
+                                hello.getLowestClusterVersion(),
+                                hello.getHighestClusterVersion(),
+                                hello.getAllowedClusterVersion());
+        return new HelloHeader(
+                new io.jangada.node.internal.handshake.Hello(
+                        hello.getClusterId(),
+                        hello.getInitialCluster(),
+                        new ServerId(hello.getFrom()),
+                        hello.getTo(),
+                        hello.getIncarnation(),
+                        hello.getBelongs() - 1,
+                        versions,
+                        Math.max(1, hello.getClusterVersion()),
+                        CodecSupport.DEFAULT,
+                        claim,
+                        Map.of()),
+                Objects.requireNonNull(ConnectionType.ofCode(hello.getLane())),
+                List.copyOf(hello.getPeerUrlsList()),
+                hello.getElectionTimeoutMillis());
     }
 
     private static Hello helloWith(Boots.Builder boots) {
-        return Hello.newBuilder().setBoots(boots).build();
+        return FULL_HELLO.toBuilder().setBoots(boots.setEpoch(1).addIds(4)).build();
     }
 
     @Test
@@ -103,13 +127,13 @@ class WireFormatTest {
         for (Hello hello :
                 List.of(
                         FULL_HELLO,
-                        Hello.getDefaultInstance(),
+                        FULL_HELLO.toBuilder().clearBoots().build(),
                         helloWith(Boots.newBuilder()),
                         helloWith(Boots.newBuilder().setEmptyLog(true)),
                         helloWith(Boots.newBuilder().setSoleVoter(true)))) {
-            assertThat(convert(hello).encode().toArray()).isEqualTo(hello.toByteArray());
-            assertThat(HelloHeader.decode(Bytes.owned(hello.toByteArray())))
-                    .isEqualTo(convert(hello));
+            assertThat(convert(hello).encode().get(TestTransport.HELLO))
+                    .isEqualTo(Bytes.owned(hello.toByteArray()));
+            assertThat(decode(hello.toByteArray())).isEqualTo(convert(hello));
         }
     }
 
@@ -121,17 +145,15 @@ class WireFormatTest {
         "unknown bytes, fa0702ffff",
         "unknown fixed32, fd0701020304",
         "known number with another wire type, 1005",
-        "second value of a number, 0809",
+        "second value of a number, 5009",
         "second value of a string, 320161",
-        "second occurrence of a message, f201020801",
+        "second occurrence of a message, f201020809",
         "unpacked repeated number, f20109110102030405060708",
     })
     void decodesOtherEncodingsLikeGeneratedClass(String name, String hex) throws Exception {
         byte[] bytes = FULL_HELLO.toByteString().concat(ByteString.fromHex(hex)).toByteArray();
 
-        assertThat(HelloHeader.decode(Bytes.owned(bytes)))
-                .as(name)
-                .isEqualTo(convert(Hello.parseFrom(bytes)));
+        assertThat(decode(bytes)).as(name).isEqualTo(convert(Hello.parseFrom(bytes)));
     }
 
     @ParameterizedTest
@@ -149,7 +171,8 @@ class WireFormatTest {
         "f2010108f2010101, past the end",
     })
     void rejectsMalformedHello(String hex, String reason) {
-        assertThatThrownBy(() -> HelloHeader.decode(Bytes.owned(HexFormat.of().parseHex(hex))))
+        assertThatThrownBy(() ->
+                        readAsHello(new ProtoReader(Bytes.owned(HexFormat.of().parseHex(hex)))))
                 .isInstanceOf(Malformed.class)
                 .hasMessageContaining(reason);
     }
@@ -176,10 +199,21 @@ class WireFormatTest {
                 readmitted);
     }
 
+    private static void readAsHello(ProtoReader hello) throws Malformed {
+        String _ = hello.string(6);
+        ProtoReader boots = Objects.requireNonNull(hello.message(30));
+        List<Long> _ = boots.repeatedFixed64(2);
+    }
+
+    private static @Nullable Ruling rulingOf(Headers trailers) {
+        return Objects.requireNonNull(RefusalTrailers.decode(Status.FAILED_PRECONDITION, trailers))
+                .ruling();
+    }
+
     private static void assertEncodedAs(Ruling ruling, BootRuling.Builder expected) {
-        Headers trailers = BootExchange.trailers(ruling);
+        Headers trailers = RefusalTrailers.encode(new HelloRefusal("", ruling, false, true));
         assertThat(trailers.get(RULING)).isEqualTo(Bytes.owned(expected.build().toByteArray()));
-        assertThat(BootExchange.rulingOf(trailers)).isEqualTo(ruling);
+        assertThat(rulingOf(trailers)).isEqualTo(ruling);
     }
 
     @ParameterizedTest
@@ -188,7 +222,7 @@ class WireFormatTest {
         Headers trailers = new Headers();
         trailers.put(RULING, Bytes.owned(HexFormat.of().parseHex(hex)));
 
-        assertThat(BootExchange.rulingOf(trailers)).isNull();
+        assertThat(rulingOf(trailers)).isNull();
     }
 
     @ParameterizedTest
@@ -234,11 +268,10 @@ class WireFormatTest {
         while (fuzz.nextRound()) {
             byte[] bytes = fuzz.mutate(valid, 0);
             try {
-                assertThat(HelloHeader.decode(Bytes.owned(bytes)))
-                        .isEqualTo(convert(Hello.parseFrom(bytes)));
+                assertThat(decode(bytes)).isEqualTo(convert(Hello.parseFrom(bytes)));
                 accepted++;
             } catch (Malformed malformed) {
-                assertThat(malformed.what()).startsWith("a protobuf ");
+                assertThat(malformed.what()).hasSizeBetween(1, 200);
             }
         }
         assertThat(accepted).isPositive();

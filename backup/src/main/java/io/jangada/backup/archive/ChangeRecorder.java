@@ -5,13 +5,9 @@ import io.jangada.raft.Bytes;
 
 /** Writes what the apply thread does to the spool of the continuous backup. */
 public record ChangeRecorder(DurableDatabase database, ChangeSpool spool) {
+
     public void commandApplied(long index, Bytes command) {
-        // The node reports no positions for a store on the heap.
-        if (database.isDurable()) {
-            spool.append(index, database.store().revision(), command);
-        } else {
-            spool.interrupt();
-        }
+        spool.append(index, database.store().revision(), command);
     }
 
     public void committing(long index) {

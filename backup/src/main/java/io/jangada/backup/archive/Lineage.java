@@ -80,7 +80,7 @@ final class Lineage {
             try {
                 merge(response.text());
             } catch (IllegalArgumentException _) {
-                // A leader of an older release sends an empty response.
+                // The response of a peer that has failed is empty.
             }
         }
         trySave();

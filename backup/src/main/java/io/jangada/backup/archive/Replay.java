@@ -135,7 +135,7 @@ public final class Replay {
 
     private void load(BackupFile backup, LongConsumer progress) throws IOException {
         clusterVersion = backup.clusterVersion();
-        Loader restorer = database.restorer(DurableDatabase.ENGINE_CLUSTER_VERSION);
+        Loader restorer = database.restorer();
         try (Image snapshot = backup.openSnapshot(progress)) {
             for (Bytes piece = snapshot.next(); piece != null; piece = snapshot.next()) {
                 restorer.take(piece);

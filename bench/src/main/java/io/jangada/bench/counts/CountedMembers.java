@@ -200,7 +200,7 @@ final class CountedMembers {
 
     private Path checkpointOf(int member) throws IOException {
         Path data = directory.resolve("m" + member);
-        try (Stream<Path> files = Files.list(data.resolve(ServerDirectory.STORE))) {
+        try (Stream<Path> files = Files.list(ServerDirectory.storeOf(data))) {
             return files.filter(
                             file -> String.valueOf(file.getFileName()).matches("checkpoint-\\d+"))
                     .findAny()

@@ -4,11 +4,6 @@ import io.jangada.bench.cluster.LoopbackPorts;
 import io.jangada.node.Config;
 import io.jangada.node.Node;
 import io.jangada.node.Outcome;
-import io.jangada.node.storage.FileDisk;
-import io.jangada.node.storage.Identity;
-import io.jangada.node.storage.Limits;
-import io.jangada.node.storage.Opening;
-import io.jangada.node.storage.Recovery;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
@@ -68,46 +63,34 @@ final class JangadaLibraryCluster implements LibraryCluster {
     private static BenchMember member(
             Path directory, ServerId id, SortedMap<ServerId, List<Address>> addresses)
             throws IOException {
-        Identity identity = Identity.expected(1, id, id.value(), CLUSTER);
-        Opening opening = Recovery.open(FileDisk.open(directory), identity, false, Limits.DEFAULT);
-        return switch (opening) {
-            case Opening.Refused(String reason) -> throw new IOException(reason);
-            case Opening.Recovered storage -> {
-                CommandChecksum sum = new CommandChecksum();
-                yield new BenchMember(start(id, storage, addresses, sum), sum);
-            }
-        };
-    }
-
-    private static Node<Boolean> start(
-            ServerId id,
-            Opening.Recovered storage,
-            SortedMap<ServerId, List<Address>> addresses,
-            CommandChecksum sum) {
+        CommandChecksum sum = new CommandChecksum();
         SortedMap<ServerId, List<Address>> peers = new TreeMap<>(addresses);
         List<Address> own = addresses.getOrDefault(id, List.of());
         peers.remove(id);
-        TransportSettings transport =
-                new TransportSettings(
-                        id,
-                        own,
-                        peers,
-                        1,
-                        storage.identity().incarnation(),
-                        CLUSTER,
-                        TransportLimits.DEFAULT);
-        return Node.start(
-                Config.of(id, VOTERS, Settings.of(100, 1000)),
-                storage,
-                (_, command) -> {
-                    sum.add(command.buffer());
-                    return true;
-                },
-                new GrpcTransport(transport, new InMemoryIncarnations()),
-                System::nanoTime,
-                (reason, cause) -> {
-                    throw new IllegalStateException("member " + id + " stopped: " + reason, cause);
-                });
+        Node<Boolean> node =
+                Node.open(
+                        directory,
+                        Config.of(id, VOTERS, Settings.of(100, 1000)),
+                        (_, command) -> {
+                            sum.add(command.buffer());
+                            return true;
+                        },
+                        identity ->
+                                new GrpcTransport(
+                                        new TransportSettings(
+                                                id,
+                                                own,
+                                                peers,
+                                                1,
+                                                identity.incarnation(),
+                                                CLUSTER,
+                                                TransportLimits.DEFAULT),
+                                        new InMemoryIncarnations()),
+                        (reason, cause) -> {
+                            throw new IllegalStateException(
+                                    "member " + id + " stopped: " + reason, cause);
+                        });
+        return new BenchMember(node, sum);
     }
 
     /** No member loses its directory during a run, so incarnations can be kept in memory. */

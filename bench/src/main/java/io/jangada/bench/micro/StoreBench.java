@@ -42,7 +42,7 @@ public class StoreBench {
     private final Key[] keys = new Key[KEYS];
     private final Random random = new Random(7);
     private Value value = Value.EMPTY;
-    private Store store = new Store();
+    private Store store = Store.inMemory();
     private int puts;
 
     /** Creates a store with one version of each key. */
@@ -51,7 +51,7 @@ public class StoreBench {
         byte[] bytes = new byte[VALUE_BYTES];
         random.nextBytes(bytes);
         value = Value.copyOf(ByteBuffer.wrap(bytes));
-        store = new Store();
+        store = Store.inMemory();
         for (int i = 0; i < KEYS; i++) {
             keys[i] = Key.of("key-%020d".formatted(i));
             store.apply(Put.of(keys[i], value), QUOTA_BYTES);

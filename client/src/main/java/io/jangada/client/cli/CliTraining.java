@@ -19,7 +19,6 @@ import io.jangada.api.etcdserverpb.PutResponse;
 import io.jangada.api.etcdserverpb.RangeResponse;
 import io.jangada.api.etcdserverpb.ResponseHeader;
 import io.jangada.api.mvccpb.KeyValue;
-import io.jangada.client.Main;
 import io.jangada.client.cli.text.CommandConsole;
 import io.jangada.client.cli.text.RawArguments;
 
@@ -28,7 +27,6 @@ import org.jspecify.annotations.Nullable;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.lang.invoke.MethodHandles;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -59,9 +57,9 @@ public final class CliTraining {
     private CliTraining() {}
 
     /** Fails with an exception unless every command succeeds. */
-    public static void main(String[] arguments) throws IOException, IllegalAccessException {
+    public static void main(String[] arguments) throws IOException, ClassNotFoundException {
         LibrarySettings.apply();
-        MethodHandles.lookup().ensureInitialized(Main.class);
+        Class.forName("io.jangada.client.Main");
         run();
     }
 
@@ -89,7 +87,14 @@ public final class CliTraining {
                         new ByteArrayInputStream(TXN.getBytes(ISO_8859_1)),
                         OutputStream.nullOutputStream(),
                         System.err);
-        int status = CommandRunner.run(RawArguments.of(line.split(" ")), Map.of(), console);
+        int status =
+                CommandRunner.run(
+                        RawArguments.of(line.split(" ")),
+                        Map.of(),
+                        console,
+                        client -> {
+                            throw new IllegalStateException("no standby command is trained");
+                        });
         if (status != 0) {
             throw new IllegalStateException("\"" + line + "\" exited with status " + status);
         }

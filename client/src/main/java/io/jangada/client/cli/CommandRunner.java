@@ -36,6 +36,7 @@ import io.jangada.client.cli.revert.RevertCommand;
 import io.jangada.client.cli.text.ByteText;
 import io.jangada.client.cli.text.CommandConsole;
 import io.jangada.client.cli.text.CommandException;
+import io.jangada.client.internal.UnaryCaller;
 
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +45,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Function;
 
 /**
  * Runs one command line: parses it, dispatches the command, prints errors and returns the exit
@@ -56,6 +58,7 @@ public final class CommandRunner {
     private static final int EXIT_INTERRUPTED = 130;
 
     private final CommandConsole console;
+    private final Function<Client, UnaryCaller> callers;
     private final Map<String, String> environment;
     private final CommandFlags flags;
     private final GlobalFlags settings;
@@ -70,10 +73,14 @@ public final class CommandRunner {
     private @Nullable Client client;
 
     private CommandRunner(
-            CommandFlags flags, Map<String, String> environment, CommandConsole console) {
+            CommandFlags flags,
+            Map<String, String> environment,
+            CommandConsole console,
+            Function<Client, UnaryCaller> callers) {
         this.flags = flags;
         this.environment = environment;
         this.console = console;
+        this.callers = callers;
         group = flags.command().getFirst();
         command = flags.command().getLast();
         settings = GlobalFlags.of(flags, environment);
@@ -90,7 +97,10 @@ public final class CommandRunner {
      *     status, and {@code revert} 2 if it has skipped keys
      */
     public static int run(
-            List<String> arguments, Map<String, String> environment, CommandConsole console) {
+            List<String> arguments,
+            Map<String, String> environment,
+            CommandConsole console,
+            Function<Client, UnaryCaller> callers) {
 
         try {
             boolean version = arguments.equals(List.of("--version"));
@@ -101,7 +111,7 @@ public final class CommandRunner {
                 return EXIT_SUCCESS;
             }
             CompatibilityFlags.apply(flags, environment, console);
-            return new CommandRunner(flags, environment, console).execute();
+            return new CommandRunner(flags, environment, console, callers).execute();
         } catch (CommandException failure) {
             console.err("Error: " + failure.getMessage() + "\n");
         } catch (IllegalArgumentException | UncheckedIOException failure) {
@@ -169,7 +179,7 @@ public final class CommandRunner {
                 return new RevertCommand(flags, settings, environment, console).run(client());
             }
             case "standby" -> {
-                StandbyCommands commands = new StandbyCommands(flags, settings, console);
+                StandbyCommands commands = new StandbyCommands(flags, settings, console, callers);
                 return commands.run(command, client()) ? EXIT_SUCCESS : EXIT_FAILURE;
             }
             case "downgrade" -> downgrade();

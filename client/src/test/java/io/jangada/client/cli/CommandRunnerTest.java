@@ -22,6 +22,7 @@ import io.jangada.client.KeyValue;
 import io.jangada.client.Lease;
 import io.jangada.client.Members;
 import io.jangada.client.Result;
+import io.jangada.client.TestCommands;
 import io.jangada.client.cli.args.PicocliModel;
 import io.jangada.client.cli.output.ResultPrinter;
 import io.jangada.client.cli.text.ByteText;
@@ -69,7 +70,7 @@ final class CommandRunnerTest {
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         ByteArrayInputStream in = new ByteArrayInputStream(input.getBytes(ISO_8859_1));
         CommandConsole console = new CommandConsole(in, out, err);
-        int status = CommandRunner.run(List.of(arguments), environment, console);
+        int status = TestCommands.run(List.of(arguments), environment, console);
         return new Output(out.toString(ISO_8859_1), err.toString(ISO_8859_1), status);
     }
 
@@ -562,7 +563,7 @@ final class CommandRunnerTest {
                 };
         CommandConsole console =
                 new CommandConsole(new ByteArrayInputStream(new byte[0]), closed, err);
-        assertThat(CommandRunner.run(List.of(arguments), environment, console)).isEqualTo(1);
+        assertThat(TestCommands.run(List.of(arguments), environment, console)).isEqualTo(1);
         assertThat(err.toString(ISO_8859_1)).contains("Broken pipe");
     }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.jangada.client.TestCommands;
 import io.jangada.client.cli.text.CommandConsole;
 import io.jangada.client.testing.RealEtcdctl;
 import io.jangada.client.testing.RealEtcdctl.Invocation;
@@ -164,7 +165,7 @@ final class EtcdctlTest {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         ByteArrayInputStream in = new ByteArrayInputStream(line.input().getBytes(ISO_8859_1));
-        int status = CommandRunner.run(arguments, LONG_TIMEOUT, new CommandConsole(in, out, err));
+        int status = TestCommands.run(arguments, LONG_TIMEOUT, new CommandConsole(in, out, err));
         return new Output(out.toString(ISO_8859_1), err.toString(ISO_8859_1), status);
     }
 

@@ -14,6 +14,7 @@ import io.jangada.client.KeyValue;
 import io.jangada.client.Lease;
 import io.jangada.client.Operation;
 import io.jangada.client.Range;
+import io.jangada.client.TestCommands;
 import io.jangada.client.Watch;
 import io.jangada.client.Watcher;
 import io.jangada.client.cli.text.CommandConsole;
@@ -264,7 +265,7 @@ final class WatchAndLeaseTest {
         CommandConsole console =
                 new CommandConsole(new ByteArrayInputStream(new byte[0]), out, err);
         Map<String, String> environment = Map.of("ETCDCTL_ENDPOINTS", "127.0.0.1:" + clientPort);
-        int status = CommandRunner.run(line.arguments(), environment, console);
+        int status = TestCommands.run(line.arguments(), environment, console);
         return new Output(out.toString(ISO_8859_1), err.toString(ISO_8859_1), status);
     }
 

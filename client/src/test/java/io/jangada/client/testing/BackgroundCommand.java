@@ -2,7 +2,7 @@ package io.jangada.client.testing;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.jangada.client.cli.CommandRunner;
+import io.jangada.client.TestCommands;
 import io.jangada.client.cli.text.CommandConsole;
 import io.jangada.client.testing.RealEtcdctl.Output;
 
@@ -42,7 +42,7 @@ public final class BackgroundCommand implements AutoCloseable {
     public static BackgroundCommand start(InputStream in, int port, String... arguments) {
         Map<String, String> environment = Map.of("ETCDCTL_ENDPOINTS", "127.0.0.1:" + port);
         return new BackgroundCommand(
-                in, console -> CommandRunner.run(List.of(arguments), environment, console));
+                in, console -> TestCommands.run(List.of(arguments), environment, console));
     }
 
     public static BackgroundCommand start(ToIntFunction<CommandConsole> command) {

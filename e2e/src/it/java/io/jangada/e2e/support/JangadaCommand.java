@@ -1,6 +1,6 @@
 package io.jangada.e2e.support;
 
-import io.jangada.client.cli.CommandRunner;
+import io.jangada.client.TestCommands;
 import io.jangada.client.cli.text.CommandConsole;
 
 import java.io.ByteArrayInputStream;
@@ -70,7 +70,7 @@ public final class JangadaCommand {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         CommandConsole console =
                 new CommandConsole(new ByteArrayInputStream(new byte[0]), out, out);
-        int status = CommandRunner.run(List.of(arguments), Map.of(), console);
+        int status = TestCommands.run(List.of(arguments), Map.of(), console);
         return new TestProcess.ExitResult(out.toString(StandardCharsets.UTF_8), status);
     }
 

@@ -11,7 +11,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.jangada.client.CallException;
 import io.jangada.client.Client;
 import io.jangada.client.VersionedStatus;
-import io.jangada.database.DurableDatabase;
 import io.jangada.e2e.membership.JoiningMember;
 import io.jangada.e2e.support.EndToEndCluster;
 import io.jangada.e2e.support.JangadaCommand;
@@ -263,7 +262,7 @@ final class RollingUpgradeIT {
                 .as(refused.out())
                 .isIn(JangadaCommand.NOT_STARTED, JangadaCommand.HALTED);
         startNew(2);
-        assertClusterVersion(DurableDatabase.ENGINE_CLUSTER_VERSION);
+        assertClusterVersion(2);
 
         try (JoiningMember joiner = new JoiningMember("old", cluster.directory())) {
             long id = joiner.add(client, true).id();
@@ -286,9 +285,7 @@ final class RollingUpgradeIT {
     private void awaitStoresOnDisk() {
         for (int member = 0; member < EndToEndCluster.MEMBERS; member++) {
             int i = member;
-            Await.sparingly(
-                    "the version rises on m" + i,
-                    () -> status(i).clusterVersion() == DurableDatabase.ENGINE_CLUSTER_VERSION);
+            Await.sparingly("the version rises on m" + i, () -> status(i).clusterVersion() == 2);
             // A member that was behind receives a store on disk as a snapshot, and moves none.
             Await.sparingly(
                     "the store of m" + i + " is on disk",

@@ -7,8 +7,8 @@ import io.jangada.node.internal.advice.Advice;
 import io.jangada.node.internal.advice.ServerWording;
 import io.jangada.node.internal.advice.StartRefusal;
 import io.jangada.node.internal.advice.Wording;
+import io.jangada.node.internal.handshake.HandshakeErrors;
 import io.jangada.raft.ServerId;
-import io.jangada.transport.internal.handshake.HandshakeErrors;
 
 import org.junit.jupiter.api.Test;
 

@@ -52,7 +52,7 @@ public enum ClientKind {
         if (agent.startsWith("jangada ")) {
             return JANGADA;
         }
-        // Neither jetcd nor Jangada's client up to 0.5.0 names itself. Only ours sets deadlines.
+        // jetcd does not name itself, and sets no deadline.
         return agent.startsWith("grpc-java") && exchange.header("grpc-timeout") == null
                 ? JETCD
                 : OTHER;

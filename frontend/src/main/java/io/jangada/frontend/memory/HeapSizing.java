@@ -1,8 +1,5 @@
 package io.jangada.frontend.memory;
 
-import com.sun.management.OperatingSystemMXBean;
-
-import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -43,10 +40,11 @@ public final class HeapSizing {
         return applies ? derived : 0;
     }
 
-    /** Returns the JVM options for a heap that the member may change, as the launcher has them. */
-    public static List<String> options(long budgetBytes, long heapBytes) {
+    /** Returns the JVM options for the heap of a budget, as the launcher has them. */
+    public static List<String> options(long budgetBytes) {
+        long heapBytes = MemoryBudget.heapShare(budgetBytes);
         List<String> options = new ArrayList<>();
-        options.add("-Xms" + MemoryBudget.heapShare(budgetBytes) / MIB + "m");
+        options.add("-Xms" + heapBytes / MIB + "m");
         options.add("-Xmx" + heapBytes / MIB + "m");
         options.add("-D" + HEAP_PROPERTY + "=" + heapBytes);
         if (isSmall(budgetBytes)) {
@@ -62,17 +60,5 @@ public final class HeapSizing {
      */
     public static boolean isSmall(long budgetBytes) {
         return budgetBytes < 320 * MIB;
-    }
-
-    /** Returns the container's limit, or else the host's memory. */
-    public static long availableBytes() {
-        return limitBytes() > 0 ? limitBytes() : Host.MEMORY_BYTES;
-    }
-
-    /** A holder, because an ordinary restart should not wait for the management classes. */
-    private static final class Host {
-        static final long MEMORY_BYTES =
-                ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class)
-                        .getTotalMemorySize();
     }
 }

@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -38,36 +37,27 @@ public final class JvmRestart {
 
     private static final int STANDARD_STREAMS = 3;
 
-    /** Lets {@link System#gc} shrink the heap without stopping the member. */
-    private static final String CONCURRENT_GC = "-XX:+ExplicitGCInvokesConcurrent";
-
     private JvmRestart() {}
 
     /**
      * Does not return, unless it throws. The JVM must have been started with {@link
      * HeapSizing#options}.
-     *
-     * @param isStopping whether a signal handler has begun a stop, which the new JVM would forget
      */
-    public static void withHeap(long budgetBytes, long heapBytes, BooleanSupplier isStopping)
-            throws IOException {
+    public static void withBudget(long budgetBytes) throws IOException {
         Path procfs = Path.of("/proc/self/cmdline");
         boolean hasProcfs = Files.exists(procfs);
         // Latin-1 keeps every byte. ProcessHandle would cut a Linux command line at one page.
         Charset charset = hasProcfs ? ISO_8859_1 : Charset.defaultCharset();
         List<String> words = hasProcfs ? split(Files.readString(procfs, charset)) : commandLine();
-        List<String> command = replaceHeap(words, budgetBytes, heapBytes);
+        List<String> command = replaceHeap(words, budgetBytes);
         try (Arena arena = Arena.ofShared()) {
             MemorySegment argv = arena.allocate(ADDRESS, command.size() + 1L);
             for (int i = 0; i < command.size(); i++) {
                 argv.setAtIndex(ADDRESS, i, arena.allocateFrom(command.get(i), charset));
             }
-            exec(argv, Path.of(hasProcfs ? "/proc/self/fd" : "/dev/fd"), isStopping);
+            exec(argv, Path.of(hasProcfs ? "/proc/self/fd" : "/dev/fd"));
         }
-        throw new IOException(
-                isStopping.getAsBoolean()
-                        ? "the member is stopping"
-                        : command.getFirst() + " cannot be executed");
+        throw new IOException(command.getFirst() + " cannot be executed");
     }
 
     private static List<String> split(String terminatedWords) {
@@ -83,8 +73,7 @@ public final class JvmRestart {
     }
 
     /** Returns {@code command} with other values in the words of {@link HeapSizing#options}. */
-    static List<String> replaceHeap(List<String> command, long budgetBytes, long heapBytes)
-            throws IOException {
+    static List<String> replaceHeap(List<String> command, long budgetBytes) throws IOException {
         List<String> words = new ArrayList<>(command);
         for (int i = 2; i < words.size(); i++) {
             if (words.get(i - 2).startsWith("-Xms")
@@ -92,15 +81,13 @@ public final class JvmRestart {
                     && words.get(i).startsWith("-D" + HeapSizing.HEAP_PROPERTY + "=")) {
                 List<String> options = words.subList(i - 2, i + 1);
                 options.clear();
-                options.addAll(HeapSizing.options(budgetBytes, heapBytes));
+                options.addAll(HeapSizing.options(budgetBytes));
                 // Only beside a cache, because the JVM rejects this option beside a user's -Xshare.
                 if (HeapSizing.isSmall(budgetBytes)
                         && command.stream().anyMatch(word -> word.startsWith("-XX:AOTCache="))) {
                     options.add("-XX:AOTMode=off");
                 }
-                if (!command.contains(CONCURRENT_GC)) {
-                    options.add(CONCURRENT_GC);
-                }
+
                 return words;
             }
         }
@@ -108,11 +95,10 @@ public final class JvmRestart {
     }
 
     /**
-     * Returns only if the system call fails or the member is stopping. It runs on a thread of its
-     * own, which gets a private table of descriptors.
+     * Returns only if the system call fails. It runs on a thread of its own, which gets a private
+     * table of descriptors.
      */
-    private static void exec(MemorySegment argv, Path descriptors, BooleanSupplier isStopping)
-            throws IOException {
+    private static void exec(MemorySegment argv, Path descriptors) throws IOException {
         Linker linker = Linker.nativeLinker();
         MethodHandle execv =
                 linker.downcallHandle(
@@ -125,10 +111,8 @@ public final class JvmRestart {
                         StopSignalFence fence = new StopSignalFence(linker);
                         try {
                             fence.enter();
-                            if (!isStopping.getAsBoolean()) {
-                                markCloseOnExec(linker, descriptors);
-                                int _ = (int) execv.invokeExact(argv.getAtIndex(ADDRESS, 0), argv);
-                            }
+                            markCloseOnExec(linker, descriptors);
+                            int _ = (int) execv.invokeExact(argv.getAtIndex(ADDRESS, 0), argv);
                         } finally {
                             fence.leave();
                         }

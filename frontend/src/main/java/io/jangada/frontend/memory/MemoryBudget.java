@@ -55,8 +55,6 @@ public record MemoryBudget(
     public enum HeapSource {
         /** The heap is the budget's share. */
         BUDGET,
-        /** The heap is sized for a store that is not on disk yet. */
-        IN_MEMORY_STORE,
         /** The JVM's options set the heap. */
         OPTIONS
     }
@@ -77,8 +75,7 @@ public record MemoryBudget(
             return new MemoryBudget(total, heapBytes, direct, engine, source, List.of());
         }
         long direct = heapBytes / 3;
-        // A store on the heap may outgrow the flag's budget, but never the container.
-        long bound = source == HeapSource.OPTIONS && configuredBytes > 0 ? total : limitBytes;
+        long bound = configuredBytes > 0 ? total : limitBytes;
         if (bound == 0) {
             long sum = heapBytes + direct + engine + total - usableMib(total) * MIB;
             return new MemoryBudget(
@@ -167,7 +164,7 @@ public record MemoryBudget(
         long rest = heapBytes / 2 - member;
         long raft =
                 Math.clamp(rest / 8 * 3, Math.min(RAFT_BYTES_MIN, rest / 8 * 5), RAFT_BYTES_MAX);
-        long storeCache = Math.min((rest - raft) / 5 * 2, lastingHeapBytes() / 8);
+        long storeCache = Math.min((rest - raft) / 5 * 2, heapBytes / 8);
         return switch (share) {
             case ACCOUNT -> account;
             case MEMBER -> member;
@@ -175,13 +172,6 @@ public record MemoryBudget(
             case STORE_CACHE -> storeCache;
             case HEADROOM -> heapBytes - account - member - raft - storeCache;
         };
-    }
-
-    /** The heap of a store in memory is given back after the conversion. */
-    private long lastingHeapBytes() {
-        return heapSource == HeapSource.IN_MEMORY_STORE
-                ? Math.min(heapBytes, engineBytes / 4 * 9)
-                : heapBytes;
     }
 
     public RaftShare raftShare() {
@@ -197,7 +187,7 @@ public record MemoryBudget(
     public String advice() {
         return switch (heapSource) {
             case BUDGET -> "raise --" + FLAG + " (now " + totalBytes + ")";
-            case IN_MEMORY_STORE, OPTIONS ->
+            case OPTIONS ->
                     "enlarge the heap (now %d MiB) with -Xmx, or without -Xmx raise --%s"
                             .formatted(heapBytes / MIB, FLAG);
         };

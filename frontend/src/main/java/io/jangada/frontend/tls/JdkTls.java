@@ -1,7 +1,7 @@
 package io.jangada.frontend.tls;
 
 import io.jangada.tls.Tls;
-import io.jangada.transport.PeerSockets;
+import io.jangada.transport.internal.socket.TransportSockets;
 import io.netty.handler.codec.http2.Http2SecurityUtil;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslProvider;
@@ -44,7 +44,7 @@ public final class JdkTls {
                     .ciphers(
                             tls.suites().isEmpty() ? defaults : tls.suites(),
                             SupportedCipherSuiteFilter.INSTANCE)
-                    .sessionTimeout(PeerSockets.TLS_SESSION_SECONDS)
+                    .sessionTimeout(TransportSockets.TLS_SESSION_SECONDS)
                     .build();
         } catch (SSLException failed) {
             throw new IllegalStateException(

@@ -8,8 +8,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -25,8 +23,8 @@ import java.util.stream.Stream;
 
 class JvmRestartTest {
     private static final long BUDGET_BYTES = 256L << 20;
-    private static final long FIRST_HEAP_BYTES = 64L << 20;
-    private static final long SECOND_HEAP_BYTES = 96L << 20;
+    private static final long SECOND_BUDGET_BYTES = 320L << 20;
+    private static final long FIRST_HEAP_BYTES = MemoryBudget.heapShare(BUDGET_BYTES);
 
     @Test
     @EnabledOnOs(OS.LINUX)
@@ -36,17 +34,16 @@ class JvmRestartTest {
                 .endsWith("inherited 0\n");
     }
 
-    @ParameterizedTest
-    @CsvSource({"before, ''", "during, ''", "handled, the member is stopping"})
+    @Test
     @EnabledOnOs(OS.LINUX)
-    void stopSignalPreventsTheNewJvm(String moment, String output) throws Exception {
-        assertThat(output(Signalled.class, moment)).endsWith("first JVM: " + output);
+    void stopSignalPreventsTheNewJvm() throws Exception {
+        assertThat(output(Signalled.class, "")).endsWith("first JVM: ");
     }
 
     private static String output(Class<?> program, String argument) throws IOException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(HeapSizing.options(BUDGET_BYTES, FIRST_HEAP_BYTES));
+        command.addAll(HeapSizing.options(BUDGET_BYTES));
         command.addAll(
                 List.of(
                         "--enable-native-access=ALL-UNNAMED",
@@ -64,13 +61,11 @@ class JvmRestartTest {
 
     @Test
     void smallBudgetTurnsAnAotCacheOff() throws IOException {
-        List<String> command = new ArrayList<>(HeapSizing.options(512L << 20, 200L << 20));
-        assertThat(JvmRestart.replaceHeap(command, BUDGET_BYTES, FIRST_HEAP_BYTES))
-                .doesNotContain("-XX:AOTMode=off");
+        List<String> command = new ArrayList<>(HeapSizing.options(512L << 20));
+        assertThat(JvmRestart.replaceHeap(command, BUDGET_BYTES)).doesNotContain("-XX:AOTMode=off");
         command.addFirst("-XX:AOTCache=server.aot");
-        assertThat(JvmRestart.replaceHeap(command, BUDGET_BYTES, FIRST_HEAP_BYTES))
-                .contains("-XX:AOTMode=off");
-        assertThat(JvmRestart.replaceHeap(command, 320L << 20, SECOND_HEAP_BYTES))
+        assertThat(JvmRestart.replaceHeap(command, BUDGET_BYTES)).contains("-XX:AOTMode=off");
+        assertThat(JvmRestart.replaceHeap(command, SECOND_BUDGET_BYTES))
                 .doesNotContain("-XX:AOTMode=off");
     }
 
@@ -79,31 +74,15 @@ class JvmRestartTest {
     static final class Signalled {
         private Signalled() {}
 
-        public static void main(String[] arguments) {
+        public static void main(String[] arguments) throws IOException {
             if (HeapSizing.derivedHeapBytes() != FIRST_HEAP_BYTES) {
                 System.out.print("second JVM");
                 return;
             }
             System.out.print("first JVM: ");
             Runtime.getRuntime().addShutdownHook(new Thread(Signalled::awaitBlockedExec));
-            String moment = arguments[0];
-            if (moment.equals("before")) {
-                terminate();
-            }
-            try {
-                JvmRestart.withHeap(
-                        BUDGET_BYTES,
-                        SECOND_HEAP_BYTES,
-                        () -> {
-                            if (moment.equals("during")) {
-                                terminate();
-                            }
-                            return moment.equals("handled");
-                        });
-            } catch (IOException refused) {
-                System.out.print(refused.getMessage());
-                Runtime.getRuntime().halt(0);
-            }
+            terminate();
+            JvmRestart.withBudget(SECOND_BUDGET_BYTES);
         }
 
         private static void awaitBlockedExec() {
@@ -135,7 +114,7 @@ class JvmRestartTest {
                 CountDownLatch opening = new CountDownLatch(1);
                 Thread.ofPlatform().daemon().start(() -> keepOpening(file, opening));
                 opening.await();
-                JvmRestart.withHeap(BUDGET_BYTES, SECOND_HEAP_BYTES, () -> false);
+                JvmRestart.withBudget(SECOND_BUDGET_BYTES);
             }
             try (Stream<Path> open = Files.list(Path.of("/proc/self/fd"))) {
                 System.out.println("inherited " + open.filter(fd -> isOf(fd, file)).count());

@@ -60,8 +60,7 @@ final class MemoryBudgetTest {
         for (MemoryBudget budget :
                 List.of(
                         MemoryBudget.of(GIB, 0, 692 * MIB, HeapSource.OPTIONS),
-                        MemoryBudget.of(0, GIB, 692 * MIB, HeapSource.OPTIONS),
-                        MemoryBudget.of(0, GIB, 692 * MIB, HeapSource.IN_MEMORY_STORE))) {
+                        MemoryBudget.of(0, GIB, 692 * MIB, HeapSource.OPTIONS))) {
             assertThat(budget.directBytes()).isEqualTo(60 * MIB);
             assertThat(budget.engineBytes()).isEqualTo(80 * MIB);
             assertThat(budget.warnings()).isEmpty();
@@ -87,20 +86,18 @@ final class MemoryBudgetTest {
                         "Main",
                         "",
                         "-Xmx9m");
-        List<String> larger = JvmRestart.replaceHeap(command, 512 * MIB, GIB);
+        List<String> larger = JvmRestart.replaceHeap(command, 512 * MIB);
         assertThat(larger)
                 .containsExactly(
                         "java",
                         "-Xms200m",
-                        "-Xmx1024m",
-                        "-Djangada.heapBytes=1073741824",
-                        "-XX:+ExplicitGCInvokesConcurrent",
+                        "-Xmx200m",
+                        "-Djangada.heapBytes=209715200",
                         "Main",
                         "",
                         "-Xmx9m");
-        assertThat(JvmRestart.replaceHeap(larger, 512 * MIB, GIB)).isEqualTo(larger);
-        assertThatThrownBy(
-                        () -> JvmRestart.replaceHeap(List.of("java", "-Xmx2m", "Main"), GIB, GIB))
+        assertThat(JvmRestart.replaceHeap(larger, 512 * MIB)).isEqualTo(larger);
+        assertThatThrownBy(() -> JvmRestart.replaceHeap(List.of("java", "-Xmx2m", "Main"), GIB))
                 .isInstanceOf(IOException.class);
     }
 }

@@ -51,11 +51,6 @@ public final class AuthStore {
             SortedMap<String, List<Permission>> permissions) {
         /** The state before the first change. */
         public static final State INITIAL = new State(false, 1, new TreeMap<>(), new TreeMap<>());
-
-        /**
-         * @deprecated Use {@link #INITIAL}.
-         */
-        @Deprecated public static final State FIRST = INITIAL;
     }
 
     private record PermittedRanges(KeyRangeSet toRead, KeyRangeSet toWrite) {}

@@ -10,11 +10,6 @@ public record Caller(String name, long revision) {
     /** A caller without credentials. */
     public static final Caller ANONYMOUS = new Caller("", 0);
 
-    /**
-     * @deprecated Use {@link #ANONYMOUS}.
-     */
-    @Deprecated public static final Caller NOBODY = ANONYMOUS;
-
     /** A member acting on its own behalf, with the rights of root. */
     public static final Caller MEMBER = new Caller(AuthStore.ROOT, Long.MAX_VALUE);
 }

@@ -73,14 +73,6 @@ public final class Guard {
         return isEnabled() ? checkOperation(caller, operation, store, new TreeSet<>()) : null;
     }
 
-    /**
-     * @deprecated Use {@link #checkOperation}.
-     */
-    @Deprecated
-    public @Nullable Refusal checkPart(Caller caller, Operation operation, Store store) {
-        return checkOperation(caller, operation, store);
-    }
-
     /** A transaction can name one lease in thousands of puts; each lease is checked once. */
     private @Nullable Refusal checkOperation(
             Caller caller, Operation operation, Store store, Set<Long> checkedLeases) {
@@ -138,14 +130,6 @@ public final class Guard {
         return refusal != null ? refusal : checkLease(caller, lease, store);
     }
 
-    /**
-     * @deprecated Use {@link #checkLeaseWrite}.
-     */
-    @Deprecated
-    public @Nullable Refusal checkUse(Caller caller, long lease, Store store) {
-        return checkLeaseWrite(caller, lease, store);
-    }
-
     /** Checks write permission on all keys attached to the lease. */
     private @Nullable Refusal checkLease(Caller caller, long lease, Store store) {
         return authStore.get().checkWriteAll(caller, from -> store.nextLeasedKey(lease, from));
@@ -169,14 +153,6 @@ public final class Guard {
             }
         }
         return refusal;
-    }
-
-    /**
-     * @deprecated Use {@link #checkLeaseRead}.
-     */
-    @Deprecated
-    public @Nullable Refusal checkLook(Caller caller, Collection<Long> leases, Store store) {
-        return checkLeaseRead(caller, leases, store);
     }
 
     /** Returns the parts of {@code span} that the caller may read, sorted and disjoint. */
@@ -213,13 +189,5 @@ public final class Guard {
      */
     public @Nullable Refusal checkExistingWatch(String user, Span span) {
         return checkWatch(new Caller(user, Long.MAX_VALUE), span);
-    }
-
-    /**
-     * @deprecated Use {@link #checkExistingWatch}.
-     */
-    @Deprecated
-    public @Nullable Refusal checkWatching(String user, Span span) {
-        return checkExistingWatch(user, span);
     }
 }

@@ -27,7 +27,7 @@ import java.util.Objects;
 final class AuthStoreTest {
     private final AuthStore auth = new AuthStore(AuthStore.State.INITIAL);
     private final Guard guard = new Guard(() -> auth);
-    private final Store store = new Store();
+    private final Store store = Store.inMemory();
 
     private void applyAll(AuthCommand... commands) {
         for (AuthCommand each : commands) {

@@ -1,6 +1,7 @@
 package io.jangada.node.boot;
 
-import io.jangada.node.internal.advice.GuardWording;
+import io.jangada.node.Chance;
+import io.jangada.node.Clock;
 import io.jangada.node.internal.advice.ServerWording;
 import io.jangada.node.internal.advice.Wording;
 import io.jangada.node.internal.protocol.admission.BootRules;
@@ -12,6 +13,7 @@ import io.jangada.node.internal.protocol.admission.CloneDetector;
 import io.jangada.node.storage.BootFile;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Identity;
+import io.jangada.node.storage.Opening;
 import io.jangada.raft.Members;
 import io.jangada.raft.Message;
 import io.jangada.raft.ServerId;
@@ -20,7 +22,9 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -30,7 +34,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 
@@ -39,19 +42,13 @@ import java.util.function.UnaryOperator;
  * its peers, remembers theirs durably, and rules on their claims. node/DESIGN.md explains why a
  * re-admission is safe.
  *
- * <p>The transport calls {@link #claim}, {@link #judge}, {@link #onAcceptedBy}, {@link #onRuling}
- * and {@link #connect}, and returns the guard from {@code Transport.bootGuard}; the member does the
- * rest.
+ * <p>The handshake and the Raft thread call it.
  *
  * <p>Thread-safe. The synchronized methods may wait for the disk, and throw {@link
  * UncheckedIOException} if it fails. The others never block, so the Raft thread may call them.
  */
 public final class BootGuard {
-    static {
-        GuardWording.install(guard -> guard.wording);
-    }
 
-    private final AtomicReference<Wording> wording = new AtomicReference<>(ServerWording.INSTANCE);
     private final Identity identity;
     private final BootFile file;
     private final LongSupplier random;
@@ -77,6 +74,9 @@ public final class BootGuard {
     private volatile boolean leads;
     private volatile boolean voter;
     private volatile boolean leaderKnown;
+
+    private volatile Wording wording = ServerWording.INSTANCE;
+    private volatile boolean hasHandshake;
 
     private BootGuard(
             Identity identity,
@@ -109,6 +109,46 @@ public final class BootGuard {
                 BootState.afterBoot(file.body(), identity.clusterId(), random.getAsLong());
         file.write(state.encode());
         return new BootGuard(identity, file, state, random, clock);
+    }
+
+    /** Like the other {@code open}, on the disk of {@code storage}. */
+    public static BootGuard open(Opening.Recovered storage, Chance chance, Clock clock)
+            throws IOException {
+        return open(storage.journal().disk(), storage.identity(), chance::bits, clock::now);
+    }
+
+    /**
+     * Returns the incarnations of the peers that a stopped member has accepted. It writes nothing.
+     */
+    public static List<Long> readPeerIncarnations(Disk disk, Identity identity) throws IOException {
+        ByteBuffer body = BootFile.open(disk, identity).body();
+        return body == null
+                ? List.of()
+                : BootState.decode(body).peers().values().stream()
+                        .map(BootState.PeerBoot::incarnation)
+                        .toList();
+    }
+
+    public Identity identity() {
+        return identity;
+    }
+
+    /** How the product names members, commands and settings in advice. */
+    public Wording wording() {
+        return wording;
+    }
+
+    public void setWording(Wording next) {
+        wording = next;
+    }
+
+    /** Notes that the transport runs the handshake, so that a member can be re-admitted. */
+    public void onHandshakeStarted() {
+        hasHandshake = true;
+    }
+
+    public boolean hasHandshake() {
+        return hasHandshake;
     }
 
     // This member's own directory.
@@ -179,14 +219,14 @@ public final class BootGuard {
         return restrict(BootState::asRefused);
     }
 
-    /** Like {@link #markRefused}, for the Raft thread. Internal to Jangada. */
+    /** Like {@link #markRefused}, for the Raft thread. */
     public void onEntriesLost() {
         restrictOnExecutor(BootState::asRefused);
     }
 
     /**
      * Sets where the changes are made that the Raft thread asks for. By default that thread waits
-     * for the disk, which one that serves many groups must not. Internal to Jangada.
+     * for the disk, which one that serves many groups must not.
      */
     public void setWriteExecutor(Executor executor) {
         writeExecutor = executor;
@@ -197,7 +237,7 @@ public final class BootGuard {
         writeExecutor.execute(() -> restrict(change));
     }
 
-    /** The rules for this directory while it is empty. Internal to Jangada. */
+    /** The rules for this directory while it is empty. */
     public FoundingGuard founding() {
         return founding;
     }
@@ -206,7 +246,8 @@ public final class BootGuard {
         return state;
     }
 
-    boolean hasEmptyLog() {
+    /** Whether this member has neither log entries nor a snapshot. */
+    public boolean hasEmptyLog() {
         return emptyLog;
     }
 
@@ -269,12 +310,24 @@ public final class BootGuard {
         return diskFailure;
     }
 
-    /** Sets what the writing thread runs after a {@link #diskFailure}. Internal to Jangada. */
+    /** Sets what the writing thread runs after a {@link #diskFailure}. */
     public void onDiskFailure(Runnable listener) {
         onDiskFailure = listener;
     }
 
     // The peers' directories.
+
+    /**
+     * Stores incarnations that were recorded elsewhere, for the peers that this guard has not met.
+     */
+    public synchronized void importIncarnations(Map<ServerId, Long> incarnations)
+            throws IOException {
+        BootState next = state.withImported(incarnations);
+        if (!next.equals(state)) {
+            file.write(next.encode());
+            state = next;
+        }
+    }
 
     /**
      * Answers a peer's hello. An accepted boot is durable on return.
@@ -316,7 +369,7 @@ public final class BootGuard {
 
     /**
      * The incarnations of the peers that have shared a log with this member and were never
-     * re-admitted. A hello shows them. Internal to Jangada.
+     * re-admitted. A hello shows them.
      */
     public SortedMap<ServerId, Long> partners() {
         return state.partnerIncarnations();
@@ -325,7 +378,7 @@ public final class BootGuard {
     /**
      * Whether a peer that calls for the first time has a log from another founding of this cluster:
      * the two have shared their logs with different directories of a third member. The transport
-     * refuses such a peer without calling {@link #judge}. Internal to Jangada.
+     * refuses such a peer without calling {@link #judge}.
      *
      * @param theirs the peer's {@link #partners}
      */
@@ -333,7 +386,7 @@ public final class BootGuard {
         return state.hasOtherHistory(peer, theirs);
     }
 
-    /** The incarnation with which {@code peer} was last accepted, or 0. Internal to Jangada. */
+    /** The incarnation with which {@code peer} was last accepted, or 0. */
     public long incarnationOf(ServerId peer) {
         var boot = state.peers().get(peer);
         return boot == null ? 0 : boot.incarnation();
@@ -374,16 +427,8 @@ public final class BootGuard {
         }
 
         /**
-         * Whether the peer has accepted this member in turn. Until then the transport drops its
-         * frames, which may be meant for another copy of this member's directory.
-         */
-        public boolean isMutual() {
-            return acceptedBy.contains(peer);
-        }
-
-        /**
          * Whether the two members share entries for the first time with this message. The transport
-         * then calls {@link #recordPartner} before it delivers the message. Internal to Jangada.
+         * then calls {@link #recordPartner} before it delivers the message.
          */
         public boolean isFirstSharedEntry(Message message) {
             return (message instanceof Message.AppendEntries
@@ -392,7 +437,7 @@ public final class BootGuard {
                     && founding.allows(message);
         }
 
-        /** Adds the peer to the {@link #partners}, and waits for the disk. Internal to Jangada. */
+        /** Adds the peer to the {@link #partners}, and waits for the disk. */
         public void recordPartner() {
             BootGuard.this.recordPartner(peer);
         }
@@ -410,7 +455,7 @@ public final class BootGuard {
 
     /** Prepares the re-admission of the directory that this member last refused for a peer. */
     public ReadmissionPlan planReadmission(ServerId peer) {
-        return rules().planReadmission(peer, refusedPeers.get(peer), GuardWording.of(this));
+        return rules().planReadmission(peer, refusedPeers.get(peer), wording);
     }
 
     // Called by the Raft thread.

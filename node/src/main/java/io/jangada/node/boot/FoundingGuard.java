@@ -1,7 +1,6 @@
 package io.jangada.node.boot;
 
 import io.jangada.node.internal.advice.Advice;
-import io.jangada.node.internal.advice.GuardWording;
 import io.jangada.node.internal.protocol.admission.Admission;
 import io.jangada.node.internal.protocol.admission.BootState;
 import io.jangada.node.internal.protocol.admission.Founders;
@@ -263,6 +262,6 @@ public final class FoundingGuard {
     }
 
     private Advice advice() {
-        return new Advice(GuardWording.of(boots));
+        return new Advice(boots.wording());
     }
 }

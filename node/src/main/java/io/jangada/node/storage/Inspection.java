@@ -320,14 +320,6 @@ public record Inspection(
         return reader.readIdentity().content().storageId();
     }
 
-    /**
-     * @deprecated Use {@link #readSnapshot}.
-     */
-    @Deprecated
-    public boolean image(Disk disk, Manifest manifest, Consumer<Bytes> pieces) throws IOException {
-        return readSnapshot(disk, manifest, pieces);
-    }
-
     private static boolean tryStep(FindingCollector findings, RecoveryReader.Step step) {
         try {
             step.run();

@@ -358,14 +358,6 @@ public final class Journal implements AutoCloseable {
         return lanes().writeInFlightNanos(now);
     }
 
-    /**
-     * @deprecated Use {@link #writeInFlightNanos}.
-     */
-    @Deprecated
-    public long underWay(long now) {
-        return writeInFlightNanos(now);
-    }
-
     /** The payload bytes in the entry cache. */
     public long recentBytes() {
         return entryCache.bytes();
@@ -438,14 +430,6 @@ public final class Journal implements AutoCloseable {
      */
     public boolean isDiskFull() {
         return lanes().isDiskFull();
-    }
-
-    /**
-     * @deprecated Use {@link #isDiskFull}.
-     */
-    @Deprecated
-    public boolean spaceShort() {
-        return isDiskFull();
     }
 
     /** {@link Disk#usableBytes} as of the last turn of {@link Lane#PREPARE}. */

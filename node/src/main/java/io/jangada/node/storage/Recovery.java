@@ -125,15 +125,6 @@ public final class Recovery {
     }
 
     /**
-     * @deprecated Use {@link #forceNewCluster}.
-     */
-    @Deprecated
-    public static Opening force(
-            Disk disk, Identity expected, NewCluster newCluster, Limits limits) {
-        return forceNewCluster(disk, expected, newCluster, limits);
-    }
-
-    /**
      * Reads the identity of a directory and changes nothing. The code that opens a durable state
      * machine may call this, to check that the machine's data belongs to the directory.
      *

@@ -32,7 +32,6 @@ public final class DurableCounter implements DurableStateMachine<Long> {
         /** What a power failure leaves. */
         public volatile State flushed = State.INITIAL;
 
-        public boolean durable = true;
         public boolean flushStalled;
         public boolean savesResults = true;
         public boolean seekable = true;
@@ -93,7 +92,7 @@ public final class DurableCounter implements DurableStateMachine<Long> {
 
     @Override
     public void commit(Position position) {
-        if (!storage.durable || position.index() < storage.written.position().index()) {
+        if (position.index() < storage.written.position().index()) {
             throw new AssertionError("unexpected commit of " + position);
         }
         storage.written = new State(position, counter.sum, new TreeMap<>(results));
@@ -119,11 +118,6 @@ public final class DurableCounter implements DurableStateMachine<Long> {
             storage.flushed = flushing;
         }
         return storage.flushed.position().index();
-    }
-
-    @Override
-    public boolean isDurable() {
-        return storage.durable;
     }
 
     @Override

@@ -12,7 +12,6 @@ import io.jangada.node.Transport;
 import io.jangada.node.VersionSupport;
 import io.jangada.node.boot.BootGuard;
 import io.jangada.node.internal.budget.HostBudget;
-import io.jangada.node.internal.thread.NodeAccess;
 import io.jangada.node.internal.wire.PeerCodec;
 import io.jangada.node.internal.wire.PeerMessage;
 import io.jangada.node.session.ResultCodec;
@@ -67,7 +66,7 @@ public final class VirtualCluster {
         public final DurableCounter.Storage storage;
         public final SimulatedPartThread driver = new SimulatedPartThread();
         public final Member<Long> member;
-        public final @Nullable BootGuard guard;
+        public final BootGuard guard;
         public final List<String> fatal = new ArrayList<>();
 
         /** The removal messages that the member reported. */
@@ -109,22 +108,24 @@ public final class VirtualCluster {
             disk.reopen(() -> now);
             Opening.Recovered storage = recover(disk, id, machine);
             Clock clock = () -> readClock(id);
-            this.guard = guarded ? openGuard(storage) : null;
+            this.guard = openGuard(storage);
             this.member =
-                    NodeAccess.get()
-                            .newBareMember(
-                                    config(id),
-                                    storage,
-                                    durable ? machine : counter,
-                                    new VirtualTransport(id, reportedConfigurations, leader, guard),
-                                    clock,
-                                    new SeededRandomSource(),
-                                    new CollectingStop(fatal, removed),
-                                    new Member.Wakes(driver::wake, () -> {}, () -> {}, _ -> {}),
-                                    Member.Instruments.NONE,
-                                    versions.getOrDefault(id, VersionSupport.DEFAULT),
-                                    !older.contains(id),
-                                    budgets.get(id));
+                    new Member<>(
+                            config(id),
+                            storage,
+                            guard,
+                            durable ? machine : counter,
+                            new VirtualTransport(id, reportedConfigurations, leader),
+                            clock,
+                            new SeededRandomSource(),
+                            new CollectingStop(fatal, removed),
+                            new Member.Wakes(driver::wake, () -> {}, () -> {}, _ -> {}),
+                            Member.Instruments.NONE,
+                            versions.getOrDefault(id, VersionSupport.DEFAULT),
+                            budgets.get(id));
+            if (guarded) {
+                guard.onHandshakeStarted();
+            }
             if (!versions.isEmpty()) {
                 running.values().forEach(this::exchangeVersions);
             }
@@ -188,23 +189,16 @@ public final class VirtualCluster {
         private final ServerId self;
         private final List<List<Members>> reportedConfigurations;
         private final AtomicReference<@Nullable ServerId> leader;
-        private final @Nullable BootGuard guard;
+
         private final List<Delivery> unflushed = new ArrayList<>();
 
         private VirtualTransport(
                 ServerId self,
                 List<List<Members>> reportedConfigurations,
-                AtomicReference<@Nullable ServerId> leader,
-                @Nullable BootGuard guard) {
-            this.guard = guard;
+                AtomicReference<@Nullable ServerId> leader) {
             this.self = self;
             this.reportedConfigurations = reportedConfigurations;
             this.leader = leader;
-        }
-
-        @Override
-        public @Nullable BootGuard bootGuard() {
-            return guard;
         }
 
         @Override
@@ -383,16 +377,15 @@ public final class VirtualCluster {
     /** If set, requests for the applied index and their responses are dropped. */
     public boolean loseProgress;
 
-    /** The members that decide by the log alone from their next start, as older releases do. */
-    public final TreeSet<ServerId> older = new TreeSet<>();
-
     /** The other messages to drop. */
     public Predicate<Message> lost = _ -> false;
 
     /** If set, a member of a durable cluster that starts forces a new cluster. */
     public boolean forcing;
 
-    private final boolean durable;
+    /** Whether the members that start from now on have a durable state machine. */
+    public boolean durable;
+
     private final Settings core;
 
     /** The policy of members that start from now on. */

@@ -8,6 +8,7 @@ import static io.jangada.raft.TestServer.S5;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.raft.Entries;
+import io.jangada.raft.HardState;
 import io.jangada.raft.Input;
 import io.jangada.raft.MembersNotation;
 import io.jangada.raft.MembershipTestSupport;
@@ -19,17 +20,26 @@ import io.jangada.raft.Message.HeartbeatReply;
 import io.jangada.raft.Message.ReadIndex;
 import io.jangada.raft.Message.ReadIndexReply;
 import io.jangada.raft.Output;
-import io.jangada.raft.Raft;
+import io.jangada.raft.Start;
 import io.jangada.raft.TestServer;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The rules of {@link Raft#withShortcuts}. */
+/** The two rules that save messages: see "Shortcuts" in the design. */
 final class ShortcutPaperTest {
     private static TestServer server(String members) {
-        return TestServer.withShortcuts(MembersNotation.parse(members));
+        return TestServer.of(
+                Start.of(
+                        TestServer.S1,
+                        MembersNotation.parse(members),
+                        HardState.INITIAL,
+                        Entries.none(1),
+                        1,
+                        1),
+                TestServer.SETTINGS,
+                TestServer.SHORTEST);
     }
 
     /** Returns a follower of server 2 that has acknowledged entry 1, which is not committed. */
@@ -133,20 +143,5 @@ final class ShortcutPaperTest {
     void followerRejectsAnAnnouncementAfterAGap() {
         TestServer follower = acknowledgedOne(server("1 2 3")).receive(S2, emptyAppend(2, 2));
         assertThat(follower.sent()).singleElement().isInstanceOf(AppendRejected.class);
-    }
-
-    @Test
-    void constructorTakesNoShortcuts() {
-        TestServer follower = acknowledgedOne(TestServer.of(3)).receive(S2, emptyAppend(1, 1));
-        assertThat(follower.sent()).containsExactly(new AppendAccepted(1, 1));
-        TestServer leader = TestServer.of(3).leadAndCommit().receive(S2, new ReadIndex(1, 7));
-        assertThat(leader.sent(ReadIndexReply.class)).isEmpty();
-    }
-
-    @Test
-    void copyKeepsTheShortcuts() {
-        Raft copy = acknowledgedOne(server("1 2 3")).raft().copy();
-        assertThat(copy.step(new Input.Receive(S2, emptyAppend(1, 1))))
-                .containsExactly(new Output.Commit(1));
     }
 }

@@ -98,7 +98,7 @@ record DemoMember(Plan plan, Process process) {
             List<String> command = new ArrayList<>();
             command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
             long budget = budgetBytes(HeapSizing.limitBytes());
-            command.addAll(HeapSizing.options(budget, MemoryBudget.heapShare(budget)));
+            command.addAll(HeapSizing.options(budget));
             command.add("--enable-native-access=ALL-UNNAMED");
             command.add("--sun-misc-unsafe-memory-access=allow");
             command.add("-XX:+UseCompactObjectHeaders");

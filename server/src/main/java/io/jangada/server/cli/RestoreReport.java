@@ -3,9 +3,7 @@ package io.jangada.server.cli;
 import io.jangada.api.internal.ByteSize;
 import io.jangada.backup.etcdfile.EtcdSnapshotFile;
 import io.jangada.database.ImportedImage;
-import io.jangada.node.ClusterVersion;
 import io.jangada.server.datadir.ServerRestore;
-import io.jangada.server.legacy.LegacyHeap;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -19,13 +17,6 @@ record RestoreReport(ServerRestore restore) {
     List<String> details() {
         if (restore.backup() instanceof EtcdSnapshotFile etcd) {
             return List.of(summary(etcd.state()));
-        }
-        if (restore.clusterVersion() > restore.backup().clusterVersion()) {
-            return List.of(
-                    ("The cluster starts at cluster version %d, which needs 0.5.0 or later; to keep"
-                         + " the backup's version, restore with --max-cluster-version %d")
-                            .formatted(
-                                    restore.clusterVersion(), restore.backup().clusterVersion()));
         }
         return List.of();
     }
@@ -60,13 +51,9 @@ record RestoreReport(ServerRestore restore) {
                                     ByteSize.format(defaultQuotaBytes),
                                     wanted));
         }
-        if (restore.clusterVersion() > ClusterVersion.INITIAL) {
-            String tooFull = space.firstStartWarning(restore.storeSize().dataBytes());
-            if (tooFull != null) {
-                warnings.add(tooFull);
-            }
-        } else if (store >= defaultQuotaBytes) {
-            warnings.add(LegacyHeap.adviceForQuota(wanted));
+        String tooFull = space.firstStartWarning(restore.storeSize().dataBytes());
+        if (tooFull != null) {
+            warnings.add(tooFull);
         }
         return warnings;
     }

@@ -87,18 +87,15 @@ public final class ServerCommand implements Callable<Integer> {
         ProcessTerminator terminator = new ProcessTerminator(heap.budget());
         OutOfMemoryGuard.install(terminator);
         RequestWarmUp.run();
-        MemberSupervisor member = new MemberSupervisor(config, heap, terminator);
+        MemberSupervisor member = new MemberSupervisor(config, heap.budget(), terminator);
         Runnable stop =
                 () -> {
                     systemd.stopping();
                     PodLifecycle.awaitExit(config);
                     member.close();
                 };
-        ShutdownSignals.install(() -> {
-            heap.onStopSignal();
-            Thread.ofPlatform().name("stop").start(stop);
-        });
-        heap.supervise(member);
+        ShutdownSignals.install(() -> Thread.ofPlatform().name("stop").start(stop));
+
         RequestWarmUp.startEventLoops();
         if (Boolean.getBoolean(STOP_AT_END_OF_INPUT)) {
             Thread.ofPlatform()

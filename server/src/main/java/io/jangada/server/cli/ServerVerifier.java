@@ -15,7 +15,6 @@ import io.jangada.node.storage.Finding;
 import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.ReadOnlyDisk;
 import io.jangada.server.config.StartupException;
-import io.jangada.server.datadir.DirectoryLayout;
 import io.jangada.server.datadir.ForeignDataCheck;
 import io.jangada.server.datadir.ServerDirectory;
 import io.jangada.server.datadir.StoreInspection;
@@ -85,16 +84,15 @@ final class ServerVerifier extends DirectoryVerifier<StartupException> {
     protected @Nullable ClusterRecord checkRecord() {
         ClusterRecord record = null;
         try {
-            DirectoryLayout layout = new DirectoryLayout(directory);
-            record = layout.readBootstrap();
-            if (layout.isBootstrapDamaged()) {
+            ServerDirectory files = new ServerDirectory(directory);
+            record = files.readRecord();
+            if (files.isRecordDamaged()) {
                 add(Finding.Effect.MENDED, "member/cluster: the file is damaged");
             }
             if (record == null) {
                 add(
                         Finding.Effect.NOTED,
-                        "cluster: the file is missing, as in versions before 0.3.0; the"
-                                + " server uses its flags instead");
+                        "cluster: the file is missing; the server uses its flags instead");
             }
         } catch (StartupException unreadable) {
             add(Finding.Effect.REFUSED, unreadable.userMessage());
@@ -106,11 +104,6 @@ final class ServerVerifier extends DirectoryVerifier<StartupException> {
                     Cause.UNFINISHED_RESTORE);
         }
         return record;
-    }
-
-    @Override
-    protected String describePeersDamage(IOException cause) {
-        return "the file cannot be read";
     }
 
     @Override

@@ -8,7 +8,6 @@ import io.jangada.backup.archive.RestorePoint;
 import io.jangada.backup.bbolt.BboltReader;
 import io.jangada.backup.etcdfile.EtcdSnapshotFile;
 import io.jangada.backup.etcdfile.EtcdSnapshotFile.HashCheck;
-import io.jangada.database.DurableDatabase;
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.offline.BackupRestorer;
 import io.jangada.node.ClusterVersion;
@@ -16,6 +15,7 @@ import io.jangada.server.config.DataLocation;
 import io.jangada.server.config.InitialCluster;
 import io.jangada.server.config.MemberUrl;
 import io.jangada.server.config.ServerConfig;
+import io.jangada.server.config.ServerFlags;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.ServerRestore;
 
@@ -306,10 +306,9 @@ public final class SnapshotCommand implements Callable<Integer> {
                 paramLabel = "N",
                 description =
                         "Cluster version at which the new cluster starts (default: "
-                                + DurableDatabase.ENGINE_CLUSTER_VERSION
-                                + "). With 1, the store stays in memory and 0.4.0 can run the"
-                                + " member; that needs a backup from cluster version 1.")
-        private int clusterVersion = DurableDatabase.ENGINE_CLUSTER_VERSION;
+                                + ServerFlags.CLUSTER_VERSION_MIN
+                                + ").")
+        private int clusterVersion = ServerFlags.CLUSTER_VERSION_MIN;
 
         @Override
         public Integer call() throws StartupException {
@@ -320,11 +319,12 @@ public final class SnapshotCommand implements Callable<Integer> {
                 throw new StartupException("--to-time and --to-revision need --from");
             }
             long revisionBump = parseRevisionBump();
-            if (clusterVersion < ClusterVersion.INITIAL || clusterVersion > ClusterVersion.LATEST) {
+            if (clusterVersion < ServerFlags.CLUSTER_VERSION_MIN
+                    || clusterVersion > ClusterVersion.LATEST) {
                 throw new StartupException(
                         "--max-cluster-version must be from %d to %d, was %d"
                                 .formatted(
-                                        ClusterVersion.INITIAL,
+                                        ServerFlags.CLUSTER_VERSION_MIN,
                                         ClusterVersion.LATEST,
                                         clusterVersion));
             }

@@ -1,7 +1,8 @@
 package io.jangada.server.config;
 
+import com.sun.management.OperatingSystemMXBean;
+
 import io.jangada.database.internal.timer.AutoCompaction;
-import io.jangada.frontend.memory.HeapSizing;
 import io.jangada.frontend.memory.MemoryBudget;
 import io.jangada.node.Seed;
 import io.jangada.server.etcd.state.ClusterQuota;
@@ -9,6 +10,7 @@ import io.jangada.server.etcd.state.Replica;
 
 import org.jspecify.annotations.Nullable;
 
+import java.lang.management.ManagementFactory;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.util.List;
@@ -70,7 +72,7 @@ record ResourceFlags(Flags flags, List<String> warnings) {
         if (wanted == 0) {
             return 0;
         }
-        long available = limitBytes > 0 ? limitBytes : HeapSizing.availableBytes();
+        long available = limitBytes > 0 ? limitBytes : hostMemoryBytes();
         if (wanted > available) {
             warnings.add(
                     "--%s %d is above the %s; using %d"
@@ -126,5 +128,10 @@ record ResourceFlags(Flags flags, List<String> warnings) {
                                 + " etcd; give a count, or use --auto-compaction-mode=periodic")
                         .formatted(retention, text, period.toNanos()));
         return new AutoCompaction.Revisions(period.toNanos());
+    }
+
+    private static long hostMemoryBytes() {
+        return ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class)
+                .getTotalMemorySize();
     }
 }

@@ -52,7 +52,6 @@ import java.util.TreeMap;
  * @param consistencyChecks when this member has the members' stores compared
  * @param memoryBudgetBytes the configured {@link MemoryBudget}, or 0 if none is set
  * @param quotaBytes the quota that this member asks for; see {@link ClusterQuota}
- * @param isQuotaSet whether a flag sets that quota
  * @param txnOpsMax the maximum number of compares, or of operations in one branch, of a transaction
  * @param requestBytesMax the maximum size of one command in the log
  * @param security the TLS settings for clients and peers
@@ -101,7 +100,6 @@ public record ServerConfig(
         CheckPolicy consistencyChecks,
         long memoryBudgetBytes,
         long quotaBytes,
-        boolean isQuotaSet,
         int txnOpsMax,
         int requestBytesMax,
         SecurityConfig security,
@@ -182,7 +180,6 @@ public record ServerConfig(
                         resources.memoryBudgetBytes(
                                 HeapSizing.limitBytes(), HeapSizing.derivedHeapBytes() > 0),
                         quota == 0 ? DEFAULT_QUOTA_BYTES : quota,
-                        quota != 0,
                         flags.get(ServerFlags.MAX_TXN_OPS, warnings).intValue(),
                         resources.requestBytesMax(Runtime.getRuntime().maxMemory()),
                         SecurityConfig.of(flags, directory, warnings),

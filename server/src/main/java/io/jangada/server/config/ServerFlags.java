@@ -16,7 +16,6 @@ import static io.jangada.server.config.FlagType.signedCount;
 import static io.jangada.server.config.FlagType.strictInterval;
 import static io.jangada.server.config.FlagType.text;
 
-import io.jangada.database.DurableDatabase;
 import io.jangada.frontend.memory.MemoryBudget;
 import io.jangada.node.ClusterVersion;
 import io.jangada.node.SnapshotPolicy;
@@ -155,16 +154,19 @@ public final class ServerFlags {
                                 + " (read-index), or with a leader lease. A lease is faster, but"
                                 + " relies on bounded clock drift and on the same"
                                 + " --election-timeout on all members. Not in etcd.");
+
+    /** The lowest cluster version that a member may hold, and the default. */
+    public static final int CLUSTER_VERSION_MIN = 2;
+
     public static final Flag<Long> MAX_CLUSTER_VERSION =
             CLUSTER.flag(
                             "max-cluster-version",
-                            inRange("N", ClusterVersion.INITIAL, ClusterVersion.LATEST),
-                            DurableDatabase.ENGINE_CLUSTER_VERSION)
+                            inRange("N", CLUSTER_VERSION_MIN, ClusterVersion.LATEST),
+                            CLUSTER_VERSION_MIN)
                     .help(
-                            "Keep the cluster version from rising above this. While it is 1, the"
-                                + " members write only what Jangada 0.4.0 reads, and can go back to"
-                                + " that release. It cannot lower a version that has risen. With"
-                                + " --follow, the default is 3. Not in etcd.");
+                            "Keep the cluster version from rising above this, so that the members"
+                                + " can go back to an older release. It cannot lower a version that"
+                                + " has risen. With --follow, the default is 3. Not in etcd.");
     public static final Flag<Boolean> FORCE_NEW_CLUSTER =
             CLUSTER.flag("force-new-cluster", SWITCH, false)
                     .help(

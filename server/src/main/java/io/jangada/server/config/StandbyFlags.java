@@ -55,7 +55,7 @@ final class StandbyFlags {
         return settings;
     }
 
-    /** Only a standby needs version 3, so any other cluster can still go back to 0.5.0 or 0.6.0. */
+    /** Only a standby needs version 3, so any other cluster stays at 2. */
     static int maxClusterVersion(Flags flags, List<String> warnings) throws StartupException {
         int given = flags.get(ServerFlags.MAX_CLUSTER_VERSION, warnings).intValue();
         if (!flags.isSet(ServerFlags.FOLLOW) || given >= StandbyMachine.CLUSTER_VERSION) {

@@ -17,26 +17,18 @@ public record TracingConfig(
         String host, int port, String serviceName, String instanceId, long samplesPerMillion) {
     public static final long MILLION = 1_000_000;
 
-    /**
-     * Returns null if tracing is off. A malformed value turns it off with a warning, because
-     * releases up to 0.5.0 start with any value.
-     */
-    static @Nullable TracingConfig of(Flags flags, List<String> warnings) {
-        try {
-            if (!flags.get(ServerFlags.ENABLE_DISTRIBUTED_TRACING)) {
-                return null;
-            }
-            URI collector = collector(flags.text(ServerFlags.DISTRIBUTED_TRACING_ADDRESS));
-            return new TracingConfig(
-                    collector.getHost(),
-                    collector.getPort(),
-                    flags.text(ServerFlags.DISTRIBUTED_TRACING_SERVICE_NAME),
-                    flags.text(ServerFlags.DISTRIBUTED_TRACING_INSTANCE_ID),
-                    flags.get(ServerFlags.DISTRIBUTED_TRACING_SAMPLING_RATE, warnings));
-        } catch (StartupException malformed) {
-            warnings.add(malformed.userMessage() + "; tracing is off");
+    /** Returns null if tracing is off. */
+    static @Nullable TracingConfig of(Flags flags, List<String> warnings) throws StartupException {
+        if (!flags.get(ServerFlags.ENABLE_DISTRIBUTED_TRACING)) {
             return null;
         }
+        URI collector = collector(flags.text(ServerFlags.DISTRIBUTED_TRACING_ADDRESS));
+        return new TracingConfig(
+                collector.getHost(),
+                collector.getPort(),
+                flags.text(ServerFlags.DISTRIBUTED_TRACING_SERVICE_NAME),
+                flags.text(ServerFlags.DISTRIBUTED_TRACING_INSTANCE_ID),
+                flags.get(ServerFlags.DISTRIBUTED_TRACING_SAMPLING_RATE, warnings));
     }
 
     private static URI collector(String address) throws StartupException {

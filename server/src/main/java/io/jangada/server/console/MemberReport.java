@@ -1,7 +1,6 @@
 package io.jangada.server.console;
 
 import io.jangada.backup.archive.BackupStatus;
-import io.jangada.embedded.internal.stopcheck.Progress;
 import io.jangada.node.FollowerStatus;
 import io.jangada.node.NodeMetrics;
 import io.jangada.node.Readiness;
@@ -14,9 +13,7 @@ import io.jangada.server.etcd.state.Replica;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 
 /**
  * What one member says about itself. Members exchange it as JSON, so a component can be added, but
@@ -108,21 +105,6 @@ public record MemberReport(
                 notReady,
                 backup == null ? null : backup.withoutTargetAndError(),
                 standby == null ? null : standby.redacted());
-    }
-
-    Progress toProgress() {
-        Map<ServerId, Progress.Follower> views = new HashMap<>();
-        for (Follower follower : followers) {
-            views.put(
-                    new ServerId(Long.parseUnsignedLong(follower.id(), 16)),
-                    new Progress.Follower(follower.matchIndex(), -1));
-        }
-        return new Progress(
-                role.equals(Standing.LEADER.name()),
-                term,
-                appliedIndex,
-                notReady == null ? "" : notReady.reason(),
-                views);
     }
 
     private static List<String> alarms(Replica replica) {

@@ -3,8 +3,6 @@ package io.jangada.server.console;
 import com.google.gson.JsonParseException;
 
 import io.jangada.backup.archive.BackupStatus;
-import io.jangada.embedded.internal.stopcheck.Progress;
-import io.jangada.node.VersionSupport;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
 import io.jangada.server.etcd.lease.LeaseRenewalBatcher.PeerRpc;
@@ -31,7 +29,7 @@ public final class PeerReports {
     /** The least time between two rounds, and how long a round waits for a member. */
     static final Duration ROUND = Duration.ofMillis(500);
 
-    /** Shorter than any batch of lease queries, which is the only other request between members. */
+    /** Shorter than any batch of lease queries. */
     private static final Bytes REQUEST = Bytes.utf8("R");
 
     private final Replica replica;
@@ -95,32 +93,14 @@ public final class PeerReports {
     private CompletableFuture<Round> askAll(long startNanos) {
         Map<ServerId, MemberReport> reports = new ConcurrentHashMap<>();
         List<CompletableFuture<?>> requests = new ArrayList<>();
-        Map<ServerId, VersionSupport> versions = replica.node().memberVersions();
         for (ServerId member : replica.memberView().members().all()) {
-            // Release 0.4.0 would take the request for an empty batch of lease queries, and a
-            // member that has not connected yet may run that release.
-            VersionSupport version = versions.get(member);
-            if (member.equals(replica.self())
-                    || version == null
-                    || version.equals(VersionSupport.UNADVERTISED)) {
-                continue;
+            if (!member.equals(replica.self())) {
+                requests.add(
+                        ask(member).thenAcceptAsync(bytes -> addReport(reports, member, bytes)));
             }
-            requests.add(ask(member).thenAcceptAsync(bytes -> addReport(reports, member, bytes)));
         }
         return CompletableFuture.allOf(requests.toArray(CompletableFuture<?>[]::new))
                 .thenApply(_ -> new Round(startNanos, reports));
-    }
-
-    /** Asks one member now; see {@link Progress.Source}. Release 0.4.0 has no report. */
-    public void askProgress(ServerId member, Consumer<@Nullable Progress> callback) {
-        CompletableFuture<?> _ =
-                ask(member)
-                        .thenApplyAsync(bytes ->
-                                bytes.isEmpty()
-                                        ? null
-                                        : ConsoleJson.decode(bytes, MemberReport.class)
-                                                .toProgress())
-                        .whenComplete((progress, _) -> callback.accept(progress));
     }
 
     /** The response is empty if there is none. */

@@ -25,7 +25,7 @@ public final class ConfigLoader implements ExistingData {
     @Override
     public boolean hasMember(Path directory) {
         try {
-            return new DirectoryLayout(directory).readBootstrap() != null;
+            return new ServerDirectory(directory).readRecord() != null;
         } catch (StartupException _) {
             return true; // The start reports the damaged record.
         }
@@ -35,7 +35,7 @@ public final class ConfigLoader implements ExistingData {
     public boolean hasMatchingMember(
             Flags flags, Path directory, InitialCluster cluster, List<String> warnings)
             throws StartupException {
-        ClusterRecord bootstrap = new DirectoryLayout(directory).readBootstrap();
+        ClusterRecord bootstrap = new ServerDirectory(directory).readRecord();
         if (bootstrap == null || !ServerRecords.matchesFlags(bootstrap, flags)) {
             return false;
         }

@@ -18,9 +18,9 @@ import java.util.stream.Stream;
  * Stands in for {@code member/wal} and {@code member/snap}, so that a start notices a runbook that
  * has deleted, moved or replaced them. In etcd the two are the member's whole state.
  *
- * <p>{@code wal} is a file, because release 0.5.0 refuses a directory of that name as etcd's. The
- * record {@code placeholders} is written last, and nothing is missed without it. All three files
- * have the same text, which names the directory's incarnation.
+ * <p>{@code wal} is a file, which tells it from etcd's directory. The record {@code placeholders}
+ * is written last, and nothing is missed without it. All three files have the same text, which
+ * names the directory's incarnation.
  */
 final class EtcdPlaceholders {
     private static final System.Logger LOG = System.getLogger(EtcdPlaceholders.class.getName());
@@ -78,7 +78,7 @@ final class EtcdPlaceholders {
         if (!text.startsWith(TEXT) || text.equals(MirroredText.tryRead(record))) {
             return false;
         }
-        Identity identity = DirectoryLayout.readIdentity(member);
+        Identity identity = ServerDirectory.readIdentity(member);
         return identity != null && !text.equals(textOf(identity.incarnation()));
     }
 

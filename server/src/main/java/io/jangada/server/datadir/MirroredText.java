@@ -16,14 +16,14 @@ import java.util.zip.CRC32C;
  * A small text in two files, either of which replaces the other.
  *
  * @param original the file in {@code member/}, whose first line is a checksum of the rest
- * @param mirror the bare text beside {@code member/}, where releases up to 0.5.0 keep it
+ * @param mirror the bare text, in a file beside it
  */
 record MirroredText(Path original, Path mirror) {
     private static final int BYTES_MAX = 1 << 20;
 
     static MirroredText of(Path dataDir, String name) {
-        return new MirroredText(
-                dataDir.resolve(DataDirectory.MEMBER).resolve(name), dataDir.resolve(name));
+        Path member = dataDir.resolve(DataDirectory.MEMBER);
+        return new MirroredText(member.resolve(name), member.resolve(name + ".copy"));
     }
 
     /** Returns null if the original is missing or damaged. */

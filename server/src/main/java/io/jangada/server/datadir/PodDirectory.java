@@ -2,14 +2,17 @@ package io.jangada.server.datadir;
 
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.host.DataDirectory;
+import io.jangada.embedded.internal.host.PeersFileMigration;
 import io.jangada.kubernetes.EntryDecision;
 import io.jangada.kubernetes.PodVolume;
+import io.jangada.node.boot.BootGuard;
 import io.jangada.node.internal.disk.FileLayout;
 import io.jangada.node.storage.BootFile;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.DurableText;
 import io.jangada.node.storage.FileDisk;
 import io.jangada.node.storage.Identity;
+import io.jangada.node.storage.ReadOnlyDisk;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
 
@@ -40,27 +43,34 @@ public record PodDirectory(ServerConfig config) {
         Path path = config.dataDir();
         ServerDirectory directory = new ServerDirectory(path);
         directory.requireNoUnfinishedRestore();
-        DirectoryLayout layout = new DirectoryLayout(path);
-        ClusterRecord record = layout.readBootstrap();
+        ClusterRecord record = directory.readRecord();
         if (record == null && !directory.hasIdentity()) {
             return new PodVolume.Empty(config.existing());
         }
         Path member = path.resolve(DataDirectory.MEMBER);
-        Identity identity = DirectoryLayout.readIdentity(member);
+        Identity identity = ServerDirectory.readIdentity(member);
         if (record == null || identity == null) {
             return new PodVolume.Unidentified();
         }
-        List<Long> peers = layout.readPeerIncarnations();
-        boolean wasStarted =
-                layout.wasStarted()
-                        || Files.exists(member.resolve(BootFile.FILE))
-                        || !peers.isEmpty();
+        List<Long> peers = readPeerIncarnations(path, identity);
+        boolean wasStarted = Files.exists(member.resolve(BootFile.FILE)) || !peers.isEmpty();
         return new PodVolume.Data(
                 record,
                 identity.incarnation(),
                 peers,
                 wasStarted,
                 RemovalMarker.exists(path, record));
+    }
+
+    private static List<Long> readPeerIncarnations(Path path, Identity identity) {
+        if (new LayoutMigration(path).ownFile(PeersFileMigration.FILE) != null) {
+            return List.copyOf(PeersFileMigration.read(path).values());
+        }
+        try (Disk disk = ReadOnlyDisk.open(path.resolve(DataDirectory.MEMBER), (_, _) -> {})) {
+            return BootGuard.readPeerIncarnations(disk, identity);
+        } catch (IOException _) {
+            return List.of(); // The start reports it.
+        }
     }
 
     public boolean wasRepaired() throws IOException {

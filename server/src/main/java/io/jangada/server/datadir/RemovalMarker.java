@@ -1,6 +1,7 @@
 package io.jangada.server.datadir;
 
 import io.jangada.embedded.internal.host.ClusterRecord;
+import io.jangada.embedded.internal.host.DataDirectory;
 import io.jangada.node.Stop;
 import io.jangada.node.storage.DurableText;
 import io.jangada.server.config.StartupException;
@@ -37,7 +38,9 @@ public record RemovalMarker(Path directory, ClusterRecord bootstrap, Runnable be
 
     /** Whether an earlier run recorded the removal of this member. */
     static boolean exists(Path directory, ClusterRecord bootstrap) {
-        Path file = directory.resolve(FILE);
+        Path inner = directory.resolve(DataDirectory.MEMBER).resolve(FILE);
+        // The text names the member, so a marker from before the migration needs no other check.
+        Path file = Files.exists(inner) ? inner : directory.resolve(FILE);
         try {
             return Files.exists(file) && Files.readAllLines(file).equals(List.of(text(bootstrap)));
         } catch (IOException unreadable) {
@@ -63,7 +66,7 @@ public record RemovalMarker(Path directory, ClusterRecord bootstrap, Runnable be
 
     @Override
     public void removed(String reason) {
-        Path file = directory.resolve(FILE);
+        Path file = directory.resolve(DataDirectory.MEMBER).resolve(FILE);
         try {
             DurableText.write(file, text(bootstrap) + "\n");
         } catch (IOException failed) {

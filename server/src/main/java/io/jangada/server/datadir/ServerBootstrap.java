@@ -1,6 +1,5 @@
 package io.jangada.server.datadir;
 
-import io.jangada.database.DurableDatabase;
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.host.ClusterRecord.KnownMember;
 import io.jangada.embedded.internal.host.ClusterRecord.Mode;
@@ -61,9 +60,6 @@ public final class ServerBootstrap implements HostApplication<StartupException> 
     private final List<String> ownUrls;
     private final ServerDirectory directory;
 
-    /** The directory before this start has changed it. */
-    private final DirectoryLayout found;
-
     /** The record with which the leader has added this pod, if it has. */
     private final @Nullable ClusterRecord admitted;
 
@@ -83,7 +79,6 @@ public final class ServerBootstrap implements HostApplication<StartupException> 
         this.path = config.dataDir();
         this.ownUrls = MemberUrl.texts(config.advertisePeerUrls());
         this.directory = new ServerDirectory(path);
-        this.found = new DirectoryLayout(path);
     }
 
     /**
@@ -157,13 +152,14 @@ public final class ServerBootstrap implements HostApplication<StartupException> 
                             + " has none");
         }
         try {
-            found.arrange();
+            new LayoutMigration(path).run();
+            directory.requireOneStore();
         } catch (IOException failed) {
             throw directory.unusable(failed);
         }
         ClusterRecord stored = directory.readRecord();
         if (stored == null) {
-            // Releases before 0.3.0 write no record. Recovery compares this one with the identity.
+            // Both copies of the record are lost. Recovery compares this one with the identity.
             return directory.hasIdentity() ? ServerRecords.ofInitialMember(config) : null;
         }
         checkMatchesFlags(stored);
@@ -281,8 +277,7 @@ public final class ServerBootstrap implements HostApplication<StartupException> 
         if (config.forceNewCluster() && !forceNow) {
             LOG.log(Level.WARNING, FORCED_AGAIN_WARNING);
         }
-        new StoreLink(path)
-                .create(config.maxClusterVersion() >= DurableDatabase.ENGINE_CLUSTER_VERSION);
+
         MonitoredDisk disk = new MonitoredDisk(directory.openMemberDisk(), store::headroomBytes);
         recovering = disk;
         NewCluster forced = forceNow ? new ForcedCluster(record, ownUrls).create() : null;
@@ -307,11 +302,12 @@ public final class ServerBootstrap implements HostApplication<StartupException> 
     public String explainRefusal(ClusterRecord record, StartRefusal refusal, String reason) {
         return switch (refusal) {
             case StartRefusal.LostLog _ -> LostLogAdvice.append(reason, path, record);
-            case StartRefusal.MixedFiles _ -> DirectoryLayout.explainMixedFiles(reason);
-            case StartRefusal.OtherIdentity _ -> found.explainMissingOuterFiles(reason);
+            case StartRefusal.MixedFiles _ -> reason + "; " + ServerDirectory.MERGED_ADVICE;
+            case StartRefusal.OtherIdentity _ -> LayoutMigration.explainMissingFiles(path, reason);
             case StartRefusal.MachineMismatch _ ->
                     store.isAbsent()
-                            ? found.explainMissingOuterFiles(store.explainMismatch(reason))
+                            ? LayoutMigration.explainMissingFiles(
+                                    path, store.explainMismatch(reason))
                             : store.explainMismatch(reason);
             case StartRefusal.InterruptedForce _,
                     StartRefusal.CorruptBoots _,
@@ -332,9 +328,6 @@ public final class ServerBootstrap implements HostApplication<StartupException> 
                 !stored.isEmpty()
                         && stored.getLast().voters().stream().allMatch(record.memberId()::equals);
         store.completeOpen(storage.identity(), !isOnlyVoter || !storage.isLost());
-        if (!record.isJoined()) { // A joining member usually gets its engine from a snapshot.
-            store.startOnDiskIfNew(storage);
-        }
         storage.warnings().forEach(warning -> LOG.log(Level.WARNING, warning));
     }
 
@@ -354,12 +347,10 @@ public final class ServerBootstrap implements HostApplication<StartupException> 
         ClusterRecord current = afterRecovery(record, storage);
         RestoredDirectoryCheck.warnings(current, config, storage)
                 .forEach(warning -> LOG.log(Level.WARNING, warning));
-        if (new DirectoryLayout(path).isBootstrapDamaged()) {
+        if (directory.isRecordDamaged()) {
             Path file = path.resolve(DataDirectory.MEMBER).resolve(DataDirectory.CLUSTER);
             LOG.log(Level.WARNING, file + " is damaged; writing it again");
         }
-        // First, because a member/ that has its own record disowns unmarked files.
-        DirectoryLayout.mark(path, storage.identity());
         if (config.source() != null) {
             StandbyMarker.write(path);
         }

@@ -3,30 +3,35 @@ package io.jangada.server.datadir;
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.host.DataDirectory;
 import io.jangada.node.storage.Disk;
+import io.jangada.node.storage.Identity;
+import io.jangada.node.storage.ReadOnlyDisk;
+import io.jangada.node.storage.Recovery;
 import io.jangada.server.config.StartupException;
 
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 
 /**
- * The data directory of a server. {@code member/} holds all its state, and {@link DirectoryLayout}
- * explains the files beside it.
+ * The data directory of a server. {@code member/} holds all its state, as it does in etcd, whose
+ * runbooks delete, move and copy that folder alone. Reading changes nothing, and also works before
+ * the {@link LayoutMigration}.
  */
 public final class ServerDirectory extends DataDirectory<StartupException> {
     /** The flight recorder's file, relative to the data directory. */
     public static final String BLACK_BOX = "member/blackbox";
 
-    /** The path of the storage engine, normally a {@link StoreLink}. */
+    /** The name of the storage engine's directory; see {@link #storeOf}. */
     public static final String STORE = "store";
+
+    static final String MERGED_ADVICE =
+            "if one member/ was copied over another, delete the whole folder and copy it again";
 
     /** Holds a snapshot of a standby's source while it is read. */
     public static final String SOURCE_SNAPSHOTS = "member/standby.tmp";
-
-    /** A marker file that a restore leaves if the first start loads the store into the engine. */
-    static final String RESTORED_FOR_ENGINE = "restored-for-engine";
 
     public ServerDirectory(Path path) {
         super(path);
@@ -51,9 +56,72 @@ public final class ServerDirectory extends DataDirectory<StartupException> {
         }
     }
 
+    /** Returns null if {@code member/} is new or its identity is damaged. */
+    static @Nullable Identity readIdentity(Path member) {
+        try (Disk disk = ReadOnlyDisk.open(member, (_, _) -> {})) {
+            return Recovery.readIdentity(disk);
+        } catch (IOException _) {
+            return null; // Recovery reports it.
+        }
+    }
+
+    /**
+     * Returns the place of the store, which need not exist: {@code member/store}, unless the
+     * operator has made {@code store} beside it a mount point or a link.
+     */
+    public static Path storeOf(Path directory) {
+        LayoutMigration layout = new LayoutMigration(directory);
+        Path outer = directory.resolve(STORE);
+        boolean unused =
+                Files.notExists(outer, LinkOption.NOFOLLOW_LINKS)
+                        || layout.hasStoreLink()
+                        || (layout.hasOuterStore()
+                                && (hasInnerStore(directory) || layout.ownFile(STORE) == null));
+        return unused ? directory.resolve(MEMBER).resolve(STORE) : outer;
+    }
+
+    static boolean hasInnerStore(Path directory) {
+        String[] names = directory.resolve(MEMBER).resolve(STORE).toFile().list();
+        return names != null && names.length > 0;
+    }
+
+    static boolean isOnSameDisk(Path one, Path other) {
+        try {
+            return Files.getFileStore(one).equals(Files.getFileStore(other));
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
+    /** Refuses a store on another disk that would hide the member's own. */
+    void requireOneStore() throws StartupException, IOException {
+        Path store = storeOf(path);
+        Path inner = path.resolve(MEMBER).resolve(STORE);
+        if (hasInnerStore(path) && !Files.isSameFile(store, inner)) {
+            throw new StartupException(
+                    "%s is a link or a mount point, but this member's store is %s; empty the first and move the contents of the second there"
+                            .formatted(store, inner));
+        }
+    }
+
     @Override
     public @Nullable ClusterRecord readRecord() throws StartupException {
-        return new DirectoryLayout(path).readBootstrap();
+        MirroredText files = MirroredText.of(path, CLUSTER);
+        String text = files.readOriginal();
+        if (text != null) {
+            return ServerRecords.parse(files.original(), text);
+        }
+        Path copy =
+                Files.exists(files.mirror())
+                        ? files.mirror()
+                        : new LayoutMigration(path).ownFile(CLUSTER);
+        return copy == null ? null : ServerRecords.read(copy);
+    }
+
+    /** Whether {@code member/cluster} fails its checksum or cannot be read. */
+    public boolean isRecordDamaged() {
+        MirroredText files = MirroredText.of(path, CLUSTER);
+        return Files.exists(files.original()) && files.readOriginal() == null;
     }
 
     @Override

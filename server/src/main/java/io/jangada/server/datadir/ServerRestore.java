@@ -1,7 +1,6 @@
 package io.jangada.server.datadir;
 
 import io.jangada.backup.RestoreSource;
-import io.jangada.database.DurableDatabase;
 import io.jangada.database.RaisedImage;
 import io.jangada.database.StoreSize;
 import io.jangada.embedded.internal.backup.Sha256;
@@ -24,6 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 
 /**
  * The server's part of a restore from a backup or a snapshot of etcd: its IDs, its store and its
@@ -37,8 +37,7 @@ import java.util.function.LongConsumer;
  * @param name which member of {@code cluster} the directory is for
  * @param revisionBump how much to bump the revision, at which the history is then compacted; 0 does
  *     neither
- * @param clusterVersion the version at which the new cluster starts; at least that of the backup.
- *     From version 2 on, the first start loads the store into the storage engine.
+ * @param clusterVersion the version at which the new cluster starts; at least that of the backup
  */
 public record ServerRestore(
         Path directory,
@@ -78,16 +77,14 @@ public record ServerRestore(
         } catch (IOException failed) {
             throw new StartupException("cannot create data directory " + directory, failed);
         }
-        new DirectoryLayout(absolute).arrange();
+        new LayoutMigration(absolute).run();
         MirroredText.of(absolute, DataDirectory.RESTORING).write("of " + backup.file() + "\n");
     }
 
     @Override
     public void finish(Identity identity) throws IOException {
         Path absolute = directory.toAbsolutePath();
-        if (clusterVersion >= DurableDatabase.ENGINE_CLUSTER_VERSION) {
-            MirroredText.of(absolute, ServerDirectory.RESTORED_FOR_ENGINE).write("");
-        }
+
         new EtcdPlaceholders(absolute).write(identity.incarnation());
         MirroredText.of(absolute, DataDirectory.RESTORING).delete();
     }
@@ -147,7 +144,7 @@ public record ServerRestore(
     private String restoreDigest() {
         String state = backup.sha256() + " " + revisionBump;
         if (clusterVersion > backup.clusterVersion()) {
-            // Version 0.4.0 restores the same file at version 1, with the digest of the above.
+            // Older releases can restore the same file at version 1, which is another cluster.
             state += " " + clusterVersion;
         }
         byte[] digest = Sha256.newDigest().digest(state.getBytes(StandardCharsets.US_ASCII));
@@ -158,8 +155,10 @@ public record ServerRestore(
         if (!Files.exists(directory)) {
             return;
         }
-        try {
-            if (new DirectoryLayout(directory).hasOnlyOuterFiles()) {
+        LayoutMigration layout = new LayoutMigration(directory);
+        try (Stream<Path> entries = Files.list(directory)) {
+            if (entries.map(entry -> String.valueOf(entry.getFileName()))
+                    .allMatch(name -> name.equals(REPLAY_FOLDER) || layout.isLeftOver(name))) {
                 return;
             }
         } catch (IOException unreadable) {

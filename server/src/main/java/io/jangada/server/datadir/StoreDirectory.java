@@ -5,17 +5,13 @@ import io.jangada.embedded.internal.host.DataDirectory;
 import io.jangada.frontend.memory.MemoryBudget;
 import io.jangada.kv.engine.EngineException;
 import io.jangada.node.DurableStateMachine.Position;
-import io.jangada.node.internal.driver.CommitHint;
-import io.jangada.node.storage.BootFile;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Identity;
-import io.jangada.node.storage.Opening;
 import io.jangada.node.storage.Recovery;
 import io.jangada.raft.Bytes;
 import io.jangada.rocksdb.RocksDbDirectory;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
-import io.jangada.server.legacy.ConversionLog;
 import io.jangada.transport.internal.text.ExceptionMessages;
 
 import org.jspecify.annotations.Nullable;
@@ -29,7 +25,6 @@ import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * The subdirectory {@code store} of a data directory, and the database in it. It opens the engine
@@ -87,14 +82,9 @@ public final class StoreDirectory implements AutoCloseable {
             ServerConfig config, MemoryBudget budget, @Nullable EngineException corruption) {
         this.config = config;
         this.corruption = corruption;
-        this.path = config.dataDir().resolve(ServerDirectory.STORE);
+        this.path = ServerDirectory.storeOf(config.dataDir());
         this.engines = RocksDbDirectory.of(path, budget.engineBytes());
-        this.database =
-                new DurableDatabase(
-                        engines,
-                        budget.storeCacheBytes(),
-                        this::usableBytes,
-                        new ConversionLog(path));
+        this.database = new DurableDatabase(engines, budget.storeCacheBytes(), this::usableBytes);
     }
 
     /** Starts to load the engine's native library on another thread. */
@@ -106,39 +96,9 @@ public final class StoreDirectory implements AutoCloseable {
                     try {
                         RocksDbDirectory.loadLibrary();
                     } catch (EngineException _) {
-                        // The start reports it, if the member needs the library.
+                        // The start reports it.
                     }
                 });
-    }
-
-    /**
-     * Whether the member in {@code dataDir} starts without loading a store onto the heap: it has an
-     * engine, or was restored for one. Opens nothing.
-     */
-    public static boolean isOnDisk(Path dataDir) {
-        try {
-            return Stream.of(dataDir.resolve(DataDirectory.MEMBER), dataDir)
-                    .anyMatch(folder ->
-                            RocksDbDirectory.hasActiveEngine(folder.resolve(ServerDirectory.STORE))
-                                    || Files.exists(
-                                            folder.resolve(ServerDirectory.RESTORED_FOR_ENGINE)));
-        } catch (EngineException _) {
-            return true; // Opening the directory reports the error.
-        }
-    }
-
-    /**
-     * Whether a member without an engine probably has a store of cluster version 1. One that has
-     * set its engine aside, or has never committed an entry, is about to get an engine instead.
-     */
-    public static boolean expectsStoreInMemory(Path dataDir) {
-        Path member = dataDir.resolve(DataDirectory.MEMBER);
-        // Release 0.4.0 writes neither of the two files.
-        boolean blank =
-                Files.exists(member.resolve(BootFile.FILE))
-                        && !Files.exists(member.resolve(CommitHint.FILE))
-                        && lacksFullSnapshot(dataDir);
-        return !blank && !Files.exists(dataDir.resolve(ServerDirectory.STORE).resolve(SET_ASIDE));
     }
 
     public DurableDatabase database() {
@@ -151,10 +111,10 @@ public final class StoreDirectory implements AutoCloseable {
 
     /** The free space that the log must leave for the store. Any thread. */
     long headroomBytes() {
-        return opened && database.isDurable() ? engines.headroomBytes() : 0;
+        return opened ? engines.headroomBytes() : 0;
     }
 
-    /** The space that a conversion may use. */
+    /** The space that a salvage may use. */
     private long usableBytes() {
         try {
             if (fileStore == null) {
@@ -191,15 +151,8 @@ public final class StoreDirectory implements AutoCloseable {
     }
 
     private Position openEngine() throws StartupException {
+        requireLibrary();
         try {
-            if (RocksDbDirectory.hasActiveEngine(path)) {
-                requireLibrary("run this member on a platform that RocksDB supports");
-            } else if (config.maxClusterVersion() >= DurableDatabase.ENGINE_CLUSTER_VERSION) {
-                // The member would otherwise let the cluster version rise, and then stop.
-                requireLibrary(
-                        "on a platform that RocksDB does not support, start the member with"
-                                + " --max-cluster-version 1, which keeps the store in memory");
-            }
             return database.open();
         } catch (EngineException failure) {
             if (!failure.isCorruption()) {
@@ -210,7 +163,7 @@ public final class StoreDirectory implements AutoCloseable {
         }
     }
 
-    private static void requireLibrary(String otherwise) throws StartupException {
+    private static void requireLibrary() throws StartupException {
         try {
             RocksDbDirectory.loadLibrary();
         } catch (EngineException missing) {
@@ -218,14 +171,13 @@ public final class StoreDirectory implements AutoCloseable {
                     ExceptionMessages.withoutClassNames(String.valueOf(missing.getMessage()))
                             + "; the library is loaded from java.library.path, or else unpacked"
                             + " into java.io.tmpdir, which must be writable and not mounted noexec;"
-                            + " "
-                            + otherwise);
+                            + " run this member on a platform that RocksDB supports");
         }
     }
 
     /** Whether {@link #open} has found no engine, not even a corrupt one. */
     boolean isAbsent() {
-        return corruption == null && !database.isDurable();
+        return corruption == null && !database.hasStoredState();
     }
 
     /** Adds what is known about the store to the reason why it does not fit the log. */
@@ -236,7 +188,7 @@ public final class StoreDirectory implements AutoCloseable {
         return reason
                 + " (the state machine's data is "
                 + path
-                + (database.isDurable() ? ")" : ", which is missing or empty)");
+                + (database.hasStoredState() ? ")" : ", which is missing or empty)");
     }
 
     /**
@@ -269,22 +221,12 @@ public final class StoreDirectory implements AutoCloseable {
         opened = true;
     }
 
-    /** Lets a store that the log builds from its first entry begin in an engine, if it may. */
-    void startOnDiskIfNew(Opening.Recovered storage) {
-        if (config.maxClusterVersion() >= DurableDatabase.ENGINE_CLUSTER_VERSION
-                && !database.isDurable()
-                && storage.snapshot() == null
-                && !storage.isLost()) {
-            database.startOnDisk();
-        }
-    }
-
     /**
      * Whether setting the engine aside would leave this member no copy of its store. A start would
      * restore a full snapshot, which the node deletes some seconds after its first checkpoint.
      */
     public boolean canBeRebuiltFromPeers() {
-        return database.isDurable() && lacksFullSnapshot(config.dataDir());
+        return database.hasStoredState() && lacksFullSnapshot(config.dataDir());
     }
 
     private static boolean lacksFullSnapshot(Path dataDir) {
@@ -313,7 +255,7 @@ public final class StoreDirectory implements AutoCloseable {
      */
     public @Nullable String describeSetAside() {
         Path place = path.resolve(SET_ASIDE);
-        if (database.isDurable() || !Files.exists(place)) {
+        if (database.hasStoredState() || !Files.exists(place)) {
             return null;
         }
         return (corruption == null ? "the store was corrupt" : describe(corruption))

@@ -84,7 +84,7 @@ public record StoreInspection(
     }
 
     private static Path path(Path dataDir) {
-        return new DirectoryLayout(dataDir).findStore();
+        return ServerDirectory.storeOf(dataDir);
     }
 
     /** See {@link RocksDbDirectory#hasDerivableDamage}. */

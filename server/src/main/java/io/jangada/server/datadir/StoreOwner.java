@@ -79,6 +79,6 @@ final class StoreOwner {
         }
         throw new StartupException(
                 "the store in %s belongs to %s; %s; otherwise put this member's own store back, or move that one away"
-                        .formatted(store, owner, DirectoryLayout.MERGED_ADVICE));
+                        .formatted(store, owner, ServerDirectory.MERGED_ADVICE));
     }
 }

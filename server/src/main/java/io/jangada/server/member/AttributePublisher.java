@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
 /**
  * Publishes this member's name, priority, client URLs and quota through the log, and logs why the
  * quota in effect differs from a member's flag. It checks again after commands are applied, because
- * the quota to publish depends on the cluster version and on the conversion of the store.
+ * the quota to publish depends on the cluster version.
  */
 final class AttributePublisher implements NodeListener {
     private static final System.Logger LOG = System.getLogger(AttributePublisher.class.getName());
@@ -57,7 +57,7 @@ final class AttributePublisher implements NodeListener {
 
     /** Publishes the attributes unless they are current. Completes with whether they are. */
     CompletableFuture<Boolean> publish() {
-        long quotaBytes = replica.clusterVersion() < QUOTA_VERSION ? 0 : quota.bytesToPublish();
+        long quotaBytes = replica.clusterVersion() < QUOTA_VERSION ? 0 : config.quotaBytes();
         int priority = config.leaderPriority();
         PublishAttributes own =
                 new PublishAttributes(
@@ -72,15 +72,6 @@ final class AttributePublisher implements NodeListener {
      * Returns the part that keeps the attributes current. Call it when the member has caught up.
      */
     Part start() {
-        if (config.isQuotaSet()
-                && replica.clusterVersion() < QUOTA_VERSION
-                && quota.ownBytes() < config.quotaBytes()) {
-            LOG.log(
-                    Level.WARNING,
-                    ("--quota-backend-bytes is lowered to %d, which is 40%% of the heap, until the"
-                                    + " cluster version is 2 and the store is on disk")
-                            .formatted(quota.ownBytes()));
-        }
         logDifference();
         timer.request();
         return timer;

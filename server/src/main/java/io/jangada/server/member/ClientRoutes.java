@@ -85,7 +85,7 @@ final class ClientRoutes {
                         services.executor().memory(), config.security().clients(), refusals);
         frontend.blockingExecutor()
                 .runSeriallyWhile(
-                        () -> services.executor().replica().activeStore().hasOversizedKeys());
+                        () -> services.executor().replica().store().engine().hasOversizedKeys());
         try {
             serve(
                     frontend,

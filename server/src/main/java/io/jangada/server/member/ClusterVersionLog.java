@@ -1,10 +1,10 @@
 package io.jangada.server.member;
 
-import io.jangada.database.DurableDatabase;
-import io.jangada.node.Node;
+import io.jangada.node.NodeRuntime;
 import io.jangada.node.Part;
 import io.jangada.node.VersionSupport;
 import io.jangada.raft.ServerId;
+import io.jangada.server.config.ServerFlags;
 import io.jangada.server.etcd.state.MemberAttributes;
 import io.jangada.server.etcd.state.StoreEventLog;
 
@@ -23,7 +23,7 @@ final class ClusterVersionLog implements Part {
     private static final System.Logger LOG = System.getLogger(ClusterVersionLog.class.getName());
     private static final long POLL_MILLIS = 250;
 
-    private final Node<?> node;
+    private final NodeRuntime<?> node;
     private final MemberAttributes attributes;
     private final int allowed;
     private int loggedVersion;
@@ -32,7 +32,7 @@ final class ClusterVersionLog implements Part {
     /**
      * @param allowed the value of {@code --max-cluster-version}
      */
-    ClusterVersionLog(Node<?> node, MemberAttributes attributes, int allowed) {
+    ClusterVersionLog(NodeRuntime<?> node, MemberAttributes attributes, int allowed) {
         this.node = node;
         this.attributes = attributes;
         this.allowed = allowed;
@@ -64,7 +64,7 @@ final class ClusterVersionLog implements Part {
 
     /** Only a standby needs more than version 2. */
     private int expected() {
-        return Math.max(allowed, DurableDatabase.ENGINE_CLUSTER_VERSION);
+        return Math.max(allowed, ServerFlags.CLUSTER_VERSION_MIN);
     }
 
     private void logVersion(int version) {

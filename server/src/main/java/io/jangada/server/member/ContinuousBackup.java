@@ -10,7 +10,7 @@ import io.jangada.node.Part;
 import io.jangada.server.config.ContinuousBackupConfig;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.datadir.ServerDirectory;
-import io.jangada.server.etcd.state.BackupPolicy;
+import io.jangada.server.etcd.state.BackupDiskLimit;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.schedule.BackgroundJobs;
 
@@ -24,7 +24,6 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 
 /**
  * Runs the parts of the continuous backup. They are jobs of their own, because they stop after the
@@ -49,17 +48,13 @@ final class ContinuousBackup implements AutoCloseable {
             return null;
         }
         Path dataDir = config.dataDir();
-        Path storeDir = dataDir.resolve(ServerDirectory.STORE);
-        Supplier<BackupPolicy> policy =
-                () ->
-                        replica.activeStore()
-                                .strategy()
-                                .backupPolicy(replica::store, dataDir, storeDir);
+        Path storeDir = ServerDirectory.storeOf(dataDir);
+        BackupDiskLimit limit = BackupDiskLimit.standard(replica::store, storeDir);
         return new ContinuousBackup(
                 backup,
                 dataDir,
                 state.spool,
-                new ReplicaBackupSource(host, state, replica, policy, hasBeenReady));
+                new ReplicaBackupSource(host, state, replica, limit, hasBeenReady));
     }
 
     private ContinuousBackup(

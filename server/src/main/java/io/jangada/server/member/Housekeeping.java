@@ -7,7 +7,7 @@ import io.jangada.frontend.http.EventLoops;
 import io.jangada.kubernetes.PodMember;
 import io.jangada.kubernetes.StatefulSetConfig;
 import io.jangada.node.Clock;
-import io.jangada.node.Node;
+import io.jangada.node.NodeRuntime;
 import io.jangada.node.Part;
 import io.jangada.node.Stop;
 import io.jangada.server.config.ServerConfig;
@@ -31,7 +31,7 @@ final class Housekeeping implements AutoCloseable {
     private final ServerConfig config;
     private final MemberState state;
     private final Replica replica;
-    private final Node<?> node;
+    private final NodeRuntime<?> node;
     private final Stop stop;
     private final BackgroundJobs background = new BackgroundJobs();
     private final LeaseTimer leases;

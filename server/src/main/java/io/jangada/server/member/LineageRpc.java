@@ -1,12 +1,11 @@
 package io.jangada.server.member;
 
 import io.jangada.backup.archive.ChangeSpool;
-import io.jangada.node.VersionSupport;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.transport.Answerer;
-import io.jangada.transport.GrpcTransport;
+import io.jangada.transport.internal.connection.PeerTransport;
 
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +17,7 @@ import java.util.function.Consumer;
 
 /** The call in which members tell each other which timeline of the continuous backup is theirs. */
 final class LineageRpc {
-    /** Shorter than a lease query, so an older release takes it for an empty batch of those. */
+    /** Shorter than any batch of lease queries. */
     private static final Bytes REQUEST = Bytes.utf8("L");
 
     private static final Duration TIMEOUT = Duration.ofMillis(500);
@@ -37,13 +36,13 @@ final class LineageRpc {
     }
 
     /** Waits for all peers. The response of one that fails is empty. */
-    static List<Bytes> askAll(Replica replica, GrpcTransport transport) {
+    static List<Bytes> askAll(Replica replica, PeerTransport transport) {
         List<CompletableFuture<Bytes>> responses = new ArrayList<>();
         replica.node()
                 .memberVersions()
-                .forEach((member, version) -> {
-                    if (!member.equals(replica.self())
-                            && !version.equals(VersionSupport.UNADVERTISED)) {
+                .keySet()
+                .forEach(member -> {
+                    if (!member.equals(replica.self())) {
                         CompletableFuture<Bytes> response = new CompletableFuture<>();
                         transport.ask(
                                 member,

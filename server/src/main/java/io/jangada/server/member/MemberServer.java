@@ -9,8 +9,8 @@ import io.jangada.frontend.memory.MemoryBudget;
 import io.jangada.frontend.tls.JdkTls;
 import io.jangada.kv.Result;
 import io.jangada.node.Config;
-import io.jangada.node.Node;
 import io.jangada.node.NodeMetrics;
+import io.jangada.node.NodeRuntime;
 import io.jangada.node.Reason;
 import io.jangada.node.SaveSnapshotOutcome;
 import io.jangada.node.Stop;
@@ -36,8 +36,8 @@ import io.jangada.server.monitor.HeartbeatMonitor;
 import io.jangada.server.peer.NettyPeerSockets;
 import io.jangada.server.peer.PeerEndpoints;
 import io.jangada.transport.Address;
-import io.jangada.transport.GrpcTransport;
 import io.jangada.transport.TransportLimits;
+import io.jangada.transport.internal.connection.PeerTransport;
 
 import org.jspecify.annotations.Nullable;
 
@@ -70,7 +70,7 @@ public final class MemberServer implements AutoCloseable {
     private final Host<?> host;
     private final StoreDirectory store;
     private final boolean snapshotLost;
-    private final Node<Result> node;
+    private final NodeRuntime<Result> node;
     private final Replica replica;
     private final MemberServices services;
     private final @Nullable ChangeSpool spool;
@@ -78,25 +78,24 @@ public final class MemberServer implements AutoCloseable {
     private final CountDownLatch closed = new CountDownLatch(1);
 
     private MemberServer(
-            ServerConfig config, MemberHeap heap, Stop stop, StoreDirectory store, Host<?> host)
+            ServerConfig config, MemoryBudget budget, Stop stop, StoreDirectory store, Host<?> host)
             throws StartupException {
         this.host = host;
         this.store = store;
         this.snapshotLost = host.storage().isLost();
-        MemoryBudget budget = heap.budget();
         MemoryAccount memory = MemoryAccount.of(budget, config.receiveBytesMax());
         MemberAttributes attributes = new MemberAttributes(host.record().names());
         PeerEndpoints peerEndpoints =
                 new PeerEndpoints(host.storage().identity().clusterId(), memory);
         peerEndpoints.guardWith(ClientRoutes.browserGuard(config, false));
-        GrpcTransport transport = connect(config, budget, host, peerEndpoints);
+        PeerTransport transport = connect(config, budget, host, peerEndpoints);
 
         Config nodeConfig = nodeConfig(config, budget, host, attributes);
         MemberState state =
                 new MemberState(
                         config,
                         store,
-                        heap,
+                        budget,
                         memory,
                         attributes,
                         host.storage(),
@@ -105,7 +104,7 @@ public final class MemberServer implements AutoCloseable {
         HeartbeatMonitor timed = new HeartbeatMonitor(transport, nodeConfig.core().heartbeat());
         Stop removalMarker =
                 new RemovalMarker(config.dataDir(), host.record(), state.removed::fire, stop);
-        StartSummary.log(config, budget, host.storage(), state.quota.ownBytes());
+        StartSummary.log(config, budget, host.storage(), config.quotaBytes());
         VersionSupport versions =
                 VersionSupport.of(ReportedVersions.JANGADA, config.maxClusterVersion());
         try {
@@ -144,27 +143,22 @@ public final class MemberServer implements AutoCloseable {
     public static MemberServer start(
             ServerConfig config, MemoryBudget budget, ServerEnvironment environment, Stop stop)
             throws StartupException {
-        return start(
-                config,
-                new MemberHeap(config, budget),
-                environment,
-                stop,
-                new StoreDirectory(config, budget, null));
+        return start(config, budget, environment, stop, new StoreDirectory(config, budget, null));
     }
 
     /** Starts a member that owns {@code store}. */
     static MemberServer start(
             ServerConfig config,
-            MemberHeap heap,
+            MemoryBudget budget,
             ServerEnvironment environment,
             Stop stop,
             StoreDirectory store)
             throws StartupException {
         try {
             PeerPortCheck.check(config);
-            Host<?> host = ServerBootstrap.open(config, heap.budget(), store, environment);
+            Host<?> host = ServerBootstrap.open(config, budget, store, environment);
             try {
-                return new MemberServer(config, heap, stop, store, host);
+                return new MemberServer(config, budget, stop, store, host);
             } catch (StartupException | RuntimeException failed) {
                 try (host) {
                     throw failed;
@@ -176,7 +170,7 @@ public final class MemberServer implements AutoCloseable {
         }
     }
 
-    private static GrpcTransport connect(
+    private static PeerTransport connect(
             ServerConfig config, MemoryBudget budget, Host<?> host, PeerEndpoints endpoints)
             throws StartupException {
         JdkTls.ignoreServerNames();
@@ -188,7 +182,7 @@ public final class MemberServer implements AutoCloseable {
                 NodeLimits.fit(TransportLimits.DEFAULT, budget)
                         .withConnections(FileDescriptorBudget.peerConnectionsMax());
         String initialCluster = host.storage().identity().initialCluster();
-        GrpcTransport transport =
+        PeerTransport transport =
                 host.connect(listen, initialCluster, limits, () -> new NettyPeerSockets(endpoints));
         MemberCertificateRule rule = config.security().memberRule();
         if (rule != null) {
@@ -293,7 +287,6 @@ public final class MemberServer implements AutoCloseable {
     private void writeCheckpoint() {
         Status status = node.status();
         if (status.lastApplied() - status.snapshotIndex() >= CHECKPOINT_ENTRIES_MIN
-                && store.database().isDurable()
                 && !node.isDiskFull()
                 && replica.readiness().admitsCalls()) {
             // The node's own timeout needs a driver that is not stuck.

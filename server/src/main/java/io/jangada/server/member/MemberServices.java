@@ -13,7 +13,7 @@ import io.jangada.kv.Limits;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.kv.auth.Guard;
 import io.jangada.node.LatencyListener;
-import io.jangada.node.Node;
+import io.jangada.node.NodeRuntime;
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.Readiness;
 import io.jangada.node.Stop;
@@ -65,7 +65,7 @@ import io.jangada.server.monitor.StoreMetrics;
 import io.jangada.server.tracing.Tracing;
 import io.jangada.standby.source.Source;
 import io.jangada.tls.Tls;
-import io.jangada.transport.GrpcTransport;
+import io.jangada.transport.internal.connection.PeerTransport;
 
 import org.jspecify.annotations.Nullable;
 
@@ -117,7 +117,7 @@ final class MemberServices implements AutoCloseable {
         if (audit != null) {
             state.removed.connect(audit::abort);
         }
-        GrpcTransport transport = host.transport();
+        PeerTransport transport = host.transport();
         housekeeping =
                 new Housekeeping(config, state, replica, source, stop, this::followReadiness);
         leaseRenewals =
@@ -130,12 +130,7 @@ final class MemberServices implements AutoCloseable {
                         Duration.ofMillis(config.electionMillis()));
         PeerReports peerReports =
                 new PeerReports(replica, transport::ask, state.clock::now, this::backupStatus);
-        StopCheck stopCheck =
-                new StopCheck(
-                        replica.node(),
-                        host,
-                        replica.readiness()::current,
-                        peerReports::askProgress);
+        StopCheck stopCheck = new StopCheck(replica.node(), host, replica.readiness()::current);
         StandbyLeaderCalls standbyLeader = new StandbyLeaderCalls(replica, transport::ask);
         transport.setRequestHandler(
                 stopCheck.answerBefore(
@@ -201,7 +196,7 @@ final class MemberServices implements AutoCloseable {
                         replica,
                         new Limits(config.quotaBytes(), config.txnOpsMax()),
                         new Guard(auth),
-                        state.heap.budget(),
+                        state.budget,
                         memory,
                         chargeState(memory, machine, replica));
         LockClaims claims = new LockClaims(replica);
@@ -216,7 +211,7 @@ final class MemberServices implements AutoCloseable {
         ClusterService cluster = new ClusterService(executor, changes);
         ServiceLimits limits =
                 new ServiceLimits(config.receiveBytesMax(), config.watchProgressInterval());
-        Path storeDir = config.dataDir().resolve(ServerDirectory.STORE);
+        Path storeDir = ServerDirectory.storeOf(config.dataDir());
         ActivitySampler activity = new ActivitySampler(memory, state.clock::now);
         List<ServiceMethod> all =
                 Stream.of(
@@ -281,7 +276,7 @@ final class MemberServices implements AutoCloseable {
                         store::write,
                         new CertificateMetrics(config.security())::write,
                         new MemoryMetrics(
-                                        state.heap.budget(),
+                                        state.budget,
                                         state.memory,
                                         () ->
                                                 replica.node().metrics().bufferedBytes()
@@ -297,7 +292,7 @@ final class MemberServices implements AutoCloseable {
         return backup == null ? null : backup.status();
     }
 
-    private static DurationHistogram measureWalWrites(Node<?> node) {
+    private static DurationHistogram measureWalWrites(NodeRuntime<?> node) {
         DurationHistogram latency = DurationHistogram.exponential(0.001, 14);
         node.metrics()
                 .addLatencyListener(

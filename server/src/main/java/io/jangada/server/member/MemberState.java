@@ -6,10 +6,11 @@ import io.jangada.backup.archive.SpoolDirectory;
 import io.jangada.database.DurableDatabase;
 import io.jangada.database.consistency.ConsistencyChecker;
 import io.jangada.frontend.memory.MemoryAccount;
+import io.jangada.frontend.memory.MemoryBudget;
 import io.jangada.kv.Result;
 import io.jangada.kv.auth.Guard;
 import io.jangada.node.Clock;
-import io.jangada.node.Node;
+import io.jangada.node.NodeRuntime;
 import io.jangada.node.storage.Manifest;
 import io.jangada.node.storage.Opening;
 import io.jangada.raft.Bytes;
@@ -44,8 +45,7 @@ import java.util.function.BooleanSupplier;
 /** The state machine of a member and everything that it feeds. It exists before the node starts. */
 final class MemberState {
     final StoreDirectory store;
-    private final StoreSelector active;
-    final MemberHeap heap;
+    final MemoryBudget budget;
     final MemoryAccount memory;
     final MemberAttributes attributes;
     final ServerStateMachine machine;
@@ -111,13 +111,13 @@ final class MemberState {
     MemberState(
             ServerConfig config,
             StoreDirectory store,
-            MemberHeap heap,
+            MemoryBudget budget,
             MemoryAccount memory,
             MemberAttributes attributes,
             Opening.Recovered storage,
             Clock clock) {
         this.store = store;
-        this.heap = heap;
+        this.budget = budget;
         this.memory = memory;
         this.attributes = attributes;
         this.clock = clock;
@@ -125,14 +125,14 @@ final class MemberState {
         this.incarnation = storage.identity().incarnation();
         ServerId self = storage.identity().memberId();
         DurableDatabase database = store.database();
-        active = new StoreSelector(database::store, heap.legacy()::largestBytes);
+
         watches =
                 new WatchDispatcher(
                         database::store, new Guard(database::auth)::readRestrictedRevision, memory);
         tokens = new AuthTokens(database::auth, config.signedTokens(), config.tokenTtl());
         Manifest snapshot = storage.snapshot();
         counters.snapshotLoad().expect(snapshot == null ? 0 : snapshot.bytes());
-        quota = new ClusterQuota(self, config.quotaBytes(), attributes, active);
+        quota = new ClusterQuota(self, config.quotaBytes(), attributes);
         events =
                 new StoreEventLog(
                         database::store,
@@ -149,7 +149,6 @@ final class MemberState {
         machine =
                 new ServerStateMachine(
                         database,
-                        active,
                         new WriteBudgets(ResultSizeLimits.oneResponseBytesMax(memory.totalBytes())),
                         attributes,
                         tokens,
@@ -157,8 +156,6 @@ final class MemberState {
                         checker,
                         checkerWork::fire,
                         () -> {
-                            // This also makes the selector let go of a replaced store.
-                            heap.legacy().onBatchApplied(active.get().store());
                             watches.onBatchApplied();
                             applied.fire();
                         },
@@ -169,7 +166,7 @@ final class MemberState {
                                         new RecordingListener(
                                                 new ChangeRecorder(database, spool),
                                                 this::isStandby)));
-        machine.beforeRestoreIntoMemory(heap.legacy()::beforeRestore);
+
         timeline = new ClusterEventHistory(self, InstantSource.system());
         machine.setSnapshotListener(timeline);
         machine.readWatchPinFrom(watches::pinnedRevision);
@@ -197,7 +194,7 @@ final class MemberState {
     /** Connects the state to the node that applies commands to it. */
     Replica attach(
             ServerConfig config,
-            Node<Result> node,
+            NodeRuntime<Result> node,
             MemberView memberView,
             BiPredicate<ServerId, Long> connected) {
         node.addListener(timeline);
@@ -205,7 +202,7 @@ final class MemberState {
         events.readTermFrom(() -> node.status().currentTerm());
         return new Replica(
                 node,
-                active,
+                store.database()::store,
                 memberView,
                 new Replica.ReplicaSettings(
                         quota::effectiveBytes,

@@ -36,7 +36,7 @@ public final class MemberSupervisor implements AutoCloseable {
     private static final int CAUSES_MAX = 16;
 
     private final ServerConfig config;
-    private final MemberHeap heap;
+    private final MemoryBudget budget;
     private final Stop stop;
 
     private final HourlyLimit rebuilds = new HourlyLimit(REBUILDS_PER_HOUR_MAX);
@@ -96,24 +96,24 @@ public final class MemberSupervisor implements AutoCloseable {
     }
 
     /** Starts the member that has this process's heap. */
-    public MemberSupervisor(ServerConfig config, MemberHeap heap, Stop stop)
+    public MemberSupervisor(ServerConfig config, MemoryBudget budget, Stop stop)
             throws StartupException {
         this.config = config;
-        this.heap = heap;
+        this.budget = budget;
         this.stop = stop;
         this.run = startRun(null);
     }
 
     /** Starts the member, as {@link MemberServer#start} does. */
     public static MemberSupervisor start(ServerConfig config, Stop stop) throws StartupException {
-        return new MemberSupervisor(config, new MemberHeap(config, MemoryBudget.ofJvm()), stop);
+        return new MemberSupervisor(config, MemoryBudget.ofJvm(), stop);
     }
 
     private Run startRun(@Nullable EngineException corruption) throws StartupException {
-        Run started = new Run(new StoreDirectory(config, heap.budget(), corruption));
+        Run started = new Run(new StoreDirectory(config, budget, corruption));
         started.member.complete(
                 MemberServer.start(
-                        config, heap, ServerEnvironment.system(), started, started.store));
+                        config, budget, ServerEnvironment.system(), started, started.store));
         return started;
     }
 

@@ -9,14 +9,15 @@ import io.jangada.frontend.memory.ClientMemory;
 import io.jangada.frontend.memory.MemoryKind;
 import io.jangada.frontend.memory.Reservation;
 import io.jangada.node.Clock;
+import io.jangada.node.ClusterVersion;
 import io.jangada.node.ImageOutcome;
-import io.jangada.node.Node;
+import io.jangada.node.NodeRuntime;
 import io.jangada.node.Part;
 import io.jangada.node.ReadOutcome;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Snapshot;
 import io.jangada.server.etcd.maintenance.BackupEncoder;
-import io.jangada.server.etcd.state.BackupPolicy;
+import io.jangada.server.etcd.state.BackupDiskLimit;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.etcd.state.ServerStateMachine.ServerSnapshot;
 
@@ -29,7 +30,6 @@ import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Gives the continuous backup what it needs of a running member. */
@@ -39,7 +39,7 @@ final class ReplicaBackupSource implements BackupSource {
     private final Host<?> host;
     private final MemberState state;
     private final Replica replica;
-    private final Supplier<BackupPolicy> policy;
+    private final BackupDiskLimit limit;
     private final BooleanSupplier hasBeenReady;
     private final ClientMemory memory;
     private volatile Runnable onSnapshotTaken = () -> {};
@@ -49,17 +49,17 @@ final class ReplicaBackupSource implements BackupSource {
             Host<?> host,
             MemberState state,
             Replica replica,
-            Supplier<BackupPolicy> policy,
+            BackupDiskLimit limit,
             BooleanSupplier hasBeenReady) {
         this.hasBeenReady = hasBeenReady;
         this.host = host;
         this.state = state;
         this.replica = replica;
-        this.policy = policy;
+        this.limit = limit;
         this.memory = state.memory.newClient();
     }
 
-    Node<?> node() {
+    NodeRuntime<?> node() {
         return replica.node();
     }
 
@@ -78,7 +78,7 @@ final class ReplicaBackupSource implements BackupSource {
             public boolean turn() {
                 OpenSnapshot snapshot = open;
                 if (snapshot != null && snapshot.isOverLimit()) {
-                    snapshot.abort(policy.get().reason());
+                    snapshot.abort(BackupDiskLimit.REASON);
                 }
                 return false;
             }
@@ -151,8 +151,9 @@ final class ReplicaBackupSource implements BackupSource {
     @Override
     public Snapshot takeSnapshot() throws IOException {
         awaitCommitted();
-        if (!state.store.database().isDurable()) {
-            throw new IOException("the store is not on disk yet, which needs cluster version 2");
+        if (replica.clusterVersion() == ClusterVersion.INITIAL) {
+            throw new IOException(
+                    "the cluster version is still 1, and a continuous backup needs 2");
         }
         if (replica.isCorrupt()) {
             throw new IOException("this member has the CORRUPT alarm");
@@ -181,7 +182,7 @@ final class ReplicaBackupSource implements BackupSource {
         private volatile @Nullable String abortReason;
 
         // These hold on to the store, and are null once it is released.
-        private volatile @Nullable BooleanSupplier overLimit = policy.get().track();
+        private volatile @Nullable BooleanSupplier overLimit = limit.track();
         private @Nullable ServerSnapshot taken;
         private @Nullable BackupStream stream;
 

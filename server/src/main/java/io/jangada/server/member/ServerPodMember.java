@@ -4,7 +4,7 @@ import io.jangada.kubernetes.PodMember;
 import io.jangada.kubernetes.PodVolume;
 import io.jangada.node.ChangeOutcome;
 import io.jangada.node.FollowerStatus;
-import io.jangada.node.Node;
+import io.jangada.node.NodeRuntime;
 import io.jangada.node.Stop;
 import io.jangada.node.TransferOutcome;
 import io.jangada.raft.Members;
@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** The server's member, as the reconciler of a StatefulSet uses it. */
-record ServerPodMember(Node<?> node, MemberView view, PodDirectory directory, Stop stop)
+record ServerPodMember(NodeRuntime<?> node, MemberView view, PodDirectory directory, Stop stop)
         implements PodMember {
     @Override
     public Status status() {

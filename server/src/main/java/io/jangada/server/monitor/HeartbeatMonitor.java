@@ -2,7 +2,6 @@ package io.jangada.server.monitor;
 
 import io.jangada.node.Frame;
 import io.jangada.node.Transport;
-import io.jangada.node.boot.BootGuard;
 import io.jangada.raft.Members;
 import io.jangada.raft.Message;
 import io.jangada.raft.ServerId;
@@ -100,11 +99,6 @@ public final class HeartbeatMonitor implements Transport {
     @Override
     public long electionTimeoutMillis(ServerId peer) {
         return transport.electionTimeoutMillis(peer);
-    }
-
-    @Override
-    public @Nullable BootGuard bootGuard() {
-        return transport.bootGuard();
     }
 
     @Override

@@ -5,8 +5,8 @@ import static io.jangada.server.metrics.PrometheusWriter.labels;
 import io.jangada.raft.ServerId;
 import io.jangada.server.metrics.DurationHistogram;
 import io.jangada.server.metrics.PrometheusWriter;
-import io.jangada.transport.GrpcTransport;
 import io.jangada.transport.Traffic;
+import io.jangada.transport.internal.connection.PeerTransport;
 
 import java.util.List;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -16,14 +16,14 @@ public final class PeerMetrics {
     private static final String PREFIX = "etcd_network_peer_";
 
     private final ServerId self;
-    private final GrpcTransport transport;
+    private final PeerTransport transport;
     private final HeartbeatMonitor heartbeats;
 
     /** Written by the threads of the transport. */
     private final ConcurrentSkipListMap<ServerId, DurationHistogram> roundTrips =
             new ConcurrentSkipListMap<>();
 
-    public PeerMetrics(ServerId self, GrpcTransport transport, HeartbeatMonitor heartbeats) {
+    public PeerMetrics(ServerId self, PeerTransport transport, HeartbeatMonitor heartbeats) {
         this.self = self;
         this.transport = transport;
         this.heartbeats = heartbeats;

@@ -1,7 +1,6 @@
 package io.jangada.server.monitor;
 
 import io.jangada.database.DurableDatabase;
-import io.jangada.kv.engine.StorageEngine;
 import io.jangada.server.datadir.StoreScrubber;
 import io.jangada.server.metrics.PrometheusWriter;
 
@@ -18,11 +17,7 @@ public final class StoreMetrics {
     public StoreMetrics(DurableDatabase database, StoreScrubber scrubber) {
         this.database = database;
         this.scrubber = scrubber;
-        this.diskBytes =
-                new BlockingGauge(() -> {
-                    StorageEngine engine = database.store().engine();
-                    return engine == null ? 0 : engine.diskBytes();
-                });
+        this.diskBytes = new BlockingGauge(() -> database.store().engine().diskBytes());
     }
 
     /** Reads what may block, for the next {@link #write}. It completes within a second. */
@@ -31,11 +26,11 @@ public final class StoreMetrics {
     }
 
     public void write(PrometheusWriter out) {
-        StorageEngine engine = database.store().engine();
+
         out.gauge(
                 "jangada_store_on_disk",
-                "Whether this member keeps its store on disk (1) or still in memory (0).",
-                engine == null ? 0 : 1);
+                "Whether this member has a store on disk (1), or is new or rebuilds its store (0).",
+                database.hasStoredState() ? 1 : 0);
         out.gauge(
                 "jangada_store_disk_size_in_bytes",
                 "Size of the files of this member's storage engine, in bytes.",

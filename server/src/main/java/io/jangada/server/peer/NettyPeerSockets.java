@@ -3,7 +3,6 @@ package io.jangada.server.peer;
 import io.jangada.frontend.http.EventLoops;
 import io.jangada.frontend.tls.SslHandlerFactory;
 import io.jangada.transport.Address;
-import io.jangada.transport.PeerSockets;
 import io.jangada.transport.PeerTls;
 import io.jangada.transport.TransportSettings;
 import io.jangada.transport.internal.codec.PeerProtocol;
@@ -34,7 +33,8 @@ import java.util.concurrent.TimeUnit;
 public final class NettyPeerSockets implements TransportSockets {
     private final EventLoopGroup raftLoop = EventLoops.newGroup(1, RAFT_THREAD_NAME);
     private final EventLoopGroup loops =
-            EventLoops.newGroup(PeerSockets.EVENT_LOOP_COUNT - 1, PeerSockets.THREAD_NAME);
+            EventLoops.newGroup(
+                    TransportSockets.EVENT_LOOP_COUNT - 1, TransportSockets.THREAD_NAME);
     private final @Nullable PeerEndpoints endpoints;
 
     /** Creates sockets for a server that only calls its peers, as it does before it has joined. */

@@ -2,10 +2,10 @@ package io.jangada.server.peer;
 
 import io.grpc.Status;
 import io.jangada.frontend.http.Http2Codec;
-import io.jangada.transport.PeerSockets;
 import io.jangada.transport.internal.codec.StreamMessage;
 import io.jangada.transport.internal.socket.ChunkCounter;
 import io.jangada.transport.internal.socket.GrpcSockets;
+import io.jangada.transport.internal.socket.TransportSockets;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
@@ -77,7 +77,7 @@ abstract sealed class PeerHttp2Handler extends Http2ConnectionHandler
         super(
                 codec.decoder(),
                 codec.encoder(),
-                settings.initialWindowSize(PeerSockets.WINDOW_BYTES)
+                settings.initialWindowSize(TransportSockets.WINDOW_BYTES)
                         .maxFrameSize(BURST_BYTES)
                         .maxHeaderListSize(GrpcSockets.HEADER_BYTES_MAX));
         this.output = codec.outputHandler();
@@ -291,7 +291,7 @@ abstract sealed class PeerHttp2Handler extends Http2ConnectionHandler
                         .flowController()
                         .incrementWindowSize(
                                 connection().connectionStream(),
-                                PeerSockets.WINDOW_BYTES - Http2CodecUtil.DEFAULT_WINDOW_SIZE);
+                                TransportSockets.WINDOW_BYTES - Http2CodecUtil.DEFAULT_WINDOW_SIZE);
                 checkKeepAlive();
                 onEstablished();
             }

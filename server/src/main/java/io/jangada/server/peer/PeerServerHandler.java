@@ -2,11 +2,11 @@ package io.jangada.server.peer;
 
 import io.grpc.Status;
 import io.jangada.frontend.http.Http2Codec;
-import io.jangada.transport.PeerSockets;
 import io.jangada.transport.internal.codec.Headers;
 import io.jangada.transport.internal.codec.StreamMessage;
 import io.jangada.transport.internal.socket.GrpcSockets;
 import io.jangada.transport.internal.socket.StreamHandler;
+import io.jangada.transport.internal.socket.TransportSockets;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
@@ -58,8 +58,8 @@ final class PeerServerHandler extends PeerHttp2Handler {
             Future<?> handshakeTimeout,
             Runnable onVerified) {
         super(
-                Http2Codec.forServer(PeerSockets.CALLS_PER_CONNECTION_MAX),
-                new Http2Settings().maxConcurrentStreams(PeerSockets.CALLS_PER_CONNECTION_MAX),
+                Http2Codec.forServer(TransportSockets.CALLS_PER_CONNECTION_MAX),
+                new Http2Settings().maxConcurrentStreams(TransportSockets.CALLS_PER_CONNECTION_MAX),
                 socket,
                 executor);
         this.service = service;

@@ -69,7 +69,7 @@ final class ConfigurationPageTest {
 
         assertThat(ConfigLoader.load(Flags.read(arguments, Map.of())))
                 .usingRecursiveComparison()
-                .ignoringFields("isQuotaSet", "http.patroniDiscovery")
+                .ignoringFields("http.patroniDiscovery")
                 .isEqualTo(ConfigLoader.load(Flags.read(List.of(), Map.of())));
     }
 

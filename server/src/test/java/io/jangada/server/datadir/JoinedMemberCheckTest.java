@@ -13,10 +13,12 @@ import io.jangada.server.peer.NettyPeerSockets;
 import io.jangada.testing.FreePorts;
 import io.jangada.transport.Address;
 import io.jangada.transport.Addresses;
-import io.jangada.transport.GrpcTransport;
 import io.jangada.transport.IncarnationFile;
 import io.jangada.transport.TransportLimits;
 import io.jangada.transport.TransportSettings;
+import io.jangada.transport.internal.connection.PeerTransport;
+import io.jangada.transport.internal.socket.ShadedPeerSockets;
+import io.jangada.transport.internal.socket.TransportHost;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -39,7 +41,7 @@ final class JoinedMemberCheckTest {
     private static final ServerId B = new ServerId(2);
     private static final ServerId JOINER = new ServerId(3);
 
-    private final List<GrpcTransport> peers = new ArrayList<>();
+    private final List<PeerTransport> peers = new ArrayList<>();
     private final int[] ports = new int[3];
     private Path folder;
 
@@ -52,20 +54,21 @@ final class JoinedMemberCheckTest {
 
     @AfterEach
     void closePeers() {
-        peers.forEach(GrpcTransport::close);
+        peers.forEach(PeerTransport::close);
     }
 
     private List<String> urls(ServerId peer) {
         return List.of("http://127.0.0.1:" + ports[(int) peer.value()]);
     }
 
-    private GrpcTransport peer(ServerId self, ServerId... voters) throws IOException {
+    private PeerTransport peer(ServerId self, ServerId... voters) throws IOException {
         Address address =
                 Address.plain(
                         new InetSocketAddress(
                                 InetAddress.getLoopbackAddress(), ports[(int) self.value()]));
-        GrpcTransport transport =
-                new GrpcTransport(
+        PeerTransport transport =
+                new PeerTransport(
+                        TransportHost.of(new ShadedPeerSockets()),
                         new TransportSettings(
                                 self,
                                 List.of(address),
@@ -106,7 +109,7 @@ final class JoinedMemberCheckTest {
 
     @Test
     void startsUntilThePeerIsSureOfItsConfiguration() throws IOException {
-        GrpcTransport founder = peer(A, A);
+        PeerTransport founder = peer(A, A);
         founder.committed(0, false);
         assertThat(confirmsRemoval()).isFalse();
 

@@ -168,7 +168,7 @@ final class StoreDirectoryTest {
         Files.delete(vote);
         assertRefused("vote are lost; if the other members have a quorum, move ");
         Files.copy(twin.resolve("member/vote"), vote);
-        assertRefused("belongs to another member; " + DirectoryLayout.MERGED_ADVICE);
+        assertRefused("belongs to another member; " + ServerDirectory.MERGED_ADVICE);
     }
 
     @Test

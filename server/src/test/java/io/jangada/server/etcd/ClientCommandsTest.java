@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.jangada.api.etcdserverpb.AuthGrpc;
 import io.jangada.api.etcdserverpb.AuthenticateRequest;
 import io.jangada.client.Client;
-import io.jangada.client.cli.CommandRunner;
+import io.jangada.client.TestCommands;
 import io.jangada.client.cli.text.CommandConsole;
 import io.jangada.server.support.CommandResult;
 import io.jangada.server.support.TestMember;
@@ -30,7 +30,7 @@ public final class ClientCommandsTest {
                 "--dial-timeout=1m --command-timeout=1m --endpoints=127.0.0.1:"
                         + member.address().getPort();
         return CommandResult.capture(() ->
-                CommandRunner.run(
+                TestCommands.run(
                         List.of((flags + " " + line).split(" ")),
                         Map.of(),
                         new CommandConsole(InputStream.nullInputStream(), System.out, System.err)));

@@ -13,9 +13,9 @@ import io.jangada.client.KeyValue;
 import io.jangada.client.Operation;
 import io.jangada.client.Permission;
 import io.jangada.client.Range;
+import io.jangada.client.TestCommands;
 import io.jangada.client.Watch;
 import io.jangada.client.Watcher;
-import io.jangada.client.cli.CommandRunner;
 import io.jangada.client.cli.text.CommandConsole;
 import io.jangada.server.support.CommandResult;
 import io.jangada.server.support.RealEtcd;
@@ -473,7 +473,7 @@ final class RevertTest {
                                     endpoint(),
                                     flags.contains("--prefix") ? flags : "--prefix p/ " + flags);
             int exit =
-                    CommandRunner.run(
+                    TestCommands.run(
                             List.of(line.split(" ")),
                             environment,
                             new CommandConsole(InputStream.nullInputStream(), out, err));

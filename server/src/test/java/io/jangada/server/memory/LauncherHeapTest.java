@@ -3,8 +3,6 @@ package io.jangada.server.memory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.frontend.memory.HeapSizing;
-import io.jangada.frontend.memory.MemoryBudget;
-import io.jangada.server.legacy.LegacyHeap;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -13,7 +11,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.util.List;
 
-/** The launcher repeats two heap formulas, so that a member in a container starts only one JVM. */
+/** The launcher repeats the heap formula, so that a member in a container starts only one JVM. */
 final class LauncherHeapTest {
     private static final String SCRIPT =
             """
@@ -26,14 +24,11 @@ final class LauncherHeapTest {
 
     @ParameterizedTest
     @ValueSource(longs = {256, 300, 384, 511, 512, 1000, 1024, 8192, 65_536})
-    void launcherComputesTheSameHeaps(long limitMib) throws IOException {
+    void launcherComputesTheSameHeap(long limitMib) throws IOException {
         long limit = limitMib << 20;
-        assertThat(options("server", limitMib))
-                .containsAll(HeapSizing.options(limit, MemoryBudget.heapShare(limit)));
+        assertThat(options("server", limitMib)).containsAll(HeapSizing.options(limit));
         assertThat(options("server", limitMib).contains("-XX:AOTMode=off"))
                 .isEqualTo(limitMib < 320);
-        long tool = LegacyHeap.bytes(MemoryBudget.BYTES_MIN, limit, true);
-        assertThat(options("verify", limitMib)).contains("-Xmx" + (tool >> 20) + "m");
     }
 
     private static List<String> options(String command, long limitMib) throws IOException {

@@ -8,10 +8,10 @@ import io.jangada.frontend.memory.Reservation;
 import io.jangada.raft.ServerId;
 import io.jangada.testing.FreePorts;
 import io.jangada.transport.Address;
-import io.jangada.transport.PeerSockets;
 import io.jangada.transport.TransportLimits;
 import io.jangada.transport.TransportSettings;
 import io.jangada.transport.internal.socket.SocketHandle;
+import io.jangada.transport.internal.socket.TransportSockets;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -49,7 +49,7 @@ final class NettyPeerSocketsTest {
     @Test
     void hasOwnThreadForEachLoop() throws Exception {
         Set<Thread> threads = new HashSet<>();
-        for (int i = 0; i < PeerSockets.EVENT_LOOP_COUNT; i++) {
+        for (int i = 0; i < TransportSockets.EVENT_LOOP_COUNT; i++) {
             ScheduledExecutorService loop = i == 0 ? sockets.raftLoop() : sockets.nextEventLoop();
             assertThat(sockets.isInEventLoop(loop)).isFalse();
             assertThat(loop.submit(() -> sockets.isInEventLoop(loop)).get()).isTrue();

@@ -9,7 +9,6 @@ import io.jangada.raft.ServerId;
 import io.jangada.testing.Await;
 import io.jangada.testing.FreePorts;
 import io.jangada.transport.Address;
-import io.jangada.transport.PeerSockets;
 import io.jangada.transport.TransportLimits;
 import io.jangada.transport.TransportSettings;
 import io.jangada.transport.internal.codec.FrameBatch;
@@ -278,12 +277,12 @@ final class PeerCallsTest {
     void callsBeyondTheLimitWaitForAStream(Ends ends) throws Exception {
         connect(ends);
         List<CompletableFuture<Object>> results = new ArrayList<>();
-        for (int i = 0; i < 3 * PeerSockets.CALLS_PER_CONNECTION_MAX; i++) {
+        for (int i = 0; i < 3 * TransportSockets.CALLS_PER_CONNECTION_MAX; i++) {
             results.add(call(PeerProtocol.ASK, random(i), Await.TIMEOUT));
         }
         for (var _ : results) {
             Inbound callee = next(inbound);
-            assertThat(inbound).hasSizeLessThan(PeerSockets.CALLS_PER_CONNECTION_MAX);
+            assertThat(inbound).hasSizeLessThan(TransportSockets.CALLS_PER_CONNECTION_MAX);
             Bytes request = callee.read();
             Await.until(() -> callee.halfClosed); // A peer of 0.6.0 waits for it.
             callee.stream.respond(request);
@@ -336,7 +335,7 @@ final class PeerCallsTest {
         Outbound caller = new Outbound();
         Inbound callee = accept(caller, true);
         caller.send(random(1));
-        caller.send(random(PeerSockets.WINDOW_BYTES + (1 << 20)));
+        caller.send(random(TransportSockets.WINDOW_BYTES + (1 << 20)));
         // Other streams pass meanwhile, and would give window updates time to arrive.
         for (int i = 0; i < 30; i++) {
             Outbound other = new Outbound();
@@ -354,7 +353,7 @@ final class PeerCallsTest {
     @Test
     void refusesAStreamWhenTooManyAreWaiting() throws Exception {
         connect(Ends.OWN_TO_OWN);
-        for (int i = 0; i < PeerSockets.CALLS_PER_CONNECTION_MAX; i++) {
+        for (int i = 0; i < TransportSockets.CALLS_PER_CONNECTION_MAX; i++) {
             accept(new Outbound(), false);
         }
         List<Outbound> waiting =

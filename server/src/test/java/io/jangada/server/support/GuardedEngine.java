@@ -39,9 +39,9 @@ public final class GuardedEngine implements AutoCloseable {
     /** Whether reads fail, except those of the apply thread. */
     public volatile boolean failing;
 
-    /** Waits until the member's store is on disk, and wraps its engine. */
+    /** Wraps the engine of the member's store. */
     public GuardedEngine(TestMember member) throws ReflectiveOperationException {
-        Await.until(() -> member.replica().store().isOnDisk());
+
         wrapReaders(member.replica().store(), Collections.newSetFromMap(new IdentityHashMap<>()));
     }
 

@@ -8,12 +8,11 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.jangada.client.Client;
-import io.jangada.database.DurableDatabase;
 import io.jangada.embedded.internal.host.HostEnvironment;
 import io.jangada.embedded.internal.host.LogLimits;
 import io.jangada.frontend.memory.MemoryAccount;
 import io.jangada.frontend.memory.MemoryBudget;
-import io.jangada.node.Node;
+import io.jangada.node.NodeRuntime;
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.Stop;
 import io.jangada.server.config.Flags;
@@ -89,9 +88,7 @@ public final class TestMember implements AutoCloseable {
         started.member.awaitReady();
         Replica replica = started.replica();
         boolean isAlone = replica.memberView().members().all().size() == 1;
-        if (replica.clusterVersion() == DurableDatabase.ENGINE_CLUSTER_VERSION
-                || (isAlone
-                        && replica.maxClusterVersion() == DurableDatabase.ENGINE_CLUSTER_VERSION)) {
+        if (replica.clusterVersion() == 2 || (isAlone && replica.maxClusterVersion() == 2)) {
             started.awaitLatestClusterVersion();
         }
         return started;
@@ -147,15 +144,13 @@ public final class TestMember implements AutoCloseable {
 
     /**
      * On a busy machine, a new cluster raises its version only after it is ready. The member then
-     * moves its store to disk and publishes its quota in a log entry, and this waits for both. The
-     * first checkpoint may still follow.
+     * publishes its quota in a log entry, and this waits for both. The first checkpoint may still
+     * follow.
      */
     public void awaitLatestClusterVersion() {
         long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
-        while (replica().clusterVersion() < DurableDatabase.ENGINE_CLUSTER_VERSION
-                || !replica().store().isOnDisk()
-                || !hasPublishedQuota()) {
-            assertThat(System.nanoTime()).as("the time to convert the store").isLessThan(end);
+        while (replica().clusterVersion() < 2 || !hasPublishedQuota()) {
+            assertThat(System.nanoTime()).as("the time to raise the version").isLessThan(end);
             LockSupport.parkNanos(1_000_000);
         }
     }
@@ -174,7 +169,7 @@ public final class TestMember implements AutoCloseable {
 
     /** Stops the Raft node alone, so that the member keeps its clients but cannot serve them. */
     public void closeNode() throws ReflectiveOperationException {
-        ((Node<?>) field(member, "node")).close();
+        ((NodeRuntime<?>) field(member, "node")).close();
     }
 
     /** Blocks the apply thread, on which a read's callback runs unless the read is complete. */

@@ -413,14 +413,6 @@ public final class SimDisk implements Disk {
         capacityBytes = bytes;
     }
 
-    /**
-     * @deprecated Use {@link #setCapacity}.
-     */
-    @Deprecated
-    public void room(long bytes) {
-        setCapacity(bytes);
-    }
-
     /** Returns how often this fault was injected and had an effect. */
     public long effects(Fault fault) {
         return effects.getOrDefault(fault, 0L);
@@ -525,14 +517,6 @@ public final class SimDisk implements Disk {
      */
     public void dropPageCache() {
         directory.inodes().forEach(Inode::dropCleanPages);
-    }
-
-    /**
-     * @deprecated Use {@link #dropPageCache}.
-     */
-    @Deprecated
-    public void forget() {
-        dropPageCache();
     }
 
     /** Returns whether the file exists, without injecting a fault. */

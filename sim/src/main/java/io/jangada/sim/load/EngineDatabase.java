@@ -19,13 +19,10 @@ import java.util.function.Predicate;
 /**
  * The product's {@link DurableDatabase} in one process. Commands pass through a workload's {@link
  * Checker}, and everything that concerns the disk goes straight to the database.
- *
- * @param startsOnDisk false for the legacy profile, whose saved seeds convert every store
  */
-public record EngineDatabase(
-        DurableDatabase database, Checker checker, Choice choice, boolean startsOnDisk)
+public record EngineDatabase(DurableDatabase database, Checker checker, Choice choice)
         implements DurableStateMachine<Result> {
-    /** The share of snapshots in the logical format, which a member on the heap would send. */
+    /** The share of snapshots in the logical format, as cluster version 1 and a backup have it. */
     private static final double LOGICAL_SNAPSHOTS = 0.3;
 
     /** Applies commands to the database, and checks what it then holds. */
@@ -60,9 +57,7 @@ public record EngineDatabase(
     @Override
     public Position open() {
         Position position = database.open();
-        if (startsOnDisk && !database.isDurable()) {
-            database.startOnDisk();
-        }
+
         checker.onOpened(position.index());
         return position;
     }
@@ -167,11 +162,6 @@ public record EngineDatabase(
     @Override
     public long durableIndex() {
         return database.durableIndex();
-    }
-
-    @Override
-    public boolean isDurable() {
-        return database.isDurable();
     }
 
     @Override

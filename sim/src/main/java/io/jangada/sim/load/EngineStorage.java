@@ -1,6 +1,5 @@
 package io.jangada.sim.load;
 
-import io.jangada.database.ConversionListener;
 import io.jangada.database.DurableDatabase;
 import io.jangada.kv.Result;
 import io.jangada.kv.engine.CheckpointImport;
@@ -20,7 +19,7 @@ import java.util.function.Function;
 
 /**
  * One host's engine directory, on which each process runs the product's {@link DurableDatabase}.
- * Caches and conversion steps are mostly tiny, because the simulated stores are.
+ * Caches and salvage steps are mostly tiny, because the simulated stores are.
  */
 public final class EngineStorage implements MachineStorage<Result> {
     private final Host host;
@@ -47,18 +46,17 @@ public final class EngineStorage implements MachineStorage<Result> {
 
     @Override
     public DurableStateMachine<Result> newMachine() {
-        // The probability that the disk is too full for the next step of a conversion.
+        // The probability that the disk is too full for the next step of a salvage.
         double full = choice.happens(0.2) ? 0.02 : 0;
         DurableDatabase database =
                 new DurableDatabase(
                         new CrashingDirectory(),
                         choice.spread(1, 1 << 20),
                         () -> choice.happens(full) ? 0 : Long.MAX_VALUE,
-                        new ConversionListener() {},
                         (int) choice.spread(64, 16 << 10));
         running = checkers.apply(database);
         running.useDamage(this::tryWithUnreadableValues);
-        return new EngineDatabase(database, running, choice, host.isShipped());
+        return new EngineDatabase(database, running, choice);
     }
 
     /** The checks read every value, so the damage shows only during the command. */

@@ -63,8 +63,7 @@ public final class SessionLoad extends ClientLoad implements StoreWorkload<Resul
     }
 
     /**
-     * Returns a simulation with this workload. Before running it, call {@link
-     * World#withRollingUpgrade} or {@link World#withLatestClusterVersion}.
+     * Returns a simulation with this workload.
      *
      * @param size of which the number of clients and their pause are used
      */

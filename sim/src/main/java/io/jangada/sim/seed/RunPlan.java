@@ -3,7 +3,6 @@ package io.jangada.sim.seed;
 import io.jangada.kv.Result;
 import io.jangada.sim.load.KeyValueLoad;
 import io.jangada.sim.world.Features;
-import io.jangada.sim.world.Profile;
 import io.jangada.sim.world.Setup;
 import io.jangada.sim.world.Setups;
 import io.jangada.sim.world.Trouble;
@@ -21,7 +20,7 @@ import java.util.List;
  *
  * @param variant null if the run has only what its workload asks for
  */
-public record RunPlan(WorkloadKind workload, Profile profile, @Nullable Variant variant) {
+public record RunPlan(WorkloadKind workload, @Nullable Variant variant) {
     /** Returns a run of {@code scene}, not yet started. */
     public World<Result> world(Scene scene) {
         // Damage to another group's log would crash the hosts whose sickness is judged.
@@ -38,9 +37,7 @@ public record RunPlan(WorkloadKind workload, Profile profile, @Nullable Variant 
     }
 
     private Scene adapt(Scene scene) {
-        if (profile == Profile.LEGACY) {
-            return scene;
-        }
+
         Setup setup = Setups.withSmallChunks(scene.setup());
         if (variant == Variant.CATCH_UP_RACES) {
             setup = Setups.withSnapshotsOnRequest(setup);
@@ -50,7 +47,7 @@ public record RunPlan(WorkloadKind workload, Profile profile, @Nullable Variant 
     }
 
     private World<Result> configure(World<Result> world) {
-        Features.of(world).setProfile(profile);
+
         if (variant != null) {
             Features.of(world).vary(variant);
         }
@@ -61,7 +58,6 @@ public record RunPlan(WorkloadKind workload, Profile profile, @Nullable Variant 
     public String options() {
         return "--workload "
                 + workload.word()
-                + (profile == Profile.SHIPPED ? "" : " --profile " + profile.word())
                 + (variant == null ? "" : " --variant " + variant.word());
     }
 }

@@ -1,20 +1,18 @@
 package io.jangada.sim.seed;
 
-import io.jangada.sim.world.Profile;
-
 import java.util.ArrayList;
 import java.util.List;
 
 /**
  * A seed saved in a seed file, and the parser of such files. Each line is {@code FAMILY SEED}, or a
  * comment that starts with {@code #}. A line {@code worlds N} states the generator version ({@link
- * Draw#WORLDS}) of the seeds after it, and a line {@code profile NAME} their {@link Profile}.
+ * Draw#WORLDS}) of the seeds after it.
  *
  * <p>Internal to Jangada: not part of the simulator's API for embedders.
  *
  * @param seed any number
  */
-public record SavedSeed(Family family, long seed, Profile profile) {
+public record SavedSeed(Family family, long seed) {
     /** Thrown for a malformed seed file, or for seeds of another generator version. */
     public static final class UnusableSeedException extends Exception {
         private static final long serialVersionUID = 1;
@@ -24,33 +22,25 @@ public record SavedSeed(Family family, long seed, Profile profile) {
         }
     }
 
-    /**
-     * Parses the lines of a seed file and returns its seeds in order. They have the profile {@code
-     * initial} until a line names another.
-     */
-    public static List<SavedSeed> parse(List<String> lines, Profile initial)
-            throws UnusableSeedException {
+    /** Parses the lines of a seed file and returns its seeds in order. */
+    public static List<SavedSeed> parse(List<String> lines) throws UnusableSeedException {
         List<SavedSeed> seeds = new ArrayList<>();
-        Profile profile = initial;
+
         for (int i = 0; i < lines.size(); i++) {
             String line = lines.get(i).strip();
             if (line.isEmpty() || line.startsWith("#")) {
                 continue;
             }
             String[] words = line.split(" +", -1);
-            if (words.length != 2
-                    || !(words[0].equals("profile") || words[1].matches("-?[0-9]{1,18}"))) {
+            if (words.length != 2 || !words[1].matches("-?[0-9]{1,18}")) {
                 throw new UnusableSeedException(
                         "line %d: expected FAMILY SEED, but found: %s".formatted(i + 1, line));
             }
             try {
-                if (words[0].equals("profile")) {
-                    profile = Profile.of(words[1]);
-                } else if (words[0].equals("worlds")) {
+                if (words[0].equals("worlds")) {
                     requireGeneratorVersion(Long.parseLong(words[1]));
                 } else {
-                    seeds.add(
-                            new SavedSeed(Family.of(words[0]), Long.parseLong(words[1]), profile));
+                    seeds.add(new SavedSeed(Family.of(words[0]), Long.parseLong(words[1])));
                 }
             } catch (IllegalArgumentException | UnusableSeedException invalid) {
                 throw new UnusableSeedException(

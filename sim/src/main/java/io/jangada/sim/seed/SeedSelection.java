@@ -1,6 +1,5 @@
 package io.jangada.sim.seed;
 
-import io.jangada.sim.world.Profile;
 import io.jangada.sim.world.Variant;
 
 import org.jspecify.annotations.Nullable;
@@ -17,10 +16,7 @@ import java.util.List;
  * @param variant null to let each seed draw one
  */
 public record SeedSelection(
-        Family family,
-        @Nullable WorkloadKind workload,
-        Profile profile,
-        @Nullable Variant variant) {
+        Family family, @Nullable WorkloadKind workload, @Nullable Variant variant) {
     /** Coprime with the period of the mix, so that hosts meet each of its families. */
     private static final int SEEDS_PER_HOSTS_RUN = 7;
 
@@ -28,56 +24,47 @@ public record SeedSelection(
      * @throws IllegalArgumentException if the variant does not go with the rest
      */
     public SeedSelection {
-        if (workload == WorkloadKind.HOSTS && profile != Profile.SHIPPED) {
-            throw new IllegalArgumentException("the workload hosts requires the profile shipped");
-        }
         boolean racesWithChecks =
-                variant == Variant.CATCH_UP_RACES
-                        && workload == WorkloadKind.CONSISTENCY
-                        && profile == Profile.SHIPPED;
+                variant == Variant.CATCH_UP_RACES && workload == WorkloadKind.CONSISTENCY;
         boolean sickHosts = variant == Variant.SICK_MEMBER && workload == WorkloadKind.HOSTS;
-        if (variant != null && !racesWithChecks && !sickHosts && !hasVariants(workload, profile)) {
+        if (variant != null && !racesWithChecks && !sickHosts && !hasVariants(workload)) {
             throw new IllegalArgumentException(
-                    "--variant requires the profile shipped, and the workload key-value or"
-                            + " database");
+                    "--variant requires the workload key-value or database");
         }
     }
 
     /** The other workloads bring their own accidents. */
-    private static boolean hasVariants(@Nullable WorkloadKind workload, Profile profile) {
-        return profile == Profile.SHIPPED
-                && (workload == null || WorkloadKind.defaults(Family.MIX).contains(workload));
+    private static boolean hasVariants(@Nullable WorkloadKind workload) {
+        return workload == null || WorkloadKind.defaults(Family.MIX).contains(workload);
     }
 
     /** The default selection of a family. */
     public static SeedSelection of(Family family) {
-        return new SeedSelection(family, null, Profile.SHIPPED, null);
+        return new SeedSelection(family, null, null);
     }
 
-    /** Parses {@code FAMILY [WORKLOAD] [profile=NAME] [variant=NAME]}. */
+    /** Parses {@code FAMILY [WORKLOAD] [variant=NAME]}. */
     public static SeedSelection parse(String text) {
         List<String> words = List.of(text.split(" ", -1));
         WorkloadKind workload = null;
-        Profile profile = Profile.SHIPPED;
+
         Variant variant = null;
         for (String word : words.subList(1, words.size())) {
             String value = word.substring(word.indexOf('=') + 1);
-            if (word.startsWith("profile=")) {
-                profile = Profile.of(value);
-            } else if (word.startsWith("variant=")) {
+            if (word.startsWith("variant=")) {
                 variant = Variant.of(value);
             } else {
                 workload = WorkloadKind.of(word);
             }
         }
-        return new SeedSelection(Family.of(words.getFirst()), workload, profile, variant);
+        return new SeedSelection(Family.of(words.getFirst()), workload, variant);
     }
 
     /** The arguments of {@code jangada sim} for this selection. */
     public List<String> arguments() {
         List<String> arguments = new ArrayList<>();
         arguments.add("--family=" + family.displayName());
-        arguments.add("--profile=" + profile.word());
+
         if (workload != null) {
             arguments.add("--workload=" + workload.word());
         }
@@ -93,9 +80,7 @@ public record SeedSelection(
 
     /** The runs of one seed, one for each workload. */
     public List<RunPlan> plans(long seed) {
-        return workloads().stream()
-                .map(kind -> new RunPlan(kind, profile, variantOf(seed)))
-                .toList();
+        return workloads().stream().map(kind -> new RunPlan(kind, variantOf(seed))).toList();
     }
 
     /** Whether a series of seeds runs some of them on whole hosts too. */
@@ -108,13 +93,13 @@ public record SeedSelection(
         List<RunPlan> plans = new ArrayList<>(plans(seed));
         if (samplesHosts() && seed % SEEDS_PER_HOSTS_RUN == 0) {
             boolean sick = Variant.draw(seed) == Variant.SICK_MEMBER;
-            plans.add(new RunPlan(WorkloadKind.HOSTS, profile, sick ? Variant.SICK_MEMBER : null));
+            plans.add(new RunPlan(WorkloadKind.HOSTS, sick ? Variant.SICK_MEMBER : null));
         }
         return plans;
     }
 
     private @Nullable Variant variantOf(long seed) {
-        if (variant != null || !hasVariants(workload, profile)) {
+        if (variant != null || !hasVariants(workload)) {
             return variant;
         }
         return family == Family.CALM ? Variant.NONE : Variant.draw(seed);

@@ -39,12 +39,7 @@ public enum WorkloadKind {
     DURABLE_DATABASE,
     /** {@link #SESSIONS} on a storage engine, during a rolling upgrade if the seed is even. */
     DURABLE_SESSIONS,
-    /** {@link #KEY_VALUE} with the protocol's shortcuts; see {@link World#withShortcuts}. */
-    SHORTCUTS,
-    /**
-     * {@link #KEY_VALUE} while all logs are damaged, with shortcuts if the seed is even; see {@link
-     * World#withLogDamage}.
-     */
+    /** {@link #KEY_VALUE} while all logs are damaged; see {@link World#withLogDamage}. */
     REPAIR,
     /** {@link ConsistencyLoad}, during a rolling upgrade if the seed is a multiple of 3. */
     CONSISTENCY,
@@ -58,8 +53,7 @@ public enum WorkloadKind {
         Setup chunked = Setups.withSmallChunks(scene.setup());
         World<Result> world =
                 switch (this) {
-                    case KEY_VALUE, ROLLING_UPGRADE, DISK_ROLLBACK, SHORTCUTS, REPAIR ->
-                            scene.world();
+                    case KEY_VALUE, ROLLING_UPGRADE, DISK_ROLLBACK, REPAIR -> scene.world();
                     case DATABASE ->
                             new World<>(
                                     seed, scene.setup(), faults, new DatabaseLoad(scene.load()));
@@ -88,8 +82,8 @@ public enum WorkloadKind {
             case KEY_VALUE, DATABASE, HOSTS -> world;
             case ROLLING_UPGRADE -> world.withRollingUpgrade();
             case DISK_ROLLBACK -> world.withDiskRollbacks();
-            case SHORTCUTS -> world.withShortcuts();
-            case REPAIR -> (seed % 2 == 0 ? world.withShortcuts() : world).withLogDamage();
+
+            case REPAIR -> world.withLogDamage();
             case DURABLE_DATABASE, DURABLE_SESSIONS -> raised(world, seed % 2 == 0);
             case SESSIONS, CONSISTENCY -> raised(world, seed % 3 == 0);
             case DURABLE -> raised(world, seed % 4 == 0);
@@ -105,7 +99,7 @@ public enum WorkloadKind {
 
     /** Lets the cluster version rise, in a rolling upgrade or at once. */
     private static World<Result> raised(World<Result> world, boolean rolling) {
-        return rolling ? world.withRollingUpgrade() : world.withLatestClusterVersion();
+        return rolling ? world.withRollingUpgrade() : world;
     }
 
     /** The cases that enough seeds of this workload must reach; none unless it tests durability. */
@@ -137,7 +131,7 @@ public enum WorkloadKind {
                 .findFirst()
                 .orElseThrow(() ->
                         new IllegalArgumentException(
-                                "no such workload: %s; use key-value, database, rolling-upgrade, disk-rollback, sessions, durable, durable-database, durable-sessions, shortcuts, repair, consistency or hosts"
+                                "no such workload: %s; use key-value, database, rolling-upgrade, disk-rollback, sessions, durable, durable-database, durable-sessions, repair, consistency or hosts"
                                         .formatted(word)));
     }
 

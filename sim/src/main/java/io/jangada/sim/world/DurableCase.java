@@ -24,9 +24,6 @@ public enum DurableCase {
     SAVED_RESULT_READ,
 
     /** This and the following cases need the database. */
-    MOVED_TO_DISK,
-    COMMAND_WHILE_MOVING_TO_DISK,
-    CRASHED_WHILE_MOVING_TO_DISK,
     CRASHED_BEFORE_ACTIVATION,
     CRASHED_AFTER_ACTIVATION;
 

@@ -1,15 +1,12 @@
 package io.jangada.sim.world;
 
-import io.jangada.sim.internal.cluster.BootHandshakes;
 import io.jangada.sim.internal.cluster.Extension;
 import io.jangada.sim.internal.cluster.HostedGroups;
-import io.jangada.sim.internal.cluster.Release;
 import io.jangada.sim.internal.cluster.SimWorld;
 import io.jangada.sim.internal.extension.DurableMachines;
+import io.jangada.sim.internal.extension.FailoverEnvironment;
 import io.jangada.sim.internal.extension.ProgressCheck;
 import io.jangada.sim.internal.extension.ReadinessCheck;
-import io.jangada.sim.internal.extension.ShortcutEnvironment;
-import io.jangada.sim.internal.extension.VersionAdvertisements;
 
 import org.jspecify.annotations.Nullable;
 
@@ -28,11 +25,8 @@ public final class Features<R> {
     private static final double ON_HEAP = 0.4;
 
     private final SimWorld<R> world;
-    private Profile profile = Profile.SHIPPED;
     private boolean onHeap;
     final Set<Variant> variants = EnumSet.noneOf(Variant.class);
-    boolean latestVersion;
-    boolean mixedShortcuts;
     private boolean alwaysUsesLeases;
     @Nullable Function<MachineStorage.Host, MachineStorage<R>> storage;
 
@@ -43,10 +37,6 @@ public final class Features<R> {
     /** Returns the features of a world that has not run yet. */
     public static <R> Features<R> of(World<R> world) {
         return world.features();
-    }
-
-    public void setProfile(Profile profile) {
-        this.profile = profile;
     }
 
     /** Adds a variant, and draws whether the store stays on the heap. */
@@ -81,62 +71,31 @@ public final class Features<R> {
         return world.find(SessionTableCheck.class).orElseThrow();
     }
 
-    private boolean isShipped() {
-        return profile == Profile.SHIPPED;
-    }
-
-    private boolean mixesReleases() {
-        return variants.contains(Variant.ROLLING_UPGRADE) || variants.contains(Variant.OLD_RELEASE);
-    }
-
-    private boolean canRaiseClusterVersion() {
-        return isShipped()
-                || latestVersion
-                || mixesReleases()
-                || variants.contains(Variant.LOG_DAMAGE);
-    }
-
     /** Adds the extensions to the world. A variant may look up those before it. */
     void install() {
-        world.shipped = isShipped();
-        world.clusterVersionMayRise = canRaiseClusterVersion();
-        if (isShipped()) {
-            checkSessions();
-            if (world.workload() instanceof StoreWorkload<R> store) {
-                store.enableSessions();
-                if (variants.contains(Variant.COMPACTION_WATCH)) {
-                    store.watchEachCompaction();
-                }
-                HealingGoal timers = store.enableTimers(world.choice("server timers"));
-                if (timers != null) {
-                    world.addHealingGoal(timers);
-                }
-                if (storage == null && !onHeap) {
-                    storage = store::onEngine;
-                }
+
+        checkSessions();
+        if (world.workload() instanceof StoreWorkload<R> store) {
+            store.enableSessions();
+            if (variants.contains(Variant.COMPACTION_WATCH)) {
+                store.watchEachCompaction();
+            }
+            HealingGoal timers = store.enableTimers(world.choice("server timers"));
+            if (timers != null) {
+                world.addHealingGoal(timers);
+            }
+            if (storage == null && !onHeap) {
+                storage = store::onEngine;
             }
         }
-        boolean replacesDisks = variants.contains(Variant.DISK_ROLLBACK);
-        if (isShipped() || replacesDisks) {
-            world.add(new BootHandshakes(world));
-        }
-        if (canRaiseClusterVersion() && !mixesReleases()) {
-            world.hosts().forEach(host -> host.release = Release.NEW);
-            world.add(new VersionAdvertisements(world.hosts().size()));
-        }
+
+        world.add(world.handshakes());
         if (storage != null) {
             world.add(new DurableMachines<>(world, storage));
         }
-        if (!replacesDisks) { // Only a boot guard knows of re-admitted incarnations.
-            world.add(world.handshakes());
-        }
-        if (isShipped() || mixedShortcuts) {
-            world.add(new ShortcutEnvironment(world, mixedShortcuts, alwaysUsesLeases));
-        }
-        if (isShipped()) {
-            world.add(new ProgressCheck(world));
-            world.add(new ReadinessCheck(world));
-        }
+        world.add(new FailoverEnvironment(world, alwaysUsesLeases));
+        world.add(new ProgressCheck(world));
+        world.add(new ReadinessCheck(world));
         for (Variant variant : variants) {
             world.coverage().count(variant.label());
             world.add(variant.extension(world));

@@ -17,9 +17,6 @@ public interface MachineStorage<R> {
         /** Now and then ends the process here, by throwing an {@link Error}, and counts that. */
         void crashPoint(DurableCase reached);
 
-        /** Whether the member is assembled as a real one is, and not as the legacy profile's. */
-        boolean isShipped();
-
         /** Whether the store has unreadable data now. */
         default boolean isDamaged() {
             return false;

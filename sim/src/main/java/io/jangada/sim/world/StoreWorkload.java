@@ -6,7 +6,7 @@ import io.jangada.sim.chance.Choice;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A workload on the product's database, which {@link Profile#SHIPPED} runs as a server does.
+ * A workload on the product's database, which the simulator runs as a server does.
  *
  * <p>Internal to Jangada: not part of the simulator's API for embedders.
  */

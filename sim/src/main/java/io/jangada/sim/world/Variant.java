@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 public enum Variant {
     NONE,
 
-    /** One member behaves as release 0.4.0 throughout. */
+    /** One member keeps the old release and its hold on the cluster version throughout. */
     OLD_RELEASE,
 
     /** See {@link RollingUpgrade}. */

@@ -1,8 +1,6 @@
 package io.jangada.sim.world;
 
 import io.jangada.node.Config;
-import io.jangada.node.Member;
-import io.jangada.node.boot.BootGuard;
 import io.jangada.sim.check.Violation;
 import io.jangada.sim.internal.cluster.SimWorld;
 
@@ -16,8 +14,8 @@ import java.util.function.Function;
  * One deterministic simulation of a cluster: a phase with faults, then a phase without, in which
  * the cluster must heal. Not thread-safe; one object serves one run.
  *
- * <p>Its members are those of {@link Member#assemble}. They have a {@link BootGuard}, and allow
- * {@link io.jangada.node.ClusterVersion#LATEST}.
+ * <p>Its members are those that {@link io.jangada.node.Node} runs, and allow {@link
+ * io.jangada.node.ClusterVersion#LATEST}.
  *
  * @param <R> the result type of the state machine
  */
@@ -74,27 +72,11 @@ public final class World<R> {
     }
 
     /**
-     * @deprecated Use {@link #withTrace}.
-     */
-    @Deprecated
-    public World<R> telling(Consumer<String> reader) {
-        return withTrace(reader);
-    }
-
-    /**
      * Reports the inputs and outputs of every member's core to {@code other}. Returns this object.
      */
     public World<R> withWitness(Witness other) {
         world.witness = other;
         return this;
-    }
-
-    /**
-     * @deprecated Use {@link #withWitness}.
-     */
-    @Deprecated
-    public World<R> witnessed(Witness other) {
-        return withWitness(other);
     }
 
     /**
@@ -104,16 +86,6 @@ public final class World<R> {
      */
     public World<R> withRollingUpgrade() {
         features.variants.add(Variant.ROLLING_UPGRADE);
-        return this;
-    }
-
-    /**
-     * Lets every member allow {@link io.jangada.node.ClusterVersion#LATEST} from its start, so that
-     * the version rises soon after the first election. That is the default, and {@link
-     * #withRollingUpgrade} overrides it. Returns this object.
-     */
-    public World<R> withLatestClusterVersion() {
-        features.latestVersion = true;
         return this;
     }
 
@@ -133,15 +105,6 @@ public final class World<R> {
      */
     public World<R> withDiskRollbacks() {
         features.variants.add(Variant.DISK_ROLLBACK);
-        return this;
-    }
-
-    /**
-     * Lets one member do without fast failover and the protocol's shortcuts in one run of five. The
-     * others have both, as they do by default. Call it before {@link #run}.
-     */
-    public World<R> withShortcuts() {
-        features.mixedShortcuts = true;
         return this;
     }
 

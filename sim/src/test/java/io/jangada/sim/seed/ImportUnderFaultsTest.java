@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.sim.internal.cluster.DurabilityCheck;
-import io.jangada.sim.world.Profile;
 import io.jangada.sim.world.Setup;
 import io.jangada.sim.world.Trouble;
 import io.jangada.sim.world.Variant;
@@ -28,9 +27,7 @@ final class ImportUnderFaultsTest {
         long imports = 0;
         for (long seed = 1; seed <= 5; seed++) {
             World.Run run =
-                    new RunPlan(WorkloadKind.DATABASE, Profile.SHIPPED, Variant.NONE)
-                            .world(scene(seed))
-                            .run();
+                    new RunPlan(WorkloadKind.DATABASE, Variant.NONE).world(scene(seed)).run();
             assertThat(run.violation()).as("seed %d", seed).isNull();
             imports += run.coverage().of(DurabilityCheck.IMPORTED);
         }

@@ -3,8 +3,6 @@ package io.jangada.sim.seed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.jangada.sim.world.Profile;
-
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -22,12 +20,8 @@ final class SavedSeedTest {
                                         "worlds " + Draw.WORLDS,
                                         "",
                                         "mix 178",
-                                        "profile legacy",
-                                        " power  3"),
-                                Profile.SHIPPED))
-                .containsExactly(
-                        new SavedSeed(Family.MIX, 178, Profile.SHIPPED),
-                        new SavedSeed(Family.POWER, 3, Profile.LEGACY));
+                                        " power  3")))
+                .containsExactly(new SavedSeed(Family.MIX, 178), new SavedSeed(Family.POWER, 3));
     }
 
     @ParameterizedTest
@@ -39,14 +33,14 @@ final class SavedSeedTest {
         "# none, the file contains no seeds"
     })
     void explainsUnusableFile(String line, String why) {
-        assertThatThrownBy(() -> SavedSeed.parse(List.of("# first", line), Profile.SHIPPED))
+        assertThatThrownBy(() -> SavedSeed.parse(List.of("# first", line)))
                 .isInstanceOf(SavedSeed.UnusableSeedException.class)
                 .hasMessageStartingWith(why);
     }
 
     @Test
     void namesUnknownFamily() {
-        assertThatThrownBy(() -> SavedSeed.parse(List.of("worm 1"), Profile.SHIPPED))
+        assertThatThrownBy(() -> SavedSeed.parse(List.of("worm 1")))
                 .hasMessageStartingWith("line 1: no such family: worm");
     }
 

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.jangada.sim.world.Profile;
 import io.jangada.sim.world.World;
 import io.jangada.testing.Sampling;
 
@@ -74,10 +73,8 @@ final class SeedRunnerTest {
         try (InputStream file = SeedRunnerTest.class.getResourceAsStream("/seeds.txt")) {
             String text = new String(Objects.requireNonNull(file).readAllBytes(), UTF_8);
             for (SavedSeed next :
-                    Sampling.every(
-                            4,
-                            SavedSeed.parse(text.lines().toList(), Profile.SHIPPED).reversed())) {
-                var selection = new SeedSelection(next.family(), null, next.profile(), null);
+                    Sampling.every(4, SavedSeed.parse(text.lines().toList()).reversed())) {
+                var selection = new SeedSelection(next.family(), null, null);
                 var scene = Draw.scene(next.family(), next.seed(), SeedRunner.FAULT_PHASE_NANOS);
                 for (RunPlan plan : selection.plansInSeries(next.seed())) {
                     assertThat(plan.world(scene).run().violation()).as("%s", next).isNull();
@@ -91,7 +88,7 @@ final class SeedRunnerTest {
     /** A failed start has shortened a segment in this seed, and has not fsynced that. */
     @Test
     void logDamageSparesRecordsThatAreCutOff() {
-        var selection = new SeedSelection(Family.MIX, WorkloadKind.HOSTS, Profile.SHIPPED, null);
+        var selection = new SeedSelection(Family.MIX, WorkloadKind.HOSTS, null);
         var scene = Draw.scene(Family.MIX, 356, SeedRunner.FAULT_PHASE_NANOS);
 
         assertThat(selection.plans(356).getFirst().world(scene).run().violation()).isNull();

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.sim.internal.cluster.SickMembers;
 import io.jangada.sim.internal.cluster.Sickness;
-import io.jangada.sim.world.Profile;
 import io.jangada.sim.world.Variant;
 import io.jangada.sim.world.World;
 import io.jangada.testing.Sampling;
@@ -46,8 +45,7 @@ final class SickMembersTest {
                         .findFirst()
                         .orElseThrow();
 
-        World.Run run =
-                new RunPlan(workload, Profile.SHIPPED, Variant.SICK_MEMBER).world(scene).run();
+        World.Run run = new RunPlan(workload, Variant.SICK_MEMBER).world(scene).run();
 
         assertThat(run.violation()).as("seed %d", scene.seed()).isNull();
         for (SickMembers.Target target : SickMembers.Target.values()) {

@@ -1,7 +1,6 @@
 package io.jangada.simtools.backup;
 
 import io.jangada.database.Database;
-import io.jangada.database.DurableDatabase;
 import io.jangada.raft.Bytes;
 
 import java.time.Instant;
@@ -18,7 +17,7 @@ final class CommittedLog extends RecordedHistory {
 
     CommittedLog(long clusterId) {
         this.clusterId = clusterId;
-        database.clusterVersionRaised(DurableDatabase.ENGINE_CLUSTER_VERSION);
+        database.clusterVersionRaised(Database.WRITE_ORDER_CLUSTER_VERSION);
         append(Bytes.EMPTY, Instant.EPOCH);
     }
 

@@ -3,7 +3,7 @@ package io.jangada.simtools.backup;
 import io.jangada.backup.StoreBackupHeader;
 import io.jangada.backup.archive.BackupSource;
 import io.jangada.backup.archive.HashFile;
-import io.jangada.database.DurableDatabase;
+import io.jangada.database.Database;
 import io.jangada.database.StoreImage;
 import io.jangada.embedded.internal.backup.BackupWriter;
 
@@ -61,7 +61,7 @@ public final class HeldSnapshot implements BackupSource.Snapshot {
                 bytes,
                 index,
                 "3.6.0",
-                DurableDatabase.ENGINE_CLUSTER_VERSION);
+                Database.WRITE_ORDER_CLUSTER_VERSION);
     }
 
     private StoreImage reopen() throws IOException {

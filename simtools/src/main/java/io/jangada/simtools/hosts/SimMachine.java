@@ -8,8 +8,8 @@ import io.jangada.embedded.RaftHost;
 import io.jangada.embedded.RaftHostBuilder;
 import io.jangada.embedded.RaftNode;
 import io.jangada.embedded.RaftNodeBuilder;
+import io.jangada.embedded.SimulatedHosts;
 import io.jangada.embedded.internal.group.GroupLimits;
-import io.jangada.embedded.internal.group.HostAccess;
 import io.jangada.sim.chance.KeyedRandom;
 
 import org.jspecify.annotations.Nullable;
@@ -87,7 +87,7 @@ final class SimMachine {
                         .electionTimeout(HostWorld.ELECTION_TIMEOUT)
                         .memoryBudget(GroupLimits.BUDGET_BYTES_MIN);
         try {
-            host = HostAccess.start(builder, process);
+            host = SimulatedHosts.start(builder, process);
         } catch (IOException refused) {
             require(false, "I21", this + " does not start: " + refused);
         }

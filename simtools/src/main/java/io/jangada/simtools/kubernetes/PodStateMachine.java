@@ -79,9 +79,4 @@ record PodStateMachine(DurableDatabase database, ChangeRecorder recorder, LongCo
     public long durableIndex() {
         return database.durableIndex();
     }
-
-    @Override
-    public boolean isDurable() {
-        return database.isDurable();
-    }
 }

@@ -7,6 +7,7 @@ import io.jangada.backup.archive.ChangeSpool;
 import io.jangada.backup.archive.LineageExchange;
 import io.jangada.backup.archive.Moment;
 import io.jangada.database.StoreImage;
+import io.jangada.node.ClusterVersion;
 import io.jangada.node.ImageOutcome;
 import io.jangada.node.Member;
 import io.jangada.node.ReadMode;
@@ -186,7 +187,7 @@ final class SimPodBackup implements BackupSource {
     @Override
     public Snapshot takeSnapshot() throws IOException {
         awaitCommitted();
-        if (pod.database.isDurable()
+        if (member.clusterVersion() > ClusterVersion.INITIAL
                 && await(member.snapshot())
                         instanceof ImageOutcome.Taken(long index, StoreImage store)) {
             return new HeldSnapshot(clusterId(), index, store, () -> {});

@@ -14,7 +14,6 @@ import io.jangada.node.FollowerStatus;
 import io.jangada.node.Frame;
 import io.jangada.node.Member;
 import io.jangada.node.Outcome;
-import io.jangada.node.PeerHandshake;
 import io.jangada.node.ReadMode;
 import io.jangada.node.Stop;
 import io.jangada.node.TransferOutcome;
@@ -22,6 +21,7 @@ import io.jangada.node.Transport;
 import io.jangada.node.Transport.Receiver;
 import io.jangada.node.VersionSupport;
 import io.jangada.node.internal.disk.FileLayout;
+import io.jangada.node.internal.handshake.MembershipView;
 import io.jangada.node.storage.Lane;
 import io.jangada.node.storage.Opening;
 import io.jangada.raft.Malformed;
@@ -30,6 +30,7 @@ import io.jangada.raft.ServerId;
 import io.jangada.raft.Settings;
 import io.jangada.raft.Status;
 import io.jangada.sim.chance.Choice;
+import io.jangada.sim.internal.cluster.Handshakes;
 import io.jangada.simtools.backup.BackupLoad;
 import io.jangada.transport.Addresses;
 import io.jangada.transport.Joining;
@@ -58,7 +59,7 @@ final class SimPodMember implements PodMember {
     private final SimRelease release;
     private final int ordinal;
     private final ServerId id;
-    private final PeerHandshake handshake;
+    private final MembershipView handshake;
     private final Member<Result> member;
     private final Set<SimPodMember> accepted = new HashSet<>();
     private boolean hasApplied = true;
@@ -75,7 +76,7 @@ final class SimPodMember implements PodMember {
         this.ordinal = ordinal;
         this.volume = volume;
         this.id = volume.record.memberId();
-        this.handshake = new PeerHandshake(id, volume.record.addresses().urls().keySet());
+        this.handshake = new MembershipView(id, volume.record.addresses().urls().keySet());
         this.database = database;
         InstantSource wallClock = release.pods.get(ordinal)::wallClock;
         ChangeSpool spool =
@@ -86,11 +87,12 @@ final class SimPodMember implements PodMember {
                         database.position().index(),
                         wallClock);
         this.member =
-                Member.assemble(
+                new Member<>(
                         Config.of(id, volume.record.initialConfiguration(), CORE)
                                 .withFlightRecorder(0)
                                 .withSnapshots(release.snapshots),
                         storage,
+                        Handshakes.unusedGuard(storage.identity()),
                         new PodStateMachine(
                                 database, new ChangeRecorder(database, spool), this::onApplied),
                         new PodTransport(),
@@ -99,7 +101,8 @@ final class SimPodMember implements PodMember {
                         new PodStop(),
                         Member.Wakes.NONE,
                         Member.Instruments.NONE,
-                        VersionSupport.of("simulated", ClusterVersion.LATEST));
+                        VersionSupport.of("simulated", ClusterVersion.LATEST),
+                        null);
         this.backup = new SimPodBackup(release, this, member, spool, wallClock);
     }
 

@@ -129,9 +129,7 @@ final class SimVolume {
     DurableDatabase openDatabase() {
         DurableDatabase database = new DurableDatabase(engines, 1 << 16);
         database.open();
-        if (!database.isDurable()) {
-            database.startOnDisk();
-        }
+
         return database;
     }
 

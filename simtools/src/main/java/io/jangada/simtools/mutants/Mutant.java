@@ -14,7 +14,6 @@ import java.util.List;
  * @param engine the test engine to run
  * @param argument the engine's argument, such as a fault family or model bounds
  * @param seed a seed that is known to kill it quickly, or 0
- * @param hiddenBy the second guard that hides the bug on members as they ship, or null
  * @param skipReason the reason why it cannot be built yet, or null if it can
  * @param edits the source edits; empty if it cannot be built yet
  */
@@ -26,7 +25,6 @@ public record Mutant(
         MutantEngine engine,
         String argument,
         long seed,
-        @Nullable String hiddenBy,
         @Nullable String skipReason,
         List<SourceEdit> edits) {
     /** Copies the lists. */

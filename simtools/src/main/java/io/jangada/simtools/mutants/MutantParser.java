@@ -16,7 +16,7 @@ import java.util.TreeMap;
  */
 final class MutantParser {
     private static final Set<String> REQUIRED_KEYS = Set.of("title", "breaks", "killer", "engine");
-    private static final Set<String> OPTIONAL_KEYS = Set.of("seed", "waits", "hidden-by");
+    private static final Set<String> OPTIONAL_KEYS = Set.of("seed", "waits");
 
     private final String id;
     private final Map<String, String> header = new TreeMap<>();
@@ -114,7 +114,6 @@ final class MutantParser {
                 engine(engine[0]),
                 engine.length == 1 ? "" : engine[1],
                 seed(),
-                header.get("hidden-by"),
                 waits,
                 edits);
     }

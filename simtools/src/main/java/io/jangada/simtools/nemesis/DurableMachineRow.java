@@ -62,14 +62,13 @@ public final class DurableMachineRow extends SeededRow {
 
     @Override
     public String summary(Map<String, Long> counts) {
-        return "%,d seeds: %,d starts from stored state, %,d of them without an unflushed tail; %,d lost states rebuilt; %,d crashes during a conversion; %,d writes"
+        return "%,d seeds: %,d starts from stored state, %,d of them without an unflushed tail; %,d lost states rebuilt; %,d writes"
                 .formatted(
                         counts.getOrDefault(RUNS, 0L),
                         count(counts, DurableCase.STARTED_FROM_STORED_STATE),
                         count(counts, DurableCase.STARTED_WITHOUT_UNFLUSHED_TAIL),
                         count(counts, DurableCase.LOST_STATE_REBUILT_FROM_SNAPSHOT)
                                 + count(counts, DurableCase.LOST_STATE_REBUILT_FROM_LOG),
-                        count(counts, DurableCase.CRASHED_WHILE_MOVING_TO_DISK),
                         counts.getOrDefault(FaultScenarioRun.WRITES, 0L));
     }
 

@@ -89,7 +89,7 @@ public final class SessionRetryRow extends ScoreboardRow {
         }
         KeyValueLoad.Size size = new KeyValueLoad.Size(2, 4, SECOND / 10, 256);
         World<?> world = SessionLoad.world(1, setup, faults, size, flood);
-        record("flood of " + flood, world.withLatestClusterVersion().run(), tally);
+        record("flood of " + flood, world.run(), tally);
     }
 
     private static void record(String name, World.Run run, RowTally tally) {

@@ -12,7 +12,6 @@ import io.jangada.kv.Span;
 import io.jangada.kv.Store;
 import io.jangada.kv.auth.AuthCommand;
 import io.jangada.kv.auth.AuthStore;
-import io.jangada.kv.internal.record.ApiAccess;
 import io.jangada.raft.Bytes;
 
 import java.util.ArrayList;
@@ -36,7 +35,7 @@ final class SourceStore {
         }
     }
 
-    final Store store = new Store();
+    final Store store = Store.inMemory();
     final AuthStore auth = new AuthStore(AuthStore.State.INITIAL);
     final long clusterId;
     final List<Command> commands = new ArrayList<>();
@@ -90,7 +89,7 @@ final class SourceStore {
     }
 
     static List<KeyValue> eventsOf(Store store, long revision) {
-        var history = ApiAccess.get().history(store);
+        var history = store.history();
         var cursor = history.changes(revision);
         List<KeyValue> events = new ArrayList<>();
         for (var event = cursor.peekVersion();

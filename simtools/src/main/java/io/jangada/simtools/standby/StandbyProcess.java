@@ -1,7 +1,6 @@
 package io.jangada.simtools.standby;
 
 import io.jangada.database.DurableDatabase;
-import io.jangada.database.internal.engine.DatabaseMirror;
 import io.jangada.database.internal.engine.MirrorRecords;
 import io.jangada.kv.Event;
 import io.jangada.kv.Refusal;
@@ -97,7 +96,7 @@ final class StandbyProcess implements EngineDatabase.Checker, StandbyHost {
     /** The deletion of a piece may be in a commit that the store still holds back. */
     MirrorRecords records() {
         machine.store().writeCommits();
-        return Objects.requireNonNull(DatabaseMirror.of(database).records());
+        return Objects.requireNonNull(database.mirror().records());
     }
 
     @Override

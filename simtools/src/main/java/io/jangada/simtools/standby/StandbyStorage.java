@@ -18,8 +18,7 @@ record StandbyStorage(EngineStorage engine) implements MachineStorage<Result> {
     @Override
     public DurableStateMachine<Result> newMachine() {
         EngineDatabase drawn = (EngineDatabase) engine.newMachine();
-        return new EngineDatabase(
-                drawn.database(), drawn.checker(), NO_LOGICAL_SNAPSHOTS, drawn.startsOnDisk());
+        return new EngineDatabase(drawn.database(), drawn.checker(), NO_LOGICAL_SNAPSHOTS);
     }
 
     @Override

@@ -26,6 +26,7 @@ import io.jangada.sim.chance.Choice;
 import io.jangada.sim.check.InvariantOracle;
 import io.jangada.sim.disk.SimDisk;
 import io.jangada.sim.disk.StoredRecord;
+import io.jangada.sim.internal.cluster.Handshakes;
 
 import org.jspecify.annotations.Nullable;
 
@@ -159,11 +160,12 @@ final class ScriptedHost {
                 id, storage.hardState(), storage.prevTerm(), storage.log(), storage.suspectFrom());
         machine = new CommandListMachine(oracle, id);
         Member<Integer> started =
-                Member.assemble(
+                new Member<>(
                         Config.of(id, ThreeMemberCluster.MEMBERS, CORE)
                                 .withFlightRecorder(0)
                                 .withSnapshots(SNAPSHOTS),
                         storage,
+                        Handshakes.unusedGuard(storage.identity()),
                         machine,
                         new QueueTransport(),
                         cluster::now,
@@ -172,7 +174,8 @@ final class ScriptedHost {
                         Member.Wakes.NONE,
                         new Member.Instruments(
                                 Member.Instruments.NONE.probes(), new OracleObserver()),
-                        cluster.versions);
+                        cluster.versions,
+                        null);
         started.setScrubPolicy(SCRUB);
         member = started;
         cluster.connect(this);

@@ -117,7 +117,6 @@ record FakeRepository(Path root, Path classes) {
                 engine,
                 argument,
                 seed,
-                null,
                 edits.length == 0 ? "nothing to break" : null,
                 List.of(edits));
     }

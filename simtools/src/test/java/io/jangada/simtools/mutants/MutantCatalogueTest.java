@@ -3,9 +3,6 @@ package io.jangada.simtools.mutants;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.jangada.sim.seed.SeedSelection;
-import io.jangada.sim.world.Profile;
-
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -42,19 +39,6 @@ class MutantCatalogueTest {
                 assertThat(isMutant || rules.contains(cell)).as(mutant.id() + ": " + cell).isTrue();
             }
             assertThat(mutant.breaks()).contains(mutant.id().replace("-", " "));
-        }
-    }
-
-    @Test
-    void mutantRunsOnBareMembersOnlyIfItSaysWhatHidesIt()
-            throws IOException, InvalidMutantException {
-        for (Mutant mutant : MutantCatalogue.read(ROOT)) {
-            boolean bare =
-                    mutant.engine() == MutantEngine.SIM
-                            && SeedSelection.parse(mutant.argument()).profile() == Profile.LEGACY;
-            assertThat(mutant.hiddenBy() != null)
-                    .as("whether %s has the header hidden-by", mutant.id())
-                    .isEqualTo(bare);
         }
     }
 

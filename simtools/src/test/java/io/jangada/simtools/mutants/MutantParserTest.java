@@ -50,18 +50,11 @@ class MutantParserTest {
                                 "power cut",
                                 17,
                                 null,
-                                null,
                                 List.of(
                                         new SourceEdit(
                                                 "raft/A.java", "one();\n    two();", "two();"),
                                         new SourceEdit("raft/A.java", "three", ""),
                                         new SourceEdit("node/B.java", "four", "five"))));
-    }
-
-    @Test
-    void parsesTheGuardThatHidesAMutant() throws InvalidMutantException {
-        String text = HEAD + "hidden-by: a second check\n\n@@ a/A.java\n---\nfind\n+++\nput\n";
-        assertThat(MutantParser.parse("M4", text).hiddenBy()).isEqualTo("a second check");
     }
 
     @Test

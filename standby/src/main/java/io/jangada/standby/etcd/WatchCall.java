@@ -17,8 +17,9 @@ import io.jangada.api.etcdserverpb.WatchGrpc;
 import io.jangada.api.etcdserverpb.WatchRequest;
 import io.jangada.api.etcdserverpb.WatchResponse;
 import io.jangada.api.mvccpb.Event;
+import io.jangada.kv.Key;
 import io.jangada.kv.KeyValue;
-import io.jangada.kv.internal.record.ApiAccess;
+import io.jangada.kv.Value;
 import io.jangada.standby.source.SourceConnection;
 import io.jangada.standby.source.StandbyException;
 import io.jangada.standby.source.StandbyException.Kind;
@@ -199,11 +200,11 @@ final class WatchCall {
 
     static KeyValue toPair(io.jangada.api.mvccpb.KeyValue pair) {
         return new KeyValue(
-                ApiAccess.get().key(pair.getKey().toByteArray()),
+                Key.wrap(pair.getKey().toByteArray()),
                 pair.getCreateRevision(),
                 pair.getModRevision(),
                 pair.getVersion(),
-                ApiAccess.get().value(pair.getValue().toByteArray()),
+                Value.wrap(pair.getValue().toByteArray()),
                 pair.getLease());
     }
 }

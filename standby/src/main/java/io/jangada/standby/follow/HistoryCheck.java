@@ -7,7 +7,6 @@ import io.jangada.kv.Span;
 import io.jangada.kv.Store;
 import io.jangada.kv.internal.mvcc.KeyVersion;
 import io.jangada.kv.internal.mvcc.StoreHistory;
-import io.jangada.kv.internal.record.ApiAccess;
 import io.jangada.standby.source.StandbyException;
 import io.jangada.standby.state.KeyText;
 
@@ -59,7 +58,7 @@ final class HistoryCheck {
             // The compact revision may have no event, so one key is taken from elsewhere.
             pin.page(Span.ALL, 1, Long.MAX_VALUE, true).kvs().forEach(kv -> keys.add(kv.key()));
             for (long at = revision; at >= Math.max(oldest, pin.revision()); at--) {
-                KeyVersion first = ApiAccess.get().history(store).changes(at).peekVersion();
+                KeyVersion first = store.history().changes(at).peekVersion();
                 if (first != null) {
                     keys.add(first.key());
                 }

@@ -1,6 +1,6 @@
 package io.jangada.standby.state;
 
-import io.jangada.database.internal.engine.DatabaseMirror;
+import io.jangada.database.DatabaseMirror;
 import io.jangada.database.internal.engine.MirrorRecords;
 import io.jangada.node.Loader;
 import io.jangada.raft.Bytes;
@@ -34,7 +34,7 @@ final class CopyLoader {
             loadedPieces = 0;
             defect = null;
         }
-        MirrorRecords records = mirror.recordsOnDisk();
+        MirrorRecords records = mirror.requireRecords();
         int end = loadedPieces + Math.min(piecesMax, transfer.pieces() - loadedPieces);
         while (loadedPieces < end) {
             Bytes piece = records.readPiece(transfer.id(), loadedPieces++);

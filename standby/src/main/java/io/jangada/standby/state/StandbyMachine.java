@@ -1,7 +1,7 @@
 package io.jangada.standby.state;
 
+import io.jangada.database.DatabaseMirror;
 import io.jangada.database.DurableDatabase;
-import io.jangada.database.internal.engine.DatabaseMirror;
 import io.jangada.database.internal.engine.MirrorRecords;
 import io.jangada.kv.Compact;
 import io.jangada.kv.KeyValue;
@@ -11,7 +11,6 @@ import io.jangada.kv.ResultBudget;
 import io.jangada.kv.Store;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.kv.internal.command.RevisionImporter;
-import io.jangada.kv.internal.record.ApiAccess;
 import io.jangada.raft.Bytes;
 import io.jangada.standby.state.StandbyCommand.LeaseTtl;
 import io.jangada.standby.state.StandbyState.Phase;
@@ -43,7 +42,7 @@ public final class StandbyMachine {
 
     public StandbyMachine(DurableDatabase database) {
         this.database = database;
-        this.mirror = DatabaseMirror.of(database);
+        this.mirror = database.mirror();
         this.copy = new CopyLoader(mirror);
     }
 
@@ -120,7 +119,7 @@ public final class StandbyMachine {
     }
 
     private boolean save(StandbyState next) {
-        mirror.recordsOnDisk().setState(StandbyCodec.encode(next), next.isStandby());
+        mirror.requireRecords().setState(StandbyCodec.encode(next), next.isStandby());
         return true;
     }
 
@@ -133,7 +132,7 @@ public final class StandbyMachine {
         Transfer transfer = state().transfer();
         if (transfer.pieces() > 0) {
             copy.discard();
-            mirror.recordsOnDisk().deletePieces(transfer.id(), transfer.pieces());
+            mirror.requireRecords().deletePieces(transfer.id(), transfer.pieces());
             save(state().with(Transfer.NONE));
         }
     }
@@ -145,7 +144,7 @@ public final class StandbyMachine {
         }
         long id = before.pieces() == 0 ? index : before.id();
         Transfer after = new Transfer(id, before.pieces() + 1, stage.isCopy());
-        mirror.recordsOnDisk().writePiece(id, before.pieces(), stage.piece());
+        mirror.requireRecords().writePiece(id, before.pieces(), stage.piece());
         if (stage.isCopy()) {
             copy.advance(after, PIECES_LOADED_PER_PIECE);
         }
@@ -173,7 +172,7 @@ public final class StandbyMachine {
         if (transfer.isCopy()) {
             return false;
         }
-        MirrorRecords records = mirror.recordsOnDisk();
+        MirrorRecords records = mirror.requireRecords();
         EventStream events =
                 new EventStream(
                         number ->
@@ -202,7 +201,7 @@ public final class StandbyMachine {
     }
 
     private RevisionImporter importer() {
-        return ApiAccess.get().importer(store());
+        return store().importer();
     }
 
     private boolean setLeases(List<LeaseTtl> leases) {

@@ -13,14 +13,18 @@ import io.jangada.client.cli.args.GlobalFlags;
 import io.jangada.client.cli.output.StandbyFormatter;
 import io.jangada.client.cli.text.CommandConsole;
 import io.jangada.client.cli.text.CommandException;
-import io.jangada.client.internal.ClientAccess;
 import io.jangada.client.internal.UnaryCaller;
 
 import java.time.Duration;
 import java.util.Set;
+import java.util.function.Function;
 
 /** Runs {@code standby status}, {@code standby verify} and {@code standby promote}. */
-public record StandbyCommands(CommandFlags flags, GlobalFlags settings, CommandConsole console) {
+public record StandbyCommands(
+        CommandFlags flags,
+        GlobalFlags settings,
+        CommandConsole console,
+        Function<Client, UnaryCaller> callers) {
     private static final Duration LONG_RUNNING_TIMEOUT = Duration.ofMinutes(30);
     private static final Set<String> HEALTHY_STATES = Set.of("copying", "following", "promoted");
 
@@ -32,7 +36,7 @@ public record StandbyCommands(CommandFlags flags, GlobalFlags settings, CommandC
         }
         try {
             return switch (command) {
-                case "status" -> status(ClientAccess.callerOf(client));
+                case "status" -> status(callers.apply(client));
                 case "verify" -> verify(longRunningCaller(client));
                 default -> promote(longRunningCaller(client));
             };
@@ -77,7 +81,7 @@ public record StandbyCommands(CommandFlags flags, GlobalFlags settings, CommandC
     }
 
     private UnaryCaller longRunningCaller(Client client) {
-        return ClientAccess.callerOf(
+        return callers.apply(
                 settings.commandTimeoutSet() ? client : client.withTimeout(LONG_RUNNING_TIMEOUT));
     }
 

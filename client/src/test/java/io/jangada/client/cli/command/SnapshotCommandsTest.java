@@ -20,7 +20,7 @@ import io.jangada.api.etcdserverpb.SnapshotRequest;
 import io.jangada.api.etcdserverpb.SnapshotResponse;
 import io.jangada.api.internal.ProgressLine;
 import io.jangada.client.Client;
-import io.jangada.client.cli.CommandRunner;
+import io.jangada.client.TestCommands;
 import io.jangada.client.cli.text.CommandConsole;
 import io.jangada.client.testing.FakeAuthService;
 import io.jangada.client.testing.RealEtcdctl.Output;
@@ -154,7 +154,7 @@ final class SnapshotCommandsTest {
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         CommandConsole console =
                 new CommandConsole(new ByteArrayInputStream(new byte[0]), out, err);
-        int status = CommandRunner.run(arguments, Map.of(), console);
+        int status = TestCommands.run(arguments, Map.of(), console);
         return new Output(out.toString(ISO_8859_1), err.toString(ISO_8859_1), status);
     }
 

@@ -15,7 +15,7 @@ import io.jangada.api.jangadapb.StandbyStatusRequest;
 import io.jangada.api.jangadapb.StandbyStatusResponse;
 import io.jangada.api.jangadapb.StandbyVerifyRequest;
 import io.jangada.api.jangadapb.StandbyVerifyResponse;
-import io.jangada.client.cli.CommandRunner;
+import io.jangada.client.TestCommands;
 import io.jangada.client.cli.args.CommandParser;
 import io.jangada.client.cli.text.CommandConsole;
 import io.jangada.client.testing.RealEtcdctl.Output;
@@ -114,7 +114,7 @@ final class StandbyCommandsTest {
         var out = new ByteArrayOutputStream();
         var err = new ByteArrayOutputStream();
         var console = new CommandConsole(InputStream.nullInputStream(), out, err);
-        int exit = CommandRunner.run(line, Map.of(), console);
+        int exit = TestCommands.run(line, Map.of(), console);
         return new Output(out.toString(UTF_8), err.toString(UTF_8), exit);
     }
 

@@ -3,7 +3,6 @@ package io.jangada.database.internal.codec;
 import io.jangada.kv.Key;
 import io.jangada.kv.Span;
 import io.jangada.kv.Value;
-import io.jangada.kv.internal.record.ApiAccess;
 import io.jangada.raft.Bytes;
 
 import java.util.ArrayList;
@@ -105,12 +104,12 @@ public final class FieldDecoder {
 
     public Key key() {
         int size = count();
-        return size == 0 ? Key.EMPTY : ApiAccess.get().key(copy(size));
+        return size == 0 ? Key.EMPTY : Key.wrap(copy(size));
     }
 
     public Value value() {
         int size = count();
-        return size == 0 ? Value.EMPTY : ApiAccess.get().value(copy(size));
+        return size == 0 ? Value.EMPTY : Value.wrap(copy(size));
     }
 
     private byte[] copy(int size) {

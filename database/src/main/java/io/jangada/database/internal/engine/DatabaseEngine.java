@@ -64,7 +64,7 @@ public final class DatabaseEngine {
     private volatile long durableIndex;
 
     /** Takes a store that was just built in {@code engine}, which has no position yet. */
-    DatabaseEngine(StorageEngine engine, Store store) {
+    public DatabaseEngine(StorageEngine engine, Store store) {
         this.engine = engine;
         this.store = store;
         this.mirror = new MirrorRecords(engine, records);

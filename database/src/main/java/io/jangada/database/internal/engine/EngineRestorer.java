@@ -1,7 +1,6 @@
 package io.jangada.database.internal.engine;
 
 import io.jangada.database.internal.snapshot.StoreRestorer;
-import io.jangada.kv.Assembly;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.kv.engine.CheckpointImport;
 import io.jangada.kv.engine.EngineDirectory;
@@ -86,14 +85,8 @@ public final class EngineRestorer implements Loader, AutoCloseable {
         staged = engine;
         Loader logical =
                 new StoreRestorer(
-                        header ->
-                                Assembly.onEngine(
-                                        engine,
-                                        cacheBytes,
-                                        header.revision(),
-                                        header.compactRevision(),
-                                        header.full()),
-                        new ParkedEventOrders(engine),
+                        engine,
+                        cacheBytes,
                         (store, auth, ignored) ->
                                 complete(new DatabaseEngine(engine, store), auth));
         logical.take(first);

@@ -25,12 +25,6 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class StoreCopy implements AutoCloseable {
 
-    /**
-     * Each queued byte must be paid for with this many bytes of work. The queue therefore never
-     * holds more than about an eighth of the store's size, however fast commands arrive.
-     */
-    static final int WORK_PER_QUEUED_BYTE = 8;
-
     /** What a version, a lease or a command counts besides its bytes, as in the quota. */
     private static final int ITEM_BYTES = 256;
 
@@ -53,9 +47,6 @@ public final class StoreCopy implements AutoCloseable {
     private boolean versionsCopied;
     private long queuedBytes;
 
-    /** The work that queued commands have not yet paid for. */
-    private long debtBytes;
-
     /** The new store, once the snapshot is copied. */
     private @Nullable Store target;
 
@@ -67,7 +58,7 @@ public final class StoreCopy implements AutoCloseable {
         this.source = source;
         this.leases = source.leases().iterator();
         this.assembly =
-                Assembly.onEngine(
+                new Assembly(
                         engine,
                         cacheBytes,
                         source.revision(),
@@ -90,11 +81,6 @@ public final class StoreCopy implements AutoCloseable {
     public void enqueue(DecodedCommand command, int encodedBytes) {
         queue.add(new Queued(command, encodedBytes));
         queuedBytes += encodedBytes + ITEM_BYTES;
-        debtBytes += WORK_PER_QUEUED_BYTE * ((long) encodedBytes + ITEM_BYTES);
-    }
-
-    public long debtBytes() {
-        return debtBytes;
     }
 
     public long queuedBytes() {
@@ -114,9 +100,7 @@ public final class StoreCopy implements AutoCloseable {
             }
             store.commit(new WriteBatch());
         }
-        boolean caughtUp = store != null && queue.isEmpty();
-        debtBytes = caughtUp ? 0 : Math.max(0, debtBytes - done);
-        return caughtUp;
+        return store != null && queue.isEmpty();
     }
 
     private long copyNext() {
@@ -188,7 +172,7 @@ public final class StoreCopy implements AutoCloseable {
         return new DatabaseEngine(engine, store);
     }
 
-    /** Abandons the conversion and deletes the engine. */
+    /** Abandons the copy and deletes the engine. */
     @Override
     public void close() {
         source.close();

@@ -5,7 +5,6 @@ import io.jangada.database.internal.engine.DatabaseEngine;
 import io.jangada.database.internal.salvage.SalvageAttempt.Source;
 import io.jangada.kv.Store;
 import io.jangada.kv.engine.EngineException;
-import io.jangada.kv.engine.StorageEngine;
 import io.jangada.node.Patcher;
 import io.jangada.raft.Bytes;
 
@@ -199,9 +198,9 @@ public final class StoreSalvager implements Patcher {
 
     @Override
     public void apply(Bytes patch) {
-        StorageEngine engine = context.store().engine();
+
         // On a full disk the write would wait, and linearizable reads with it.
-        if (valueRepair != null && engine != null && !engine.isDiskFull()) {
+        if (valueRepair != null && !context.store().engine().isDiskFull()) {
             valueRepair.apply(patch);
         }
     }

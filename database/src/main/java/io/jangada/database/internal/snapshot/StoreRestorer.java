@@ -7,16 +7,13 @@ import io.jangada.kv.KeyValue;
 import io.jangada.kv.Lease;
 import io.jangada.kv.Store;
 import io.jangada.kv.auth.AuthStore;
+import io.jangada.kv.engine.StorageEngine;
 import io.jangada.node.Loader;
 import io.jangada.raft.Bytes;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
-import java.util.function.Consumer;
-import java.util.function.Function;
 
 /**
  * Restores a store from the bytes of a {@link StoreImage}, record by record. It accepts only
@@ -29,52 +26,23 @@ public final class StoreRestorer implements Loader, StoreSnapshotReader.Sink {
         void restored(Store store, AuthStore auth, boolean hasEventOrders);
     }
 
-    /** Holds the event orders, which precede the header. */
-    public interface EventOrderQueue {
-        void add(EventOrder order);
-
-        /** Passes all orders on, in the order in which they were added. */
-        void drainTo(Consumer<EventOrder> target);
-    }
-
-    private static final class HeapQueue implements EventOrderQueue {
-        private final List<EventOrder> orders = new ArrayList<>();
-
-        @Override
-        public void add(EventOrder order) {
-            orders.add(order);
-        }
-
-        @Override
-        public void drainTo(Consumer<EventOrder> target) {
-            orders.forEach(target);
-            orders.clear();
-        }
-    }
-
-    private final Function<StoreSnapshotHeader, Assembly> assemblies;
+    private final StorageEngine engine;
+    private final long cacheBytes;
     private final Callback callback;
     private final StoreSnapshotReader reader = new StoreSnapshotReader(this);
-    private final EventOrderQueue eventOrders;
+    private final ParkedEventOrders eventOrders;
     private boolean hasEventOrders;
     private AuthStore.State auth = AuthStore.State.INITIAL;
     private @Nullable Assembly assembly;
 
-    /** Restores to the heap. */
-    public StoreRestorer(Callback callback) {
-        this(
-                header -> new Assembly(header.revision(), header.compactRevision(), header.full()),
-                new HeapQueue(),
-                callback);
-    }
-
-    public StoreRestorer(
-            Function<StoreSnapshotHeader, Assembly> assemblies,
-            EventOrderQueue eventOrders,
-            Callback callback) {
-        this.eventOrders = eventOrders;
-        this.assemblies = assemblies;
+    /**
+     * @param empty receives the store, and must be discarded after a failure
+     */
+    public StoreRestorer(StorageEngine empty, long cacheBytes, Callback callback) {
+        this.engine = empty;
+        this.cacheBytes = cacheBytes;
         this.callback = callback;
+        this.eventOrders = new ParkedEventOrders(empty);
     }
 
     @Override
@@ -95,7 +63,13 @@ public final class StoreRestorer implements Loader, StoreSnapshotReader.Sink {
 
     @Override
     public void header(StoreSnapshotHeader header) {
-        Assembly started = assemblies.apply(header);
+        Assembly started =
+                new Assembly(
+                        engine,
+                        cacheBytes,
+                        header.revision(),
+                        header.compactRevision(),
+                        header.full());
         started.leaseKeeper(header.leaseKeeper());
         started.leaseGrants(header.leaseGrants());
         eventOrders.drainTo(started::add);

@@ -40,7 +40,7 @@ class LeaseExpirerTest {
     /**
      * The state that both members have applied. A deposed leader's proposals may still reach it.
      */
-    private final Store store = new Store();
+    private final Store store = Store.inMemory();
 
     private final List<Command> log = new ArrayList<>();
     private long seconds = 1_000;

@@ -32,7 +32,7 @@ import java.util.function.Consumer;
 final class TimersTest implements TimerHost {
     private static final long FOREVER = Long.MAX_VALUE;
 
-    private final Store store = new Store();
+    private final Store store = Store.inMemory();
     private Standing role = Standing.LEADER;
     private StoreTrust trust = StoreTrust.TRUSTED;
 

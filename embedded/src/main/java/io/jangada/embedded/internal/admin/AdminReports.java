@@ -7,7 +7,6 @@ import io.jangada.embedded.RaftHost;
 import io.jangada.embedded.RaftNode;
 import io.jangada.embedded.RaftStatus;
 import io.jangada.embedded.internal.client.GroupLookup;
-import io.jangada.embedded.internal.member.Memberships;
 import io.jangada.embedded.internal.remote.AdminRow;
 import io.jangada.embedded.internal.remote.ClientRequest;
 import io.jangada.node.FollowerStatus;
@@ -33,7 +32,7 @@ final class AdminReports {
             AdminRow row =
                     new AdminRow().with("group", group == ClientRequest.NO_GROUP ? "" : group);
             try {
-                RaftStatus status = groups.member(group).status();
+                RaftStatus status = groups.member(group).facade().status();
                 row.with("member", status.id())
                         .with("leader", leader(status))
                         .with("appliedIndex", status.appliedIndex())
@@ -94,7 +93,7 @@ final class AdminReports {
                         log.lastApplied(),
                         String.join(
                                 ", ",
-                                Memberships.of(replica.node().members()).addresses().values()),
+                                new Membership(replica.node().members()).addresses().values()),
                         state(replica.status(), group, host.status()));
     }
 

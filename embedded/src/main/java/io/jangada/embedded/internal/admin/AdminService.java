@@ -138,7 +138,7 @@ record AdminService(ServedGroups served, Authorizer authorizer, AdminLog log)
     }
 
     private RaftNode<?> member(AdminRequest request) {
-        return served.groups().member(request.group());
+        return served.groups().member(request.group()).facade();
     }
 
     private HostCommands host(AdminRequest request) throws IOException {
@@ -146,7 +146,7 @@ record AdminService(ServedGroups served, Authorizer authorizer, AdminLog log)
         if (host == null) {
             throw new IOException("this command needs a RaftHost, but this is a single RaftNode");
         }
-        return new HostCommands(host, request);
+        return new HostCommands(host, served.groups(), request);
     }
 
     /** On a host, such a change would name a replica that no host creates. */

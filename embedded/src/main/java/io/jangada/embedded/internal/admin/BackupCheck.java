@@ -1,11 +1,11 @@
 package io.jangada.embedded.internal.admin;
 
 import io.jangada.embedded.BackupInfo;
+import io.jangada.embedded.internal.backup.BackupInfos;
 import io.jangada.embedded.internal.backup.BackupReader;
 import io.jangada.embedded.internal.backup.InvalidBackupException;
 import io.jangada.embedded.internal.backup.NodeBackupDecoder;
 import io.jangada.embedded.internal.member.BlockingCall;
-import io.jangada.embedded.internal.member.FacadeAccess;
 import io.jangada.node.DurableStateMachine;
 import io.jangada.node.Loader;
 import io.jangada.node.StateMachine;
@@ -31,8 +31,7 @@ public record BackupCheck(Path file, @Nullable BackupInfo info, @Nullable String
                     "backup " + file + (Files.exists(file) ? " is not a file" : " does not exist"));
         }
         try (var reader = BackupReader.open(file, new NodeBackupDecoder())) {
-            return new BackupCheck(
-                    file, FacadeAccess.get().newBackupInfo(reader.finish(true)), null);
+            return new BackupCheck(file, BackupInfos.of(reader.finish(true)), null);
         } catch (InvalidBackupException invalid) {
             return new BackupCheck(file, null, invalid.getMessage());
         }

@@ -4,8 +4,8 @@ import io.jangada.embedded.DirectoryReport;
 import io.jangada.embedded.GroupProgress;
 import io.jangada.embedded.HostStatus;
 import io.jangada.embedded.RaftHost;
-import io.jangada.embedded.RaftNode;
 import io.jangada.embedded.RestoreOptions;
+import io.jangada.embedded.internal.client.GroupLookup;
 import io.jangada.embedded.internal.member.RunningMember;
 import io.jangada.embedded.internal.remote.AdminRequest;
 import io.jangada.embedded.internal.remote.AdminRow;
@@ -25,7 +25,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Function;
 
 /** Runs one command of {@code jangada raft} that needs a {@link RaftHost}. Its methods block. */
-record HostCommands(RaftHost<?> host, AdminRequest request) {
+record HostCommands(RaftHost<?> host, GroupLookup lookup, AdminRequest request) {
     List<AdminRow> status() {
         return AdminReports.hostStatus(host);
     }
@@ -191,9 +191,9 @@ record HostCommands(RaftHost<?> host, AdminRequest request) {
     List<AdminRow> force(AdminCallService.ResponseSink responses)
             throws IOException, InterruptedException, ExecutionException {
         long group = request.group();
-        RaftNode<?> replica = host.findGroup(group).orElse(null);
+        RunningMember<?> replica = host.findGroup(group).isPresent() ? lookup.member(group) : null;
         if (replica != null && hasQuorum(replica)) {
-            if (replica.membership().voters().equals(Set.of(replica.id()))) {
+            if (replica.facade().membership().voters().equals(Set.of(replica.facade().id()))) {
                 return List.of(
                         AdminRow.ofReport(
                                 "This replica is already the only voter of group " + group + "."));
@@ -216,9 +216,9 @@ record HostCommands(RaftHost<?> host, AdminRequest request) {
     }
 
     /** It waits for the request timeout, because a group that has just restarted has no leader. */
-    private static boolean hasQuorum(RaftNode<?> replica) throws InterruptedException {
+    private static boolean hasQuorum(RunningMember<?> replica) throws InterruptedException {
         try {
-            replica.awaitReady(RunningMember.of(replica).requestTimeout()).get();
+            replica.facade().awaitReady(replica.requestTimeout()).get();
             return true;
         } catch (ExecutionException none) {
             return false;

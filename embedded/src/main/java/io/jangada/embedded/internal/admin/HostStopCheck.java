@@ -40,7 +40,7 @@ final class HostStopCheck {
         Map<Long, CompletableFuture<StopVerdict>> checks = new TreeMap<>();
         for (long group : groups) {
             try {
-                checks.put(group, host.member(group).canStop());
+                checks.put(group, host.member(group).facade().canStop());
             } catch (RaftException notRunning) {
                 checks.put(group, CompletableFuture.failedFuture(notRunning));
             }

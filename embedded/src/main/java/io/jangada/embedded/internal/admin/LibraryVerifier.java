@@ -8,7 +8,6 @@ import io.jangada.embedded.internal.UnfinishedRestoreException;
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.host.DataDirectory;
 import io.jangada.embedded.internal.member.BlockingCall;
-import io.jangada.embedded.internal.member.FacadeAccess;
 import io.jangada.embedded.internal.offline.Diagnosis.Cause;
 import io.jangada.embedded.internal.offline.DirectoryVerifier;
 import io.jangada.embedded.internal.offline.VerifiedDirectory;
@@ -60,7 +59,7 @@ public final class LibraryVerifier extends DirectoryVerifier<IOException> {
         try (lock) {
             VerifiedDirectory verified = verify(disk);
             call.throwIfAborted(); // The reader turns any exception into a finding.
-            return FacadeAccess.get().newDirectoryReport(verified, snapshotLoaded);
+            return DirectoryReports.of(verified, snapshotLoaded);
         }
     }
 
@@ -123,11 +122,6 @@ public final class LibraryVerifier extends DirectoryVerifier<IOException> {
     @Override
     protected Wording wording() {
         return LibraryWording.INSTANCE;
-    }
-
-    @Override
-    protected String describePeersDamage(IOException cause) {
-        return String.valueOf(cause.getMessage());
     }
 
     @Override

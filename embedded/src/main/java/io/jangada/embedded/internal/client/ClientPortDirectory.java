@@ -1,10 +1,9 @@
 package io.jangada.embedded.internal.client;
 
 import io.jangada.embedded.FailureReason;
+import io.jangada.embedded.Membership;
 import io.jangada.embedded.RaftException;
-import io.jangada.embedded.RaftNode;
 import io.jangada.embedded.internal.ClientPortRequest;
-import io.jangada.embedded.internal.member.Memberships;
 import io.jangada.embedded.internal.member.RunningMember;
 import io.jangada.embedded.internal.remote.ClientResponse;
 import io.jangada.raft.ServerId;
@@ -42,8 +41,8 @@ final class ClientPortDirectory {
         this.own = own;
     }
 
-    CompletableFuture<ClientResponse> locate(RaftNode<?> member) {
-        long view = RunningMember.of(member).clientRequests().view();
+    CompletableFuture<ClientResponse> locate(RunningMember<?> member) {
+        long view = member.clientRequests().view();
         ServerId leader = member.node().status().leader();
         List<CompletableFuture<String>> ports = new ArrayList<>();
         peersOf(member)
@@ -82,12 +81,12 @@ final class ClientPortDirectory {
                                         known(found)));
     }
 
-    private static Map<Long, String> peersOf(RaftNode<?> member) {
-        return Memberships.of(member.node().members()).addresses();
+    private static Map<Long, String> peersOf(RunningMember<?> member) {
+        return new Membership(member.node().members()).addresses();
     }
 
-    private CompletableFuture<String> portOf(RaftNode<?> member, long id, String peerAddress) {
-        if (id == member.id()) {
+    private CompletableFuture<String> portOf(RunningMember<?> member, long id, String peerAddress) {
+        if (id == member.facade().id()) {
             return CompletableFuture.completedFuture(own);
         }
         Answer answer = answers.get(peerAddress);
@@ -97,8 +96,7 @@ final class ClientPortDirectory {
                 || answer.port().getNow("").equals(UNKNOWN)) {
             String previous = answer == null ? UNKNOWN : answer.port().getNow(answer.previous());
             CompletableFuture<String> port = new CompletableFuture<>();
-            RunningMember.of(member)
-                    .transport()
+            member.transport()
                     .ask(
                             new ServerId(id),
                             ClientPortRequest.QUESTION,

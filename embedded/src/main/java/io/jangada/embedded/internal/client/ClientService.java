@@ -2,7 +2,6 @@ package io.jangada.embedded.internal.client;
 
 import io.jangada.embedded.FailureReason;
 import io.jangada.embedded.RaftException;
-import io.jangada.embedded.RaftNode;
 import io.jangada.embedded.internal.ClientPortSettings;
 import io.jangada.embedded.internal.host.RetryLoop;
 import io.jangada.embedded.internal.member.RaftExceptions;
@@ -51,12 +50,12 @@ public final class ClientService {
 
     private CompletableFuture<ClientResponse> route(ClientRequest request) {
         GroupLookup groups = null;
-        RaftNode<?> member;
+        RunningMember<?> member;
         try {
             served.requireCluster(request.cluster());
             groups = served.groups();
             member = groups.member(request.group());
-            String stopped = RunningMember.of(member).stopReason();
+            String stopped = member.stopReason();
             if (stopped != null) {
                 throw RaftExceptions.of(FailureReason.STOPPED, stopped);
             }
@@ -80,13 +79,14 @@ public final class ClientService {
                 .whenComplete((response, failure) -> shares.release(request.group(), bytes));
     }
 
-    private CompletableFuture<ClientResponse> execute(RaftNode<?> member, ClientRequest request) {
+    private CompletableFuture<ClientResponse> execute(
+            RunningMember<?> member, ClientRequest request) {
         return switch (request.kind()) {
             case LOCATE -> directory.locate(member);
-            case OPEN_SESSION -> RunningMember.of(member).clientRequests().openSession();
-            case CLOSE_SESSION -> RunningMember.of(member).clientRequests().closeSession(request);
-            case PROPOSE -> RunningMember.of(member).clientRequests().propose(request);
-            case QUERY -> RunningMember.of(member).clientRequests().query(request);
+            case OPEN_SESSION -> member.clientRequests().openSession();
+            case CLOSE_SESSION -> member.clientRequests().closeSession(request);
+            case PROPOSE -> member.clientRequests().propose(request);
+            case QUERY -> member.clientRequests().query(request);
         };
     }
 

@@ -1,17 +1,18 @@
 package io.jangada.embedded.internal.client;
 
 import io.jangada.embedded.FailureReason;
+import io.jangada.embedded.Membership;
 import io.jangada.embedded.RaftException;
 import io.jangada.embedded.RaftHost;
-import io.jangada.embedded.RaftNode;
-import io.jangada.embedded.internal.member.Memberships;
 import io.jangada.embedded.internal.member.RaftExceptions;
+import io.jangada.embedded.internal.member.RunningMember;
 import io.jangada.embedded.internal.remote.ClientRequest;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.Collection;
 import java.util.List;
+import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 
 /** The members of one process, as clients and administrators find them. Thread-safe. */
@@ -25,7 +26,7 @@ public interface GroupLookup {
      * @throws RaftException with {@code INVALID} for an unknown group, and {@code STOPPED} for one
      *     that is not running
      */
-    RaftNode<?> member(long group);
+    RunningMember<?> member(long group);
 
     /** Returns a number that changes after a group has started or ended, or has new members. */
     long membershipVersion();
@@ -39,14 +40,14 @@ public interface GroupLookup {
     @Nullable RaftHost<?> host();
 
     /** A plain member, which is the only group of its process and has no group id. */
-    record OfNode(RaftNode<?> node) implements GroupLookup {
+    record OfNode(RunningMember<?> node) implements GroupLookup {
         @Override
         public Collection<Long> groups() {
             return List.of(ClientRequest.NO_GROUP);
         }
 
         @Override
-        public RaftNode<?> member(long group) {
+        public RunningMember<?> member(long group) {
             if (group != ClientRequest.NO_GROUP) {
                 throw RaftExceptions.of(
                         FailureReason.INVALID,
@@ -58,12 +59,12 @@ public interface GroupLookup {
 
         @Override
         public long membershipVersion() {
-            return node.membership().hashCode();
+            return node.facade().membership().hashCode();
         }
 
         @Override
         public @Nullable String peerAddress() {
-            return Memberships.of(node.node().members()).addresses().get(node.id());
+            return new Membership(node.node().members()).addresses().get(node.facade().id());
         }
 
         @Override
@@ -73,7 +74,8 @@ public interface GroupLookup {
     }
 
     /** The groups of a host. */
-    record OfHost(RaftHost<?> host, LongSupplier changes) implements GroupLookup {
+    record OfHost(RaftHost<?> host, LongFunction<RunningMember<?>> replicas, LongSupplier changes)
+            implements GroupLookup {
         @Override
         public Collection<Long> groups() {
             return host.groups();
@@ -85,14 +87,14 @@ public interface GroupLookup {
         }
 
         @Override
-        public RaftNode<?> member(long group) {
+        public RunningMember<?> member(long group) {
             if (group < 0) {
                 throw RaftExceptions.of(
                         FailureReason.INVALID,
                         "this is a RaftHost, so name a group (on the command line, with --group)");
             }
             try {
-                return host.group(group);
+                return replicas.apply(group);
             } catch (IllegalArgumentException unknown) {
                 throw RaftExceptions.of(
                         FailureReason.INVALID,

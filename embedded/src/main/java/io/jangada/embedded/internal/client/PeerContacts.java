@@ -1,7 +1,6 @@
 package io.jangada.embedded.internal.client;
 
 import io.jangada.embedded.RaftException;
-import io.jangada.embedded.RaftNode;
 import io.jangada.embedded.internal.member.RunningMember;
 import io.jangada.raft.ServerId;
 
@@ -23,9 +22,9 @@ public final class PeerContacts {
     public static final long FRESH_NANOS = Duration.ofSeconds(1).toNanos();
 
     /** A local member, and the id that the peer has in its group. */
-    record Contact(RaftNode<?> member, long peerId) {
+    record Contact(RunningMember<?> member, long peerId) {
         boolean isConnected() {
-            return !RunningMember.of(member).transport().isUnreachable(new ServerId(peerId));
+            return !member.transport().isUnreachable(new ServerId(peerId));
         }
     }
 
@@ -47,9 +46,10 @@ public final class PeerContacts {
     private static Map<String, Contact> choose(GroupLookup groups) {
         Map<String, Contact> chosen = new LinkedHashMap<>();
         for (long group : groups.groups()) {
-            RaftNode<?> member = findRunning(groups, group);
+            RunningMember<?> member = findRunning(groups, group);
             if (member != null && chosen.size() < PEERS_MAX) {
-                member.membership()
+                member.facade()
+                        .membership()
                         .addresses()
                         .forEach((id, address) ->
                                 chosen.merge(
@@ -66,10 +66,10 @@ public final class PeerContacts {
         return first.isConnected() ? first : second;
     }
 
-    private static @Nullable RaftNode<?> findRunning(GroupLookup groups, long group) {
+    private static @Nullable RunningMember<?> findRunning(GroupLookup groups, long group) {
         try {
-            RaftNode<?> member = groups.member(group);
-            return RunningMember.of(member).stopReason() == null ? member : null;
+            RunningMember<?> member = groups.member(group);
+            return member.stopReason() == null ? member : null;
         } catch (RaftException absent) {
             return null;
         }

@@ -70,7 +70,7 @@ public record CatalogEntry(
         return state == State.REMOVED || state == State.STALE;
     }
 
-    /** Returns the entry that other hosts get, which may run 0.6.0. */
+    /** Returns the entry that other hosts get. */
     CatalogEntry forPeers() {
         return state == State.STALE ? with(State.REMOVED, record) : this;
     }

@@ -1,6 +1,5 @@
 package io.jangada.embedded.internal.group;
 
-import io.jangada.embedded.RaftNode;
 import io.jangada.embedded.internal.PeerUrls;
 import io.jangada.embedded.internal.member.RunningMember;
 import io.jangada.node.internal.codec.CodecSupport;
@@ -19,8 +18,8 @@ final class CodecFit {
      * @param replica a running one, on the host {@code self}
      */
     static void require(
-            long group, RaftNode<?> replica, String self, String to, CodecSupport target) {
-        RunningMember<?> member = RunningMember.of(replica);
+            long group, RunningMember<?> replica, String self, String to, CodecSupport target) {
+        RunningMember<?> member = replica;
         CodecSupport own = member.codecs().own();
         GroupCoordinator.requireOneCodec(
                 group, List.of(self, to), List.of(own.name(), target.name()));

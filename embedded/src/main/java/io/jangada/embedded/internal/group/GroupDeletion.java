@@ -1,10 +1,10 @@
 package io.jangada.embedded.internal.group;
 
-import io.jangada.embedded.RaftNode;
 import io.jangada.embedded.internal.PeerUrls;
 import io.jangada.embedded.internal.group.CatalogEntry.State;
 import io.jangada.embedded.internal.group.HostRequest.Response;
 import io.jangada.embedded.internal.group.HostRequest.Step;
+import io.jangada.embedded.internal.member.RunningMember;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -53,11 +53,12 @@ public record GroupDeletion(HostCalls calls, HostedReplicas<?> replicas) {
         if (!mayBeStale) {
             return CompletableFuture.allOf();
         }
-        RaftNode<?> node = replicas.nodes().get(entry.group());
+        RunningMember<?> node = replicas.nodes().get(entry.group());
         if (node == null || !own.hasLeader()) {
             return requireConsent(entry);
         }
-        return node.awaitReady(calls.settings().electionTimeout().multipliedBy(3))
+        return node.facade()
+                .awaitReady(calls.settings().electionTimeout().multipliedBy(3))
                 .exceptionallyCompose(noQuorum -> requireConsent(entry));
     }
 

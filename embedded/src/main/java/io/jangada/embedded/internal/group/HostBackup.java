@@ -3,7 +3,6 @@ package io.jangada.embedded.internal.group;
 import io.jangada.embedded.FailureReason;
 import io.jangada.embedded.GroupProgress;
 import io.jangada.embedded.Membership;
-import io.jangada.embedded.RaftNode;
 import io.jangada.embedded.internal.admin.HostBackupDirectory;
 import io.jangada.embedded.internal.admin.RestoreSettings;
 import io.jangada.embedded.internal.member.RaftExceptions;
@@ -57,16 +56,17 @@ public record HostBackup<R>(
 
     private CompletableFuture<Void> backup(
             long group, HostBackupDirectory directory, TaskWindow files) {
-        RaftNode<R> node = tools.replicas().require(group);
-        return node.awaitReady(RunningMember.of(node).requestTimeout())
+        RunningMember<R> node = tools.replicas().require(group);
+        return node.facade()
+                .awaitReady(node.requestTimeout())
                 .thenCompose(ready ->
                         files.run(() ->
                                 runStep(
                                         group,
                                         () -> {
                                             directory.writeHosts(
-                                                    group, votersOf(node.membership()));
-                                            return node.backup(directory.backupOf(group));
+                                                    group, votersOf(node.facade().membership()));
+                                            return node.facade().backup(directory.backupOf(group));
                                         })));
     }
 

@@ -113,27 +113,8 @@ public record HostCalls(
                         throw describeFailure(failure);
                     });
         }
-        return send(request, HostRequest.VERSION)
-                .exceptionallyCompose(thrown ->
-                        RetryLoop.unwrap(thrown) instanceof RaftException refusal
-                                        && refusal.reason() == FailureReason.UNSUPPORTED
-                                ? sendToOlderHost(request)
-                                : CompletableFuture.failedFuture(thrown));
-    }
-
-    private CompletableFuture<Response> sendToOlderHost(HostRequest request) {
-        if (!request.step().isInFirstVersion()) {
-            throw RaftExceptions.of(
-                    FailureReason.UNSUPPORTED,
-                    "host %s runs Jangada 0.6.0, which lacks this operation; upgrade it first"
-                            .formatted(PeerUrls.toAddress(request.receiver())));
-        }
-        return send(request, HostRequest.FIRST_VERSION);
-    }
-
-    private CompletableFuture<Response> send(HostRequest request, int version) {
         Address receiver = PeerUrls.parse(request.receiver());
-        Bytes encoded = request.encode(version);
+        Bytes encoded = request.encode();
         return network.ask(receiver, encoded, CALL_TIMEOUT)
                 .thenCompose(response -> {
                     String challenge = Response.challengeOf(response);

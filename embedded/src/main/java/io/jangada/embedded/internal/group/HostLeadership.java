@@ -1,12 +1,11 @@
 package io.jangada.embedded.internal.group;
 
 import io.jangada.embedded.FailureReason;
-import io.jangada.embedded.RaftNode;
 import io.jangada.embedded.internal.host.RetryLoop;
 import io.jangada.embedded.internal.member.RaftExceptions;
 import io.jangada.embedded.internal.member.RequestGate;
 import io.jangada.embedded.internal.member.RunningMember;
-import io.jangada.node.Node;
+import io.jangada.node.NodeRuntime;
 import io.jangada.node.internal.protocol.placement.LeaderPreference;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Standing;
@@ -30,7 +29,7 @@ public final class HostLeadership {
         draining = true;
     }
 
-    void endDrain(Map<Long, ? extends RaftNode<?>> replicas) {
+    void endDrain(Map<Long, ? extends RunningMember<?>> replicas) {
         if (draining) {
             draining = false;
             replicas.forEach(HostLeadership::wakeLeaderIfPreferred);
@@ -42,7 +41,7 @@ public final class HostLeadership {
         starting = true;
     }
 
-    void endStart(Map<Long, ? extends RaftNode<?>> replicas) {
+    void endStart(Map<Long, ? extends RunningMember<?>> replicas) {
         if (starting) {
             starting = false;
             replicas.forEach(HostLeadership::wakeLeaderIfPreferred);
@@ -50,9 +49,10 @@ public final class HostLeadership {
     }
 
     /** A quiet leader does not notice that a follower is willing to lead again. A read wakes it. */
-    private static void wakeLeaderIfPreferred(long group, RaftNode<?> replica) {
+    private static void wakeLeaderIfPreferred(long group, RunningMember<?> replica) {
         ServerId leader = replica.node().status().leader();
-        if (leader != null && priority(group, replica.id()) > priority(group, leader.value())) {
+        if (leader != null
+                && priority(group, replica.facade().id()) > priority(group, leader.value())) {
             var unused = replica.node().read();
         }
     }
@@ -88,22 +88,20 @@ public final class HostLeadership {
         return bits ^ (bits >>> 31);
     }
 
-    static boolean canHandOver(RaftNode<?> replica) {
-        Node<?> node = replica.node();
-        return !RunningMember.of(replica).hasFailed()
+    static boolean canHandOver(RunningMember<?> replica) {
+        NodeRuntime<?> node = replica.node();
+        return !replica.hasFailed()
                 && node.status().role() == Standing.LEADER
                 && node.members().voters().size() > 1;
     }
 
     /** Repeats a transfer until the replica does not lead, for at most four request timeouts. */
-    CompletableFuture<Boolean> handOver(long group, RaftNode<?> replica, RequestGate gate) {
+    CompletableFuture<Boolean> handOver(long group, RunningMember<?> replica, RequestGate gate) {
         return RetryLoop.run(
-                RunningMember.of(replica).requestTimeout().multipliedBy(4),
+                replica.requestTimeout().multipliedBy(4),
                 gate,
                 loop -> {
-                    if (!draining
-                            || !canHandOver(replica)
-                            || RunningMember.of(replica).stopReason() != null) {
+                    if (!draining || !canHandOver(replica) || replica.stopReason() != null) {
                         return CompletableFuture.completedFuture(true);
                     }
                     return replica.node()

@@ -24,10 +24,8 @@ import java.util.List;
  */
 public record HostRequest(
         Step step, String sender, String receiver, CatalogEntry entry, String from, String to) {
-    /** The format of 0.6.0, which refuses any other. */
-    static final int FIRST_VERSION = 1;
 
-    static final int VERSION = 2;
+    private static final int VERSION = 2;
 
     /** Room for the ids of all groups of a host. */
     private static final int BYTES_MAX = 1 << 20;
@@ -54,13 +52,6 @@ public record HostRequest(
         /** Succeeds only if the entry's member is the receiver's, and has lost writes. */
         CONFIRM_LOST_WRITES;
 
-        boolean isInFirstVersion() {
-            return this != CONFIRM_REMOVAL
-                    && this != LIST
-                    && this != RELOCATE
-                    && this != CONFIRM_LOST_WRITES;
-        }
-
         boolean changesNothing() {
             return this == DESCRIBE
                     || this == CHECK
@@ -74,8 +65,6 @@ public record HostRequest(
      * The group on the asked host after the step.
      *
      * @param entry with the latest members that the replica knows
-     * @param hasLeader a host of 0.6.0 does not say, so its running replica is taken to have one
-     * @param codec such a host gives only the name
      * @param listing the result of {@code LIST}: group ids and URLs
      */
     record Response(
@@ -94,18 +83,14 @@ public record HostRequest(
                     CatalogEntry.absent(group), false, false, CodecSupport.UNKNOWN, List.of());
         }
 
-        Bytes encode(int version) {
-            String codecLine =
-                    version == FIRST_VERSION
-                            ? codec.name()
-                            : hasLeader + " " + codec.format() + " " + String.join(" ", listing);
+        Bytes encode() {
+            String codecLine = hasLeader + " " + codec.format() + " " + String.join(" ", listing);
             return encodeFields(
-                    version, "OK", Boolean.toString(running), codecLine, entry.forPeers().encode());
+                    "OK", Boolean.toString(running), codecLine, entry.forPeers().encode());
         }
 
         static Bytes encodeFailure(RaftException failure) {
             return encodeFields(
-                    FIRST_VERSION,
                     failure.reason().name(),
                     Boolean.toString(failure.mayHaveTakenEffect()),
                     "",
@@ -114,8 +99,7 @@ public record HostRequest(
 
         /** A host of 0.7.0 ignores the challenge, and reports the message. */
         static Bytes encodeChallenge(String message, String challenge) {
-            return encodeFields(
-                    FIRST_VERSION, FailureReason.INVALID.name(), "false", challenge, message);
+            return encodeFields(FailureReason.INVALID.name(), "false", challenge, message);
         }
 
         /** Returns the challenge in a response, or null if it has none. */
@@ -137,11 +121,6 @@ public record HostRequest(
                     throw RaftExceptions.of(FailureReason.valueOf(fields[1]), fields[4], flag);
                 }
                 CatalogEntry entry = CatalogEntry.decode(fields[4]);
-                if (versionOf(bytes) == FIRST_VERSION) {
-                    CodecSupport named =
-                            new CodecSupport(fields[3], CodecSupport.VERSION_MAX, true);
-                    return new Response(entry, flag, flag, named, List.of());
-                }
                 List<String> words = List.of(fields[3].strip().split(" ", -1));
                 CodecSupport codec = words.size() < 2 ? null : CodecSupport.parse(words.get(1));
                 if (codec == null) {
@@ -176,17 +155,17 @@ public record HostRequest(
     }
 
     public Bytes encode() {
-        return encode(VERSION);
-    }
-
-    Bytes encode(int version) {
-        return encodeFields(
-                version, step.name(), sender, receiver, from, to, entry.forPeers().encode());
+        return encodeFields(step.name(), sender, receiver, from, to, entry.forPeers().encode());
     }
 
     public static HostRequest decode(Bytes bytes) {
         try {
             String[] fields = decodeFields(bytes, 6);
+            if (fields[0].equals("1")) {
+                throw RaftExceptions.of(
+                        FailureReason.UNSUPPORTED,
+                        "the asking host runs 0.6.0; upgrade all hosts to 0.7.0 first");
+            }
             return new HostRequest(
                     Step.valueOf(fields[1]),
                     fields[2],
@@ -199,17 +178,14 @@ public record HostRequest(
         }
     }
 
-    /** Returns the version of a message that has been decoded. */
-    static int versionOf(Bytes message) {
-        return message.buffer().get() - '0';
-    }
-
     /** Only the last field may have several lines. */
-    private static Bytes encodeFields(int version, String... fields) {
-        return Bytes.utf8(version + "\n" + String.join("\n", fields));
+    private static Bytes encodeFields(String... fields) {
+        return Bytes.utf8(VERSION + "\n" + String.join("\n", fields));
     }
 
-    /** Returns the version and {@code count} fields. */
+    /**
+     * Returns the version and {@code count} fields. Release 0.7.0 sends its failures as version 1.
+     */
     private static String[] decodeFields(Bytes bytes, int count) throws IOException {
         if (bytes.size() > BYTES_MAX) {
             throw new IOException("it has " + bytes.size() + " bytes");

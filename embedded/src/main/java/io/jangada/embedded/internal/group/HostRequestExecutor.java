@@ -58,7 +58,7 @@ final class HostRequestExecutor {
     /** The part of a request that waits for other members, and so must not hold a thread. */
     private CompletableFuture<Void> awaitGroup(HostRequest request, CatalogEntry own) {
         return switch (request.step()) {
-            case AWAIT_READY -> replicas.require(own.group()).awaitReady();
+            case AWAIT_READY -> replicas.require(own.group()).facade().awaitReady();
             case READMIT -> readmissions.grant(replicas.require(own.group()), own, request);
             case CONFIRM_REMOVAL ->
                     StaleReplicaCheck.confirmRemoval(

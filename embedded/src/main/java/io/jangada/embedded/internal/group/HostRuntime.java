@@ -2,12 +2,11 @@ package io.jangada.embedded.internal.group;
 
 import io.jangada.embedded.HostStatus;
 import io.jangada.embedded.RaftHost;
-import io.jangada.embedded.RaftNode;
-import io.jangada.embedded.ReplicaFactory;
 import io.jangada.embedded.internal.CallbackExecutor;
 import io.jangada.embedded.internal.admin.RemoteAccess;
 import io.jangada.embedded.internal.group.HostRequest.Response;
 import io.jangada.embedded.internal.host.HostEnvironment;
+import io.jangada.embedded.internal.member.ReplicaBuilder;
 import io.jangada.embedded.internal.member.RequestGate;
 import io.jangada.embedded.internal.member.RunningMember;
 import io.jangada.node.internal.thread.PartRunner;
@@ -62,7 +61,7 @@ public final class HostRuntime<R> {
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
     public static <R> HostRuntime<R> start(
-            HostSettings settings, ReplicaFactory<R> factory, HostPlatform platform)
+            HostSettings settings, ReplicaBuilder.Factory<R> factory, HostPlatform platform)
             throws IOException {
         ArrayDeque<Closeable> resources = new ArrayDeque<>();
         HostRuntime<R> runtime;
@@ -96,7 +95,7 @@ public final class HostRuntime<R> {
 
     private HostRuntime(
             HostSettings settings,
-            ReplicaFactory<R> factory,
+            ReplicaBuilder.Factory<R> factory,
             HostPlatform platform,
             ArrayDeque<Closeable> resources)
             throws IOException {
@@ -219,15 +218,14 @@ public final class HostRuntime<R> {
     /** Does for all replicas at once what each one's close would do in turn. */
     private void handOverAll() {
         leadership.beginDrain();
-        List<RaftNode<R>> running =
+        List<RunningMember<R>> running =
                 replicas.nodes().values().stream()
-                        .filter(node -> RunningMember.of(node).stopReason() == null)
+                        .filter(node -> node.stopReason() == null)
                         .toList();
-        running.forEach(node ->
-                RunningMember.of(node).refuseRequests(Objects.requireNonNull(stopReason())));
+        running.forEach(node -> node.refuseRequests(Objects.requireNonNull(stopReason())));
         long deadlineNanos = environment.clock().now() + settings.electionTimeout().toNanos();
         boolean waits = true;
-        for (RaftNode<R> replica : running) {
+        for (RunningMember<R> replica : running) {
             while (waits && replica.node().stats().proposalsPending() > 0) {
                 waits =
                         environment.pause(DRAIN_POLL_INTERVAL)

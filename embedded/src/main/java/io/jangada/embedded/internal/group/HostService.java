@@ -44,7 +44,7 @@ record HostService(
                 new Authorizer.HostCaller(
                         request.sender(), certificate, envelope.proof(), envelope.request());
         return requests.execute(request, guardOf(request, caller))
-                .thenApply(response -> response.encode(HostRequest.versionOf(envelope.request())));
+                .thenApply(HostRequest.Response::encode);
     }
 
     private void requireAddresses(HostRequest request, @Nullable X509Certificate certificate) {

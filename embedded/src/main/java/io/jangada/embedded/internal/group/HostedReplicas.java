@@ -4,7 +4,6 @@ import io.jangada.embedded.FailureReason;
 import io.jangada.embedded.Membership;
 import io.jangada.embedded.RaftException;
 import io.jangada.embedded.RaftListener;
-import io.jangada.embedded.RaftNode;
 import io.jangada.embedded.internal.group.HostRequest.Response;
 import io.jangada.embedded.internal.member.Memberships;
 import io.jangada.embedded.internal.member.RaftExceptions;
@@ -54,7 +53,7 @@ public final class HostedReplicas<R> {
     private final ReplicaReadmissions readmissions;
 
     /** A member that has stopped stays here, and tells its callers why. */
-    private final Map<Long, RaftNode<R>> nodes = new ConcurrentHashMap<>();
+    private final Map<Long, RunningMember<R>> nodes = new ConcurrentHashMap<>();
 
     /** Why a replica has no member. */
     private final Map<Long, String> failures = new ConcurrentHashMap<>();
@@ -190,8 +189,8 @@ public final class HostedReplicas<R> {
         if (step == HostRequest.Step.CHECK && hasPeers && whenReleased(group).isDone()) {
             return opener.probeCodec(wanted, storage.files().probe(group));
         }
-        RaftNode<R> node = nodes.get(group);
-        return node == null ? CodecSupport.UNKNOWN : RunningMember.of(node).codecs().own();
+        RunningMember<R> node = nodes.get(group);
+        return node == null ? CodecSupport.UNKNOWN : node.codecs().own();
     }
 
     private void check(CatalogEntry wanted) throws IOException {
@@ -234,19 +233,19 @@ public final class HostedReplicas<R> {
     }
 
     CatalogEntry withLatestMembers(CatalogEntry entry) {
-        RaftNode<R> node = nodes.get(entry.group());
+        RunningMember<R> node = nodes.get(entry.group());
         Addresses members =
                 node == null ? Addresses.NONE : Memberships.addressesOf(node.node().members());
         return members.urls().isEmpty() ? entry : entry.withMembers(members);
     }
 
     private boolean isRunning(long group) {
-        RaftNode<R> node = nodes.get(group);
-        return node != null && RunningMember.of(node).stopReason() == null;
+        RunningMember<R> node = nodes.get(group);
+        return node != null && node.stopReason() == null;
     }
 
     boolean hasLeader(long group) {
-        RaftNode<R> node = nodes.get(group);
+        RunningMember<R> node = nodes.get(group);
         return node != null && ReplicaHealth.hasLeader(node);
     }
 
@@ -271,12 +270,12 @@ public final class HostedReplicas<R> {
     }
 
     /** Starts a replica, unless it is running. */
-    public RaftNode<R> open(long group) {
+    public RunningMember<R> open(long group) {
         if (isRunning(group)) {
             return require(group);
         }
         try {
-            RaftNode<R> node =
+            RunningMember<R> node =
                     opener.start(catalog.get(group), acquire(group), new Reviewer(group));
             readmissions.onOpened(group, node);
             nodes.put(group, node);
@@ -343,9 +342,9 @@ public final class HostedReplicas<R> {
     }
 
     private void stop(long group, String why) throws IOException {
-        RaftNode<R> node = nodes.get(group);
+        RunningMember<R> node = nodes.get(group);
         if (node != null) {
-            RunningMember.of(node).refuseRequests("group " + group + " " + why);
+            node.refuseRequests("group " + group + " " + why);
             changes.incrementAndGet();
             node.close();
             storeHosts(group);
@@ -377,22 +376,25 @@ public final class HostedReplicas<R> {
 
     /** A failed member is closed, because the peers of a quiet group notice only that. */
     private boolean review(long group) throws IOException {
-        RaftNode<R> node = nodes.get(group);
+        RunningMember<R> node = nodes.get(group);
         if (node == null) {
             return false;
         }
         storeHosts(group);
-        if (RunningMember.of(node).isRemoved()) {
+        if (node.isRemoved()) {
             // A replica that was in touch has seen its removal begin.
             boolean wasAbsent =
                     !node.node().hasCaughtUp()
-                            || node.node().members().voters().contains(new ServerId(node.id()));
+                            || node.node()
+                                    .members()
+                                    .voters()
+                                    .contains(new ServerId(node.facade().id()));
             catalog.remove(
                     describe(group),
                     wasAbsent ? CatalogEntry.State.STALE : CatalogEntry.State.REMOVED);
             deleteUnlisted(group);
             opener.log(group).log(Level.INFO, "deleted the replica that the group has removed");
-        } else if (RunningMember.of(node).hasFailed()) {
+        } else if (node.hasFailed()) {
             stop(group, "has failed");
         } else if (opener.leadership().isDraining()) {
             var unused = opener.leadership().handOver(group, node, gate);
@@ -455,12 +457,12 @@ public final class HostedReplicas<R> {
         return catalog.replicas();
     }
 
-    public Map<Long, RaftNode<R>> nodes() {
+    public Map<Long, RunningMember<R>> nodes() {
         return Collections.unmodifiableMap(nodes);
     }
 
-    public RaftNode<R> require(long group) {
-        RaftNode<R> node = nodes.get(group);
+    public RunningMember<R> require(long group) {
+        RunningMember<R> node = nodes.get(group);
         if (node != null) {
             return node;
         }
@@ -488,15 +490,13 @@ public final class HostedReplicas<R> {
     public SortedMap<Long, String> failedGroups() {
         SortedMap<Long, String> all = new TreeMap<>(failures);
         nodes.forEach((group, node) -> {
-            String reason = RunningMember.of(node).stopReason();
+            String reason = node.stopReason();
             if (reason == null
                     && leaderless.suspicion(group) != null
                     && !ReplicaHealth.hasLeader(node)) {
                 reason = leaderless.suspicion(group);
             }
-            if (reason != null
-                    && !RunningMember.of(node).isRemoved()
-                    && !catalog.hasTombstone(group)) {
+            if (reason != null && !node.isRemoved() && !catalog.hasTombstone(group)) {
                 all.put(group, reason);
             }
         });

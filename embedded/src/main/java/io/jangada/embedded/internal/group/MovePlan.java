@@ -1,5 +1,6 @@
 package io.jangada.embedded.internal.group;
 
+import io.jangada.embedded.Membership;
 import io.jangada.embedded.internal.PeerUrls;
 import io.jangada.embedded.internal.member.Memberships;
 import io.jangada.embedded.internal.membership.MembershipChange;
@@ -92,7 +93,7 @@ record MovePlan(long group, Members seen, String from, String to) {
                     group, "already has a replica on host " + PeerUrls.toAddress(to));
         }
         if (listed == null && holders.size() > 1) {
-            Map<Long, String> addresses = Memberships.of(seen).addresses();
+            Map<Long, String> addresses = new Membership(seen).addresses();
             throw GroupCoordinator.invalid(
                     group,
                     "has an unfinished move between the hosts %s; first move it from one of them to the other"

@@ -125,12 +125,6 @@ public final class ReplicaDirectory extends LibraryDirectory {
         }
     }
 
-    /** All peers of a replica show their boots, so its boot guard has their incarnations. */
-    @Override
-    public boolean hasPeersFile() {
-        return false;
-    }
-
     @Override
     public Executor writeExecutor() {
         return writeExecutor;

@@ -1,11 +1,8 @@
 package io.jangada.embedded.internal.group;
 
 import io.jangada.embedded.HostStatus;
-import io.jangada.embedded.RaftNode;
+import io.jangada.embedded.Membership;
 import io.jangada.embedded.RaftStatus;
-import io.jangada.embedded.internal.HostSummary;
-import io.jangada.embedded.internal.member.FacadeAccess;
-import io.jangada.embedded.internal.member.Memberships;
 import io.jangada.embedded.internal.member.RunningMember;
 import io.jangada.node.Readiness;
 import io.jangada.raft.Members;
@@ -26,8 +23,8 @@ final class ReplicaHealth {
     private ReplicaHealth() {}
 
     /** A learner keeps the name of a leader that is gone, so the connection counts too. */
-    static boolean hasLeader(RaftNode<?> replica) {
-        RunningMember<?> member = RunningMember.of(replica);
+    static boolean hasLeader(RunningMember<?> replica) {
+        RunningMember<?> member = replica;
         ServerId leader = replica.node().status().leader();
         return leader != null && member.stopReason() == null && isConnected(member, leader);
     }
@@ -41,7 +38,7 @@ final class ReplicaHealth {
                         && !member.bootGuard().refusedPeers().contains(peer));
     }
 
-    static String describeLeaderless(RaftNode<?> replica) {
+    static String describeLeaderless(RunningMember<?> replica) {
         String shortage = findShortage(replica);
         return "it has no leader" + (shortage == null ? "" : "; " + shortage);
     }
@@ -50,8 +47,8 @@ final class ReplicaHealth {
      * Names the places in the group that have no working voter, or returns null. A move fills one
      * {@linkplain MovePlan slot} twice for a while, which is no shortage.
      */
-    static @Nullable String findShortage(RaftNode<?> replica) {
-        RunningMember<?> member = RunningMember.of(replica);
+    static @Nullable String findShortage(RunningMember<?> replica) {
+        RunningMember<?> member = replica;
         Members members = replica.node().members();
         Set<Long> slots = new HashSet<>();
         Set<Long> working = new HashSet<>();
@@ -70,7 +67,7 @@ final class ReplicaHealth {
         if (working.size() == slots.size()) {
             return null;
         }
-        Map<Long, String> addresses = Memberships.of(members).addresses();
+        Map<Long, String> addresses = new Membership(members).addresses();
         return "%d of %d replicas work: %s"
                 .formatted(
                         working.size(),
@@ -108,10 +105,8 @@ final class ReplicaHealth {
         int leaders = 0;
         boolean ready = open && failed.isEmpty();
         for (long group : groups) {
-            RaftNode<?> replica = replicas.nodes().get(group);
-            if (replica == null
-                    || failed.containsKey(group)
-                    || RunningMember.of(replica).isRemoved()) {
+            RunningMember<?> replica = replicas.nodes().get(group);
+            if (replica == null || failed.containsKey(group) || replica.isRemoved()) {
                 continue;
             }
             if (!hasLeader(replica)) {
@@ -119,7 +114,7 @@ final class ReplicaHealth {
                 ready = false;
                 continue;
             }
-            RaftStatus status = replica.status();
+            RaftStatus status = replica.facade().status();
             ready &= status.isReady();
             leaders += status.isLeader() ? 1 : 0;
             String shortage = findShortage(replica);
@@ -127,15 +122,7 @@ final class ReplicaHealth {
                 degraded.put(group, shortage);
             }
         }
-        return FacadeAccess.get()
-                .newHostStatus(
-                        new HostSummary(
-                                groups.size(),
-                                leaders,
-                                ready,
-                                draining,
-                                failed,
-                                leaderless,
-                                degraded));
+        return new HostStatus(
+                groups.size(), leaders, ready, draining, failed, leaderless, degraded);
     }
 }

@@ -1,7 +1,5 @@
 package io.jangada.embedded.internal.group;
 
-import io.jangada.embedded.RaftException;
-import io.jangada.embedded.RaftNode;
 import io.jangada.embedded.internal.PeerUrls;
 import io.jangada.embedded.internal.group.HostRequest.Response;
 import io.jangada.embedded.internal.group.HostRequest.Step;
@@ -17,7 +15,6 @@ import io.jangada.transport.Addresses;
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
-import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
@@ -31,7 +28,7 @@ import java.util.function.BiConsumer;
  * @param from the source's URL; empty to only add a replica
  */
 public record ReplicaMove(
-        HostCalls calls, RaftNode<?> node, CatalogEntry own, String from, String to) {
+        HostCalls calls, RunningMember<?> node, CatalogEntry own, String from, String to) {
     /**
      * The membership is read first: a voter that it lists was started before the target responds.
      */
@@ -40,7 +37,7 @@ public record ReplicaMove(
     }
 
     private CompletableFuture<Void> awaitReady() {
-        return node.awaitReady(RunningMember.of(node).requestTimeout());
+        return node.facade().awaitReady(node.requestTimeout());
     }
 
     private CompletableFuture<Void> begin(Members members) {
@@ -92,8 +89,7 @@ public record ReplicaMove(
         return calls.call(to, Step.CHECK, wanted)
                 .thenAccept(checked -> requireFit(checked.codec()))
                 .thenCompose(checked ->
-                        RunningMember.of(node)
-                                .changeIf(join, current -> plan.requireJoinable(id, current)))
+                        node.changeIf(join, current -> plan.requireJoinable(id, current)))
                 .thenCompose(joined ->
                         GroupCoordinator.withEffect(
                                 start(plan, entry, wanted)
@@ -143,8 +139,7 @@ public record ReplicaMove(
     /** If this fails too, the learner stays until the move is repeated. */
     private CompletableFuture<Boolean> revoke(
             ServerId target, BiConsumer<ServerId, Members> precondition) {
-        return RunningMember.of(node)
-                .changeIf(
+        return node.changeIf(
                         new MembershipChange.Remove(target),
                         current -> precondition.accept(target, current))
                 .thenCompose(removed -> deleteRemoved(to, target))
@@ -152,9 +147,7 @@ public record ReplicaMove(
     }
 
     private CompletableFuture<?> finish(MovePlan plan, ServerId target) {
-        CompletableFuture<Void> promoted =
-                node.promoteLearner(target.value())
-                        .thenCompose(voter -> recheckCodec(plan, target));
+        CompletableFuture<?> promoted = node.facade().promoteLearner(target.value());
         ServerId source = plan.source();
         if (source == null) {
             return from.isEmpty()
@@ -163,36 +156,16 @@ public record ReplicaMove(
         }
         return promoted.thenCompose(voter -> handOver(source.value()))
                 .thenCompose(none ->
-                        RunningMember.of(node)
-                                .changeIf(
-                                        new MembershipChange.Remove(source),
-                                        current -> plan.requireVoter(target, current)))
+                        node.changeIf(
+                                new MembershipChange.Remove(source),
+                                current -> plan.requireVoter(target, current)))
                 .thenCompose(removed -> deleteRemoved(from, source));
-    }
-
-    /**
-     * A host of 0.6.0 tells the version of its codec only in the handshake. An additional voter
-     * that does not fit leaves again, while its source is still there.
-     */
-    private CompletableFuture<Void> recheckCodec(MovePlan plan, ServerId target) {
-        if (plan.isComplete() && target.equals(plan.listed())) {
-            return CompletableFuture.allOf();
-        }
-        try {
-            requireFit(
-                    Objects.requireNonNullElse(
-                            RunningMember.of(node).codecs().of(target), CodecSupport.UNKNOWN));
-            return CompletableFuture.allOf();
-        } catch (RaftException unfit) {
-            return revoke(target, plan::requireUnchangedWithout)
-                    .thenCompose(revoked -> CompletableFuture.failedFuture(unfit));
-        }
     }
 
     /** A leader can also remove itself, so a failure costs only a pause. */
     private CompletableFuture<?> handOver(long source) {
-        return node.status().leader().equals(OptionalLong.of(source))
-                ? node.transferLeadership().exceptionally(failure -> source)
+        return node.facade().status().leader().equals(OptionalLong.of(source))
+                ? node.facade().transferLeadership().exceptionally(failure -> source)
                 : CompletableFuture.completedFuture(source);
     }
 

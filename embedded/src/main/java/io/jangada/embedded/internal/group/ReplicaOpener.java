@@ -1,20 +1,18 @@
 package io.jangada.embedded.internal.group;
 
+import io.jangada.embedded.GroupReplica;
 import io.jangada.embedded.RaftHost;
 import io.jangada.embedded.RaftListener;
-import io.jangada.embedded.RaftNode;
 import io.jangada.embedded.RaftNodeBuilder;
-import io.jangada.embedded.ReplicaFactory;
-import io.jangada.embedded.internal.Arguments;
 import io.jangada.embedded.internal.CallbackExecutor;
 import io.jangada.embedded.internal.LibraryDirectory;
 import io.jangada.embedded.internal.host.HostEnvironment;
-import io.jangada.embedded.internal.member.FacadeAccess;
 import io.jangada.embedded.internal.member.MemberSettings;
 import io.jangada.embedded.internal.member.ReplicaBuilder;
+import io.jangada.embedded.internal.member.RunningMember;
+import io.jangada.node.NodeRuntime;
 import io.jangada.node.StateMachine;
 import io.jangada.node.internal.codec.CodecSupport;
-import io.jangada.node.internal.thread.NodeAccess;
 import io.jangada.transport.PeerTls;
 
 import java.io.IOException;
@@ -27,7 +25,7 @@ import java.nio.file.Path;
  */
 record ReplicaOpener<R>(
         HostSettings settings,
-        ReplicaFactory<R> factory,
+        ReplicaBuilder.Factory<R> factory,
         HostEnvironment environment,
         HostPlatform.Network network,
         CallbackExecutor callbacks,
@@ -40,7 +38,7 @@ record ReplicaOpener<R>(
     }
 
     /** Closes {@code directory} if it throws, but not before the state machine has returned. */
-    RaftNode<R> start(CatalogEntry entry, ReplicaDirectory directory, RaftListener listener)
+    RunningMember<R> start(CatalogEntry entry, ReplicaDirectory directory, RaftListener listener)
             throws IOException {
         long group = entry.group();
         ReplicaBuilder<R> builder;
@@ -48,7 +46,8 @@ record ReplicaOpener<R>(
         try {
             directory.clearIfNew();
             long memberId = entry.record().memberId().value();
-            builder = ReplicaBuilder.of(newBuilder(group, memberId, directory).listener(listener));
+            builder = newBuilder(group, memberId, directory);
+            builder.facade().listener(listener);
             member = builder.settings();
         } catch (Throwable failure) {
             directory.close();
@@ -71,16 +70,11 @@ record ReplicaOpener<R>(
     /**
      * Returns a builder with the host's settings, whose machine is closed with {@code directory}.
      */
-    RaftNodeBuilder<R> newBuilder(long group, long memberId, ReplicaDirectory directory)
+    ReplicaBuilder<R> newBuilder(long group, long memberId, ReplicaDirectory directory)
             throws IOException {
-        RaftNodeBuilder<R> builder =
-                Arguments.requireNonNull(
-                        "the factory's result",
-                        factory.create(
-                                FacadeAccess.get()
-                                        .newGroupReplica(
-                                                group, memberId, directory.machineDirectory())));
-        ReplicaBuilder<R> replica = ReplicaBuilder.of(builder);
+        ReplicaBuilder<R> replica =
+                factory.create(new GroupReplica(group, memberId, directory.machineDirectory()));
+        RaftNodeBuilder<R> builder = replica.facade();
         replica.claim(config ->
                 settings.limits().fit(config.withPriority(leadership.preferenceOf(group))));
         if (replica.machine() instanceof AutoCloseable machine) {
@@ -95,9 +89,11 @@ record ReplicaOpener<R>(
         replica.setClientPort(settings.clientPort());
         PeerTls tls = settings.tls();
         if (tls != null) {
-            return builder.tls(tls);
+            builder.tls(tls);
+        } else if (settings.urls().plaintextAllowed()) {
+            builder.plaintext();
         }
-        return settings.urls().plaintextAllowed() ? builder.plaintext() : builder;
+        return replica;
     }
 
     /**
@@ -109,16 +105,11 @@ record ReplicaOpener<R>(
         StateMachine<R> machine = null;
         try {
             ReplicaBuilder<R> builder =
-                    ReplicaBuilder.of(
-                            factory.create(
-                                    FacadeAccess.get()
-                                            .newGroupReplica(
-                                                    group,
-                                                    wanted.record().memberId().value(),
-                                                    scratch)));
+                    factory.create(
+                            new GroupReplica(group, wanted.record().memberId().value(), scratch));
             builder.claim(config -> config); // Throws if another replica uses the builder.
             machine = builder.machine();
-            return NodeAccess.get().codecSupportOf(machine);
+            return NodeRuntime.codecSupportOf(machine);
         } catch (Throwable failure) {
             log(group).log(Level.DEBUG, "cannot find out its codec", failure);
             return CodecSupport.UNKNOWN;

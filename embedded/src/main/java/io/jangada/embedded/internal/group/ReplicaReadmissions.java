@@ -2,7 +2,6 @@ package io.jangada.embedded.internal.group;
 
 import io.jangada.embedded.FailureReason;
 import io.jangada.embedded.RaftException;
-import io.jangada.embedded.RaftNode;
 import io.jangada.embedded.internal.host.RetryLoop;
 import io.jangada.embedded.internal.member.Memberships;
 import io.jangada.embedded.internal.member.RunningMember;
@@ -50,7 +49,7 @@ final class ReplicaReadmissions {
      * The asked host's side. A late request must not re-admit a member of a namesake. The request
      * needs no credential, because the member's own host has to confirm it.
      */
-    CompletableFuture<Void> grant(RaftNode<?> node, CatalogEntry own, HostRequest request) {
+    CompletableFuture<Void> grant(RunningMember<?> node, CatalogEntry own, HostRequest request) {
         CatalogEntry refused = request.entry();
         if (!own.isOf(refused.record().clusterId())) {
             throw GroupCoordinator.invalid(own.group(), "has another history on this host");
@@ -73,7 +72,7 @@ final class ReplicaReadmissions {
                     }
                     throw new CompletionException(RetryLoop.unwrap(thrown));
                 })
-                .thenCompose(confirmed -> node.readmitMember(member))
+                .thenCompose(confirmed -> node.facade().readmitMember(member))
                 .thenAccept(changed -> opener.log(own.group()).log(Level.WARNING, event));
     }
 
@@ -86,27 +85,26 @@ final class ReplicaReadmissions {
         }
     }
 
-    void onOpened(long group, RaftNode<?> node) {
+    void onOpened(long group, RunningMember<?> node) {
         if (!storage.files().hasMemberFile(group, LostWrites.FILE)) {
-            if (RunningMember.of(node).isRefused()) {
-                opener.log(group).log(
-                        Level.WARNING, String.valueOf(RunningMember.of(node).stopReason()));
+            if (node.isRefused()) {
+                opener.log(group).log(Level.WARNING, String.valueOf(node.stopReason()));
             }
             return;
         }
-        if (RunningMember.of(node).isRefused()) {
+        if (node.isRefused()) {
             String reason =
                     "damage in the shared log may have cost this replica acknowledged writes; the"
                         + " other voters re-admit it automatically once they are a running"
                         + " majority. Only if they never can be, call forceNewGroup on the replica"
                         + " with the newest data";
-            RunningMember.of(node).explainRefusal(reason);
+            node.explainRefusal(reason);
             opener.log(group).log(Level.WARNING, reason);
         }
         askLater(group, node, 1);
     }
 
-    private void askLater(long group, RaftNode<?> node, int attempt) {
+    private void askLater(long group, RunningMember<?> node, int attempt) {
         var unused =
                 opener.environment()
                         .timer()
@@ -116,11 +114,11 @@ final class ReplicaReadmissions {
                                 TimeUnit.NANOSECONDS);
     }
 
-    private void askUnlessDone(long group, RaftNode<?> node, int attempt) {
-        if (RunningMember.of(node).hasStopped()) {
+    private void askUnlessDone(long group, RunningMember<?> node, int attempt) {
+        if (node.hasStopped()) {
             return;
         }
-        if (!RunningMember.of(node).isRefused()) {
+        if (!node.isRefused()) {
             finish(group, node);
             return;
         }
@@ -151,8 +149,8 @@ final class ReplicaReadmissions {
                         });
     }
 
-    private void finish(long group, RaftNode<?> node) {
-        RunningMember.of(node).explainRefusal(null);
+    private void finish(long group, RunningMember<?> node) {
+        node.explainRefusal(null);
         try {
             storage.files().deleteMemberFile(group, LostWrites.FILE);
         } catch (IOException failure) {

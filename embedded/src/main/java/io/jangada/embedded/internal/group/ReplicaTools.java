@@ -3,7 +3,6 @@ package io.jangada.embedded.internal.group;
 import io.jangada.embedded.BackupInfo;
 import io.jangada.embedded.DirectoryReport;
 import io.jangada.embedded.RaftException;
-import io.jangada.embedded.RaftNode;
 import io.jangada.embedded.RaftNodeBuilder;
 import io.jangada.embedded.internal.PeerUrls;
 import io.jangada.embedded.internal.admin.BackupCheck;
@@ -61,8 +60,8 @@ public record ReplicaTools<R>(
             long group, String name, Function<ReplicaDirectory, BlockingCall.Body<T>> tool)
             throws IOException {
         replicas.requireLive(group);
-        RaftNode<R> node = replicas.nodes().get(group);
-        boolean running = node != null && RunningMember.of(node).stopReason() == null;
+        RunningMember<R> node = replicas.nodes().get(group);
+        boolean running = node != null && node.stopReason() == null;
         if (node != null) {
             node.close();
         }
@@ -125,11 +124,12 @@ public record ReplicaTools<R>(
         LibraryRestore.Plan plan;
         try (ReplicaDirectory trial = replicas.acquire(group)) {
             long self = ReplicaMove.memberAt(founders, opener.settings().url());
-            RaftNodeBuilder<R> builder = opener.newBuilder(group, self, trial);
+            ReplicaBuilder<R> replica = opener.newBuilder(group, self, trial);
+            RaftNodeBuilder<R> builder = replica.facade();
             founders.urls()
                     .forEach((id, urls) ->
                             builder.member(id.value(), PeerUrls.toAddress(urls.getFirst())));
-            ReplicaBuilder<R> replica = ReplicaBuilder.of(builder);
+
             MemberSettings member = replica.settings();
             LibraryRestore restore = new LibraryRestore(member, file, options);
             plan =

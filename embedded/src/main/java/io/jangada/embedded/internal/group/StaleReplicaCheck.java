@@ -1,6 +1,5 @@
 package io.jangada.embedded.internal.group;
 
-import io.jangada.embedded.RaftNode;
 import io.jangada.embedded.internal.PeerUrls;
 import io.jangada.embedded.internal.group.HostRequest.Step;
 import io.jangada.embedded.internal.member.RunningMember;
@@ -121,9 +120,10 @@ final class StaleReplicaCheck {
 
     /** The witness's side. */
     static CompletableFuture<Void> confirmRemoval(
-            RaftNode<?> node, CatalogEntry own, CatalogEntry asked) {
+            RunningMember<?> node, CatalogEntry own, CatalogEntry asked) {
         ServerId member = asked.record().memberId();
-        return node.awaitReady(RunningMember.of(node).requestTimeout())
+        return node.facade()
+                .awaitReady(node.requestTimeout())
                 .thenAccept(ready -> {
                     if (!own.isOf(asked.record().clusterId()) || !node.node().isRemoved(member)) {
                         throw GroupCoordinator.invalid(

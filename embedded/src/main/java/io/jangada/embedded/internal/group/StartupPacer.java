@@ -1,7 +1,7 @@
 package io.jangada.embedded.internal.group;
 
-import io.jangada.embedded.RaftNode;
 import io.jangada.embedded.internal.member.RequestGate;
+import io.jangada.embedded.internal.member.RunningMember;
 import io.jangada.node.internal.sharedlog.SharedLog;
 
 import java.time.Duration;
@@ -48,8 +48,8 @@ final class StartupPacer {
         review(List.copyOf(hosted.nodes().values()), REVIEWS_MAX);
     }
 
-    private void review(List<RaftNode<?>> replicas, int reviewsLeft) {
-        List<RaftNode<?>> waiting =
+    private void review(List<RunningMember<?>> replicas, int reviewsLeft) {
+        List<RunningMember<?>> waiting =
                 reviewsLeft == 0 || gate.stopped() != null
                         ? List.of()
                         : replicas.stream()

@@ -16,16 +16,14 @@ import java.util.concurrent.Executor;
 
 /**
  * A member's data directory. The file {@code cluster} holds the {@link ClusterRecord}; {@code
- * member/} holds the write-ahead log, the snapshots, the identity and the boots; {@code peers}
- * holds the incarnations of the other members. A subclass is one product's format of the record and
- * wording of errors.
+ * member/} holds the write-ahead log, the snapshots, the identity and the boots. A subclass is one
+ * product's format of the record and wording of errors.
  *
  * @param <E> the exception with which the product refuses a directory
  */
 public abstract class DataDirectory<E extends Exception> implements Closeable {
     public static final String CLUSTER = "cluster";
     public static final String MEMBER = "member";
-    public static final String PEERS = "peers";
     public static final String IDENTITY = MEMBER + "/identity";
 
     /** A marker file that exists while a restore into the directory is unfinished. */
@@ -49,14 +47,6 @@ public abstract class DataDirectory<E extends Exception> implements Closeable {
     /** Opens the storage's subdirectory, and creates it if it does not exist. */
     public Disk openMemberDisk() throws IOException {
         return FileDisk.open(path.resolve(MEMBER));
-    }
-
-    /**
-     * Whether the file {@code peers} repeats what the boot guard knows, as peers of version 0.4.0
-     * need.
-     */
-    public boolean hasPeersFile() {
-        return true;
     }
 
     /** Runs the rare writes that the Raft thread asks for outside the log; by default, at once. */

@@ -1,30 +1,27 @@
 package io.jangada.embedded.internal.host;
 
 import io.jangada.node.Config;
-import io.jangada.node.Node;
+import io.jangada.node.NodeRuntime;
 import io.jangada.node.StateMachine;
 import io.jangada.node.Stop;
 import io.jangada.node.Transport;
 import io.jangada.node.VersionSupport;
 import io.jangada.node.boot.BootGuard;
-import io.jangada.node.internal.advice.GuardWording;
 import io.jangada.node.internal.advice.StartRefusal;
 import io.jangada.node.internal.advice.StartRefusedException;
 import io.jangada.node.internal.advice.Wording;
 import io.jangada.node.internal.disk.DiskErrors;
 import io.jangada.node.internal.thread.HandOver;
-import io.jangada.node.internal.thread.NodeAccess;
 import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Opening;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.transport.Address;
-import io.jangada.transport.GrpcTransport;
-import io.jangada.transport.IncarnationFile;
 import io.jangada.transport.Incarnations;
 import io.jangada.transport.PeerTls;
 import io.jangada.transport.TransportLimits;
 import io.jangada.transport.TransportSettings;
+import io.jangada.transport.internal.connection.PeerTransport;
 import io.jangada.transport.internal.socket.TransportHost;
 import io.jangada.transport.internal.socket.TransportSockets;
 
@@ -33,7 +30,6 @@ import org.jspecify.annotations.Nullable;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -51,6 +47,18 @@ import java.util.function.Supplier;
 public final class Host<E extends Exception> implements Closeable {
     private static final Duration DRAIN_POLL_INTERVAL = Duration.ofMillis(1);
 
+    /** Every peer of a host has a boot guard, so this member's guard knows all incarnations. */
+    private static final Incarnations NO_INCARNATIONS =
+            new Incarnations() {
+                @Override
+                public long known(ServerId member) {
+                    return 0;
+                }
+
+                @Override
+                public void remember(ServerId member, long incarnation) {}
+            };
+
     private final DataDirectory<E> directory;
     private final HostEnvironment environment;
     private final String token;
@@ -58,12 +66,11 @@ public final class Host<E extends Exception> implements Closeable {
 
     private @Nullable ClusterRecord record;
     private Opening.@Nullable Recovered storage;
-    private @Nullable Incarnations incarnations;
     private @Nullable BootGuard bootGuard;
-    private @Nullable GrpcTransport transport;
+    private @Nullable PeerTransport transport;
 
     /** Owns the storage and the transport, once it exists. */
-    private @Nullable Node<?> node;
+    private @Nullable NodeRuntime<?> node;
 
     private long electionTimeoutNanos;
 
@@ -101,7 +108,7 @@ public final class Host<E extends Exception> implements Closeable {
         } catch (IOException failure) {
             throw directory.unusable(failure);
         }
-        incarnations = directory.hasPeersFile() ? openIncarnations() : new GuardedIncarnations();
+
         bootGuard = openBootGuard(storage);
     }
 
@@ -128,36 +135,13 @@ public final class Host<E extends Exception> implements Closeable {
                 .anyMatch(members -> members.all().contains(own.memberId()));
     }
 
-    private IncarnationFile openIncarnations() throws E {
-        Path file = directory.path().resolve(DataDirectory.PEERS);
-        try {
-            return IncarnationFile.openOrReset(file);
-        } catch (IOException damaged) {
-            throw directory.unreadable(file, damaged);
-        }
-    }
-
-    /** The boot guard has stored an incarnation by the time that the transport accepts its peer. */
-    private final class GuardedIncarnations implements Incarnations {
-        @Override
-        public long known(ServerId member) {
-            return bootGuard().incarnationOf(member);
-        }
-
-        @Override
-        public void remember(ServerId member, long incarnation) {}
-    }
-
     private BootGuard openBootGuard(Opening.Recovered recovered) throws E {
         try {
             BootGuard guard =
-                    BootGuard.open(
-                            recovered.journal().disk(),
-                            recovered.identity(),
-                            environment.clock().newChance()::bits,
-                            environment.clock()::now);
-            GuardWording.set(guard, directory.wording());
+                    BootGuard.open(recovered, environment.clock().newChance(), environment.clock());
+            guard.setWording(directory.wording());
             guard.setWriteExecutor(directory.writeExecutor());
+            PeersFileMigration.run(directory.path(), guard);
             return guard;
         } catch (IOException unusable) {
             E refusal =
@@ -175,7 +159,7 @@ public final class Host<E extends Exception> implements Closeable {
      * @param initialCluster the text that peers compare in their handshake
      * @param sockets those of the environment, unless the product serves more on the peer port
      */
-    public GrpcTransport connect(
+    public PeerTransport connect(
             List<Address> listen,
             String initialCluster,
             TransportLimits limits,
@@ -197,7 +181,7 @@ public final class Host<E extends Exception> implements Closeable {
         TransportHost host =
                 new TransportHost(
                         sockets.get(), environment.clock(), environment.timer()::scheduleOn, token);
-        transport = host.newTransport(settings, Objects.requireNonNull(incarnations), bootGuard);
+        transport = new PeerTransport(host, settings, NO_INCARNATIONS);
         // Seeds report only committed configurations, so the entry that added a listed member is.
         if (record().addresses().urls().containsKey(self)) {
             boolean isFounder = record().mode() == ClusterRecord.Mode.BEGUN;
@@ -207,12 +191,12 @@ public final class Host<E extends Exception> implements Closeable {
     }
 
     /**
-     * Starts the member, with the initial configuration of its record. See {@link Node#start}.
+     * Starts the member, with the initial configuration of its record.
      *
      * @param peers the {@link #transport}, or a decorator of it
      * @throws UncheckedIOException if a listen address cannot be bound
      */
-    public <R> Node<R> start(
+    public <R> NodeRuntime<R> start(
             Config settings,
             StateMachine<R> machine,
             Transport peers,
@@ -223,17 +207,17 @@ public final class Host<E extends Exception> implements Closeable {
         electionTimeoutNanos = config.core().electionTimeoutMin();
 
         try {
-            Node<R> started =
-                    NodeAccess.get()
-                            .start(
-                                    config,
-                                    storage(),
-                                    machine,
-                                    peers,
-                                    environment.clock(),
-                                    stop,
-                                    names,
-                                    versions);
+            NodeRuntime<R> started =
+                    NodeRuntime.start(
+                            config,
+                            storage(),
+                            bootGuard(),
+                            machine,
+                            peers,
+                            environment.clock(),
+                            stop,
+                            names,
+                            versions);
             node = started;
             storage = null;
             return started;
@@ -268,14 +252,14 @@ public final class Host<E extends Exception> implements Closeable {
 
     /** The random id of a peer's data directory, or 0 if this member has not seen it. */
     public long incarnationOf(ServerId peer) {
-        return Objects.requireNonNull(incarnations).known(peer);
+        return bootGuard().incarnationOf(peer);
     }
 
     public BootGuard bootGuard() {
         return Objects.requireNonNull(bootGuard);
     }
 
-    public GrpcTransport transport() {
+    public PeerTransport transport() {
         return Objects.requireNonNull(transport);
     }
 

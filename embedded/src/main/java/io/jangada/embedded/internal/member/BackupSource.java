@@ -4,12 +4,13 @@ import io.jangada.embedded.BackupInfo;
 import io.jangada.embedded.FailureReason;
 import io.jangada.embedded.RaftException;
 import io.jangada.embedded.internal.Arguments;
+import io.jangada.embedded.internal.backup.BackupInfos;
 import io.jangada.embedded.internal.backup.BackupSummary;
 import io.jangada.embedded.internal.backup.BackupWriter;
 import io.jangada.embedded.internal.backup.NodeBackupHeader;
 import io.jangada.node.Image;
 import io.jangada.node.ImageOutcome;
-import io.jangada.node.Node;
+import io.jangada.node.NodeRuntime;
 import io.jangada.node.Readiness;
 import io.jangada.node.Reason;
 import io.jangada.raft.Status;
@@ -27,7 +28,7 @@ import java.util.function.Function;
 
 /** Takes backups of a running member, on the calling thread. */
 public record BackupSource(
-        Node<?> node, RequestGate gate, MemberSettings settings, long clusterId) {
+        NodeRuntime<?> node, RequestGate gate, MemberSettings settings, long clusterId) {
     private static final String NOT_CAUGHT_UP =
             "; if no leader returns, stop it and copy its directory and the state machine's data";
 
@@ -72,10 +73,8 @@ public record BackupSource(
                             cause -> node.reportSnapshotFailure(taken.index(), cause))) {
                 // If the version rose meanwhile, it is unknown which one the state belongs to.
                 if (version == node.clusterVersion()) {
-                    return FacadeAccess.get()
-                            .newBackupInfo(
-                                    sink.write(
-                                            header(taken.index(), version, linearizable), state));
+                    return BackupInfos.of(
+                            sink.write(header(taken.index(), version, linearizable), state));
                 }
             } catch (UncheckedIOException unreadable) {
                 throw new IOException(

@@ -7,7 +7,7 @@ import io.jangada.embedded.internal.Arguments;
 import io.jangada.embedded.internal.remote.ClientRequest;
 import io.jangada.embedded.internal.remote.ClientResponse;
 import io.jangada.node.ClusterVersion;
-import io.jangada.node.Node;
+import io.jangada.node.NodeRuntime;
 import io.jangada.node.RaftCodec;
 import io.jangada.node.ReadMode;
 import io.jangada.node.StateMachine;
@@ -30,7 +30,7 @@ import java.util.function.Function;
  * that a response is encoded and counted before the apply thread makes the next. Thread-safe.
  */
 public record ClientRequests<R>(
-        Node<R> node,
+        NodeRuntime<R> node,
         StateMachine<R> machine,
         Map<String, ClientRequests.QueryHandler<?, ?>> queries) {
     /** Well above the longest time for which a client retries a command. */

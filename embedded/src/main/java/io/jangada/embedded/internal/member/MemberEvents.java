@@ -45,7 +45,7 @@ public final class MemberEvents implements NodeListener, Stop {
     private @Nullable Membership published;
 
     private volatile Members committed = Members.NONE;
-    private volatile Membership membership = Memberships.of(Members.NONE);
+    private volatile Membership membership = new Membership(Members.NONE);
     private volatile @Nullable String stopReason;
 
     public MemberEvents(ServerId self, Executor executor, UnaryOperator<System.Logger> naming) {
@@ -101,7 +101,7 @@ public final class MemberEvents implements NodeListener, Stop {
 
     @Override
     public synchronized void membershipChanged(Members members) {
-        Membership next = Memberships.of(members);
+        Membership next = new Membership(members);
         membership = next;
         committed = members;
         if (!next.equals(published) && !next.voters().isEmpty()) {

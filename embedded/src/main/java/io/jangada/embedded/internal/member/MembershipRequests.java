@@ -11,7 +11,7 @@ import io.jangada.embedded.internal.membership.MembershipChange.Conflict;
 import io.jangada.embedded.internal.membership.MembershipChanger;
 import io.jangada.node.ChangeOutcome;
 import io.jangada.node.ClusterVersion;
-import io.jangada.node.Node;
+import io.jangada.node.NodeRuntime;
 import io.jangada.node.Reason;
 import io.jangada.node.boot.BootGuard;
 import io.jangada.node.boot.ReadmissionPlan;
@@ -31,7 +31,7 @@ import java.util.function.Consumer;
  * until this member sees the target state committed. Thread-safe.
  */
 public record MembershipRequests(
-        Node<?> node,
+        NodeRuntime<?> node,
         Host<?> host,
         MemberEvents events,
         RequestGate gate,
@@ -54,7 +54,7 @@ public record MembershipRequests(
             var unused =
                     events.removal().thenRun(() -> result.complete(node.members().without(self())));
         }
-        return result.thenApply(Memberships::of);
+        return result.thenApply(Membership::new);
     }
 
     /** Re-admits the directory that this member has last refused for {@code id}. */
@@ -233,7 +233,7 @@ public record MembershipRequests(
                                                         + " has applied the log"
                                                 : "it is not connected, so check that it was"
                                                         + " started with join and listens at "
-                                                        + Memberships.of(committed)
+                                                        + new Membership(committed)
                                                                 .addresses()
                                                                 .get(id.value()));
             }

@@ -1,6 +1,5 @@
 package io.jangada.embedded.internal.member;
 
-import io.jangada.embedded.Membership;
 import io.jangada.embedded.RaftNode;
 import io.jangada.raft.Malformed;
 import io.jangada.raft.Members;
@@ -9,10 +8,6 @@ import io.jangada.transport.Addresses;
 /** Translates the node's {@link Members} for the API. */
 public final class Memberships {
     private Memberships() {}
-
-    public static Membership of(Members members) {
-        return FacadeAccess.get().newMembership(members);
-    }
 
     /** Only a change made through {@link RaftNode#node} can store addresses in another format. */
     public static Addresses addressesOf(Members members) {

@@ -5,8 +5,8 @@ import io.jangada.embedded.RaftException;
 import io.jangada.embedded.RaftOutcome;
 import io.jangada.embedded.internal.host.RetryLoop;
 import io.jangada.node.CloseSessionOutcome;
-import io.jangada.node.Node;
 import io.jangada.node.NodeMetrics;
+import io.jangada.node.NodeRuntime;
 import io.jangada.node.OpenSessionOutcome;
 import io.jangada.node.Outcome;
 import io.jangada.node.QueryOutcome;
@@ -30,7 +30,7 @@ public final class NodeOutcomes {
     static <R> RaftOutcome<R> ofProposal(Outcome<R> outcome) {
         return switch (outcome) {
             case Outcome.Applied<R> applied ->
-                    FacadeAccess.get().newApplied(applied.index(), applied.result(), null, false);
+                    new RaftOutcome.Applied<>(applied.index(), applied.result(), null, false);
             case Outcome.Refused<R> refused ->
                     RaftExceptions.toOutcome(RaftExceptions.ofWrite(refused.why()));
         };
@@ -39,11 +39,10 @@ public final class NodeOutcomes {
     static <R> RaftOutcome<R> appliedOrThrow(SessionOutcome<R> outcome) {
         return switch (outcome) {
             case SessionOutcome.Applied<R> applied ->
-                    FacadeAccess.get()
-                            .newApplied(
-                                    applied.index(), applied.result(), null, applied.repeated());
+                    new RaftOutcome.Applied<>(
+                            applied.index(), applied.result(), null, applied.repeated());
             case SessionOutcome.ResponseUnavailable<R> applied ->
-                    FacadeAccess.get().newApplied(applied.index(), null, applied.summary(), true);
+                    new RaftOutcome.Applied<>(applied.index(), null, applied.summary(), true);
             case SessionOutcome.Rejected<R> rejected -> throw failureOf(rejected.error());
             case SessionOutcome.Failed<R> failed -> throw RaftExceptions.ofWrite(failed.reason());
         };
@@ -96,7 +95,7 @@ public final class NodeOutcomes {
     }
 
     /** Completes with the read index once a read is linearizable. */
-    public static CompletableFuture<Long> readBarrier(Node<?> node) {
+    public static CompletableFuture<Long> readBarrier(NodeRuntime<?> node) {
         return node.read().thenApply(NodeOutcomes::indexOf);
     }
 

@@ -4,7 +4,7 @@ import io.jangada.embedded.FailureReason;
 import io.jangada.embedded.RaftException;
 import io.jangada.embedded.RaftOutcome;
 import io.jangada.embedded.internal.Arguments;
-import io.jangada.node.Node;
+import io.jangada.node.NodeRuntime;
 import io.jangada.node.RaftCodec;
 import io.jangada.node.StateMachine;
 import io.jangada.node.TypedStateMachine;
@@ -18,12 +18,12 @@ import java.util.function.Function;
 
 /** Passes commands to the node, and rejects those that do not fit its codec. Thread-safe. */
 public final class ProposalSubmitter<R> {
-    private final Node<R> node;
+    private final NodeRuntime<R> node;
 
     /** Empty unless the state machine is typed. */
     private final String codecName;
 
-    ProposalSubmitter(Node<R> node, StateMachine<R> machine) {
+    ProposalSubmitter(NodeRuntime<R> node, StateMachine<R> machine) {
         this.node = node;
         this.codecName =
                 machine instanceof TypedStateMachine<?, ?> typed ? typed.commandCodec().name() : "";

@@ -26,7 +26,7 @@ public final class RaftExceptions {
             String message,
             boolean mayHaveTakenEffect,
             @Nullable Throwable cause) {
-        return FacadeAccess.get().newException(reason, message, mayHaveTakenEffect, cause);
+        return new RaftException(reason, message, mayHaveTakenEffect, cause);
     }
 
     /** Translates the reason for which a request without an effect has failed. */

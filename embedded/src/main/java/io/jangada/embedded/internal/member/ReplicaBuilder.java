@@ -1,8 +1,9 @@
 package io.jangada.embedded.internal.member;
 
+import io.jangada.embedded.GroupReplica;
 import io.jangada.embedded.RaftHost;
-import io.jangada.embedded.RaftNode;
 import io.jangada.embedded.RaftNodeBuilder;
+import io.jangada.embedded.ReplicaFactory;
 import io.jangada.embedded.internal.ClientPortSettings;
 import io.jangada.embedded.internal.host.HostEnvironment;
 import io.jangada.node.Config;
@@ -15,9 +16,6 @@ import java.util.function.UnaryOperator;
 
 /** What a {@link RaftHost} may do with a {@link RaftNodeBuilder} besides its public methods. */
 public interface ReplicaBuilder<R> {
-    static <R> ReplicaBuilder<R> of(RaftNodeBuilder<R> facade) {
-        return FacadeAccess.get().replicaBuilderOf(facade);
-    }
 
     /**
      * Reserves the builder for one replica, whose settings {@code fit} adapts to the host.
@@ -32,11 +30,19 @@ public interface ReplicaBuilder<R> {
     /** Sets the host's client port, which the replica only names to its peers. */
     void setClientPort(@Nullable ClientPortSettings port);
 
+    /** The builder itself, for the settings that an application may make too. */
+    RaftNodeBuilder<R> facade();
+
+    /** Calls the application's {@link ReplicaFactory}. */
+    interface Factory<R> {
+        ReplicaBuilder<R> create(GroupReplica replica) throws IOException;
+    }
+
     StateMachine<R> machine();
 
     MemberSettings settings() throws IOException;
 
-    RaftNode<R> start(
+    RunningMember<R> start(
             MemberSettings settings,
             HostEnvironment environment,
             MemberBootstrap.Factory bootstraps)

@@ -5,7 +5,7 @@ import io.jangada.embedded.RaftException;
 import io.jangada.embedded.RaftOutcome;
 import io.jangada.embedded.internal.host.HostEnvironment;
 import io.jangada.embedded.internal.host.RetryLoop;
-import io.jangada.node.Node;
+import io.jangada.node.NodeRuntime;
 
 import org.jspecify.annotations.Nullable;
 
@@ -55,7 +55,7 @@ public final class RequestGate implements RetryLoop.Policy {
     }
 
     /** Repeats a read until one is linearizable. It completes on the member's threads. */
-    public CompletableFuture<Long> readBarrier(Node<?> node, Duration timeout) {
+    public CompletableFuture<Long> readBarrier(NodeRuntime<?> node, Duration timeout) {
         return RetryLoop.run(timeout, this, loop -> NodeOutcomes.readBarrier(node));
     }
 

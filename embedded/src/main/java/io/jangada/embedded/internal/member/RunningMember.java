@@ -7,18 +7,16 @@ import io.jangada.embedded.internal.ClientPortRequest;
 import io.jangada.embedded.internal.PeerUrls;
 import io.jangada.embedded.internal.host.Host;
 import io.jangada.embedded.internal.membership.MembershipChange;
-import io.jangada.embedded.internal.stopcheck.Progress;
 import io.jangada.embedded.internal.stopcheck.StopCheck;
 import io.jangada.node.Config;
-import io.jangada.node.Node;
+import io.jangada.node.NodeRuntime;
 import io.jangada.node.StateMachine;
 import io.jangada.node.boot.BootGuard;
 import io.jangada.node.internal.advice.Advice;
 import io.jangada.node.internal.codec.PeerCodecs;
-import io.jangada.node.internal.thread.NodeAccess;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
-import io.jangada.transport.GrpcTransport;
+import io.jangada.transport.internal.connection.PeerTransport;
 
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +27,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -41,11 +40,12 @@ public final class RunningMember<R> {
     private final Host<?> host;
     private final StateMachine<R> machine;
     private final BootGuard bootGuard;
+    private final RaftNode<R> facade;
     private volatile @Nullable String refusalReason;
     private final CallbackExecutor callbacks;
     private final MemberEvents events;
     private final RequestGate gate;
-    private final Node<R> node;
+    private final NodeRuntime<R> node;
     private final ProposalSubmitter<R> proposals;
     private final Duration requestTimeout;
     private final long electionTimeoutNanos;
@@ -63,10 +63,14 @@ public final class RunningMember<R> {
     /** For the node's log thread, which starts before {@link #node} is set. */
     private volatile Supplier<Members> latestMembers = () -> Members.NONE;
 
-    public RunningMember(MemberSettings settings, Host<?> host, StateMachine<R> machine)
+    public RunningMember(
+            MemberSettings settings,
+            Host<?> host,
+            StateMachine<R> machine,
+            Function<RunningMember<R>, RaftNode<R>> newFacade)
             throws IOException {
         Config config = settings.config();
-        GrpcTransport transport = host.transport();
+        PeerTransport transport = host.transport();
         long clusterId = host.storage().identity().clusterId();
         this.self = config.self();
         this.settings = settings;
@@ -92,7 +96,7 @@ public final class RunningMember<R> {
         this.electionTimeoutNanos = config.core().electionTimeoutMin();
         this.changer = new MembershipRequests(node, host, events, gate, electionTimeoutNanos);
         this.transfers = new TransferForwarder(node, transport, gate, requestTimeout);
-        this.stopCheck = new StopCheck(node, host, node::readiness, Progress.Source.NONE);
+        this.stopCheck = new StopCheck(node, host, node::readiness);
         transport.setRequestHandler(
                 stopCheck.answerBefore(
                         ClientPortRequest.answering(settings.clientPort(), transfers)));
@@ -101,10 +105,7 @@ public final class RunningMember<R> {
         settings.listeners().forEach(events::addListener);
         node.addListener(events);
         events.awaitInitialState(host.environment(), requestTimeout);
-    }
-
-    public static <R> RunningMember<R> of(RaftNode<R> facade) {
-        return FacadeAccess.get().memberOf(facade);
+        this.facade = newFacade.apply(this);
     }
 
     /** Makes {@link #close} end the calls of clients and administrators before the node stops. */
@@ -120,6 +121,11 @@ public final class RunningMember<R> {
         return settings;
     }
 
+    /** What the application holds of this member. */
+    public RaftNode<R> facade() {
+        return facade;
+    }
+
     public BootGuard bootGuard() {
         return bootGuard;
     }
@@ -132,7 +138,7 @@ public final class RunningMember<R> {
         return gate;
     }
 
-    public Node<R> node() {
+    public NodeRuntime<R> node() {
         return node;
     }
 
@@ -170,14 +176,14 @@ public final class RunningMember<R> {
     }
 
     public PeerCodecs codecs() {
-        return NodeAccess.get().codecsOf(node);
+        return node.codecs();
     }
 
     public StateMachine<R> machine() {
         return machine;
     }
 
-    public GrpcTransport transport() {
+    public PeerTransport transport() {
         return host.transport();
     }
 

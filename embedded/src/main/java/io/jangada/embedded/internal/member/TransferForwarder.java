@@ -4,7 +4,7 @@ import io.jangada.embedded.FailureReason;
 import io.jangada.embedded.RaftException;
 import io.jangada.embedded.internal.TransferRequest;
 import io.jangada.embedded.internal.host.RetryLoop;
-import io.jangada.node.Node;
+import io.jangada.node.NodeRuntime;
 import io.jangada.node.TransferOutcome;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Members;
@@ -12,7 +12,7 @@ import io.jangada.raft.Refusal;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Status;
 import io.jangada.transport.Answerer;
-import io.jangada.transport.GrpcTransport;
+import io.jangada.transport.internal.connection.PeerTransport;
 
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +26,7 @@ import java.util.function.Consumer;
  * a delayed or repeated one cannot depose the next leader. Thread-safe.
  */
 public record TransferForwarder(
-        Node<?> node, GrpcTransport transport, RequestGate gate, Duration timeout)
+        NodeRuntime<?> node, PeerTransport transport, RequestGate gate, Duration timeout)
         implements Answerer {
     /** The response if the target did not take over. Any other makes the requester look again. */
     private static final Bytes FAILED = Bytes.owned(new byte[] {1});
@@ -102,7 +102,8 @@ public record TransferForwarder(
         answer(node, request, callback);
     }
 
-    public static void answer(Node<?> node, Bytes request, Consumer<@Nullable Bytes> callback) {
+    public static void answer(
+            NodeRuntime<?> node, Bytes request, Consumer<@Nullable Bytes> callback) {
         TransferRequest transfer = TransferRequest.decode(request);
         if (transfer == null || transfer.term() != node.status().currentTerm()) {
             callback.accept(null);

@@ -2,7 +2,7 @@ package io.jangada.embedded.internal.membership;
 
 import io.jangada.embedded.internal.host.RetryLoop;
 import io.jangada.node.ChangeOutcome;
-import io.jangada.node.Node;
+import io.jangada.node.NodeRuntime;
 import io.jangada.raft.Members;
 import io.jangada.transport.Addresses;
 
@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
  */
 public abstract class MembershipChanger {
     protected final MembershipChange change;
-    private final Node<?> node;
+    private final NodeRuntime<?> node;
     private final boolean acceptsRepeat;
     private volatile boolean proposed;
 
@@ -24,7 +24,8 @@ public abstract class MembershipChanger {
      * @param acceptsRepeat whether a change that another request has made succeeds without a
      *     proposal
      */
-    protected MembershipChanger(Node<?> node, MembershipChange change, boolean acceptsRepeat) {
+    protected MembershipChanger(
+            NodeRuntime<?> node, MembershipChange change, boolean acceptsRepeat) {
         this.node = node;
         this.change = change;
         this.acceptsRepeat = acceptsRepeat;

@@ -1,7 +1,6 @@
 package io.jangada.embedded.internal.offline;
 
 import io.jangada.embedded.internal.host.ClusterRecord;
-import io.jangada.embedded.internal.host.DataDirectory;
 import io.jangada.embedded.internal.offline.Diagnosis.Cause;
 import io.jangada.node.DurableStateMachine.Position;
 import io.jangada.node.StorageReader;
@@ -15,7 +14,6 @@ import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Finding;
 import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Inspection;
-import io.jangada.transport.IncarnationFile;
 
 import org.jspecify.annotations.Nullable;
 
@@ -42,11 +40,6 @@ public abstract class DirectoryVerifier<E extends Exception> {
     /** Locks {@code disk}, the read-only {@code member/}, until the caller closes it. */
     protected final VerifiedDirectory verify(Disk disk) throws IOException, E {
         ClusterRecord record = checkRecord();
-        try {
-            IncarnationFile.open(directory.resolve(DataDirectory.PEERS));
-        } catch (IOException damaged) {
-            add(Finding.Effect.IGNORED, DataDirectory.PEERS + ": " + describePeersDamage(damaged));
-        }
         Inspection storage = inspect(disk, record);
         checkMachine(new VerifiedDirectory(directory, record, storage, diagnoses));
         Finding interruptedForce = InterruptedForceCheck.find(disk, storage);
@@ -129,8 +122,6 @@ public abstract class DirectoryVerifier<E extends Exception> {
     protected Wording wording() {
         return ServerWording.INSTANCE;
     }
-
-    protected abstract String describePeersDamage(IOException cause);
 
     protected abstract E inUse(Disk.InUse cause);
 }

@@ -1,10 +1,9 @@
 package io.jangada.embedded.internal.stopcheck;
 
 import io.jangada.embedded.internal.stopcheck.Evidence.Commit;
-import io.jangada.node.Node;
+import io.jangada.node.NodeRuntime;
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.Readiness;
-import io.jangada.node.internal.thread.NodeAccess;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 
@@ -45,7 +44,7 @@ final class SelfTest {
     }
 
     private final CheckContext context;
-    private final Node<?> node;
+    private final NodeRuntime<?> node;
     private final Consumer<Evidence> callback;
     private final long startNanos;
     private Step step = Step.CATCH_UP;
@@ -115,7 +114,7 @@ final class SelfTest {
 
     private void sendProbe() {
         sentNanos = context.now();
-        NodeAccess.get().proposeTestEntry(node);
+        node.proposeTestEntry();
     }
 
     private @Nullable Commit commit() {

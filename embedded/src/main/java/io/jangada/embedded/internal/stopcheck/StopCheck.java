@@ -1,11 +1,12 @@
 package io.jangada.embedded.internal.stopcheck;
 
 import io.jangada.embedded.internal.host.Host;
-import io.jangada.node.Node;
+import io.jangada.node.NodeRuntime;
 import io.jangada.node.Readiness;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
 import io.jangada.transport.Answerer;
+import io.jangada.transport.internal.codec.ProtoWriter;
 
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,11 @@ public final class StopCheck {
     /** The least time between two surveys, each of which writes one entry for each voter. */
     private static final long SURVEY_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
+    /** Precedes a self-test, so that a member that is down is noticed sooner. */
+    static final Bytes PING = Bytes.owned(new byte[] {3});
+
+    private static final Bytes PING_RESPONSE = new ProtoWriter().bool(1, true).toBytes();
+
     private final CheckContext context;
 
     // Guarded by this.
@@ -35,14 +41,9 @@ public final class StopCheck {
     /**
      * @param host has started {@code node}
      * @param readiness this member's, as its product defines it
-     * @param olderMembers asks a member of release 0.6.0 or older for its progress
      */
-    public StopCheck(
-            Node<?> node,
-            Host<?> host,
-            Supplier<Readiness> readiness,
-            Progress.Source olderMembers) {
-        this.context = new CheckContext(node, host, readiness, olderMembers);
+    public StopCheck(NodeRuntime<?> node, Host<?> host, Supplier<Readiness> readiness) {
+        this.context = new CheckContext(node, host, readiness);
         this.lastStartNanos = context.now() - SURVEY_INTERVAL_NANOS;
     }
 
@@ -77,8 +78,8 @@ public final class StopCheck {
     /** Returns a handler that responds to the peers' surveys, and passes on all other requests. */
     public Answerer answerBefore(Answerer others) {
         return (ServerId from, Bytes request, Consumer<@Nullable Bytes> callback) -> {
-            if (request.equals(Progress.REQUEST)) {
-                callback.accept(Progress.of(context.node()).encode());
+            if (request.equals(PING)) {
+                callback.accept(PING_RESPONSE);
             } else if (request.equals(Evidence.REQUEST)) {
                 SelfTest.run(context, evidence -> callback.accept(evidence.encode()));
             } else {

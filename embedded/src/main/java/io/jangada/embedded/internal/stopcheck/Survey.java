@@ -22,7 +22,6 @@ final class Survey {
     private static final double TIMEOUTS = SelfTest.TIMEOUTS + 1;
 
     private final CheckContext context;
-    private final CompletableFuture<Commit> firstCommit = new CompletableFuture<>();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
     // Guarded by this.
@@ -43,11 +42,7 @@ final class Survey {
 
     void start() {
         Members known = context.node().members();
-        // A learner tests itself too, because voters of an older release send no probe.
-        List<ServerId> asked =
-                known.all().stream()
-                        .filter(member -> known.isVoter(member) || member.equals(context.self()))
-                        .toList();
+        List<ServerId> asked = known.all().stream().filter(known::isVoter).toList();
         synchronized (this) {
             members = known;
             pending.addAll(asked);
@@ -61,17 +56,18 @@ final class Survey {
 
     private void ask(ServerId member) {
         if (member.equals(context.self())) {
-            SelfTest.run(context, result -> record(member, result, true));
+            SelfTest.run(context, result -> record(member, result));
             return;
         }
-        // A member of the library advertises no release, so only its responses tell its age.
-        context.askProgress(
+        context.ask(
                 member,
-                progress -> {
-                    if (progress != null) {
+                StopCheck.PING,
+                context.timeouts(1),
+                response -> {
+                    if (response != null) {
                         askForSelfTest(member);
                     } else {
-                        context.ping(member, responded -> onNoProgress(member, responded));
+                        record(member, Evidence.of("does not respond"));
                     }
                 });
     }
@@ -81,37 +77,21 @@ final class Survey {
                 member,
                 Evidence.REQUEST,
                 context.timeouts(TIMEOUTS),
-                response -> record(member, Evidence.decode(response), true));
+                response -> record(member, Evidence.decode(response)));
     }
 
-    private void onNoProgress(ServerId member, boolean respondsToPing) {
-        if (!respondsToPing) {
-            record(member, Evidence.of("does not respond"), true);
-            return;
-        }
-        record(member, Evidence.of(OlderVoter.NO_PROBE), false);
-        var unused =
-                firstCommit.thenAccept(commit ->
-                        new OlderVoter(context, member, commit, ended)
-                                .observe(result -> record(member, result, result.isProof())));
-    }
-
-    private void record(ServerId member, Evidence result, boolean isFinal) {
+    private void record(ServerId member, Evidence result) {
         Commit commit = result.commit();
         synchronized (this) {
             evidence.put(member, result);
-            if (isFinal) {
-                pending.remove(member);
-            }
+            pending.remove(member);
             // This member's own configuration may be outdated.
             if (commit != null && commit.index() > membersIndex) {
                 members = commit.members();
                 membersIndex = commit.index();
             }
         }
-        if (commit != null) {
-            firstCommit.complete(commit);
-        }
+
         decide();
     }
 

@@ -23,23 +23,8 @@ class HostRequestTest {
                     List.of("7", "http://a:1"));
 
     @Test
-    void firstVersionHasOnlyWhatTheLastReleaseReads() {
-        assertThat(response.encode(HostRequest.FIRST_VERSION).text())
-                .startsWith("1\nOK\ntrue\namount\njangada replica 1\n7 0 REMOVED\n");
-    }
-
-    @Test
-    void olderHostIsTakenToHaveALeaderAndToFit() {
-        Response decoded = Response.decode(response.encode(HostRequest.FIRST_VERSION));
-
-        assertThat(decoded.hasLeader()).isTrue();
-        assertThat(decoded.codec())
-                .isEqualTo(new CodecSupport("amount", CodecSupport.VERSION_MAX, true));
-    }
-
-    @Test
-    void secondVersionCarriesAllFields() {
-        Response decoded = Response.decode(response.encode(HostRequest.VERSION));
+    void responseCarriesAllFields() {
+        Response decoded = Response.decode(response.encode());
 
         assertThat(decoded)
                 .isEqualTo(

@@ -65,26 +65,5 @@ class VerdictTest {
         assertThat(Evidence.decode(null).isProof()).isFalse();
         assertThat(Evidence.decode(Bytes.EMPTY).isProof()).isFalse();
         assertThat(Evidence.decode(Bytes.utf8("nonsense")).isProof()).isFalse();
-        assertThat(Progress.decode(Bytes.EMPTY)).isNull();
-    }
-
-    @Test
-    void believesAnOlderLeaderOnlyOnceItWouldHaveSteppedDown() {
-        assertThat(OlderVoter.judgeLeader(PROBE, leader(5, 10, ""), true)).isEmpty();
-        assertThat(OlderVoter.judgeLeader(PROBE, leader(5, 10, ""), false)).contains("long enough");
-        assertThat(OlderVoter.judgeLeader(PROBE, leader(6, 11, ""), true)).contains("long enough");
-        assertThat(OlderVoter.judgeLeader(PROBE, leader(5, 9, ""), true)).contains("not applied");
-        assertThat(OlderVoter.judgeLeader(PROBE, leader(5, 10, "why"), true)).endsWith("why");
-    }
-
-    @Test
-    void believesNoEarlierLeaderAboutAnOlderFollower() {
-        assertThat(OlderVoter.judgeFollower(PROBE, TWO, null, leader(5, 10, ""))).isEmpty();
-        assertThat(OlderVoter.judgeFollower(PROBE, TWO, null, leader(4, 10, ""))).isNotEmpty();
-    }
-
-    private static Progress leader(long term, long appliedIndex, String problem) {
-        return new Progress(
-                true, term, appliedIndex, problem, Map.of(TWO, new Progress.Follower(10, 10)));
     }
 }

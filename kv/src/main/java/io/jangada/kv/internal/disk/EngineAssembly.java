@@ -20,9 +20,6 @@ import io.jangada.kv.internal.record.Records.Position;
 import io.jangada.kv.internal.record.StoredVersion;
 import io.jangada.kv.internal.record.VersionRecords;
 import io.jangada.kv.internal.record.WriteBuffer;
-import io.jangada.kv.internal.restore.AssemblyTarget;
-import io.jangada.kv.internal.restore.EventOrders;
-import io.jangada.kv.internal.restore.OpenedStorage;
 
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +32,7 @@ import java.util.function.LongConsumer;
  * are only appended, and the engine sorts the changes by revision. One pass over the uncompacted
  * changes then writes the summaries of the revisions. The commit record comes last.
  */
-public final class EngineAssembly implements AssemblyTarget {
+public final class EngineAssembly {
 
     private final StorageEngine engine;
     private final EngineMemory memory;
@@ -70,7 +67,6 @@ public final class EngineAssembly implements AssemblyTarget {
         this.versionRecords = new VersionRecords(buffer);
     }
 
-    @Override
     public void add(KeyValue version) {
         StoredVersion replaced = last != null && last.key().equals(version.key()) ? last : null;
         last = StoredVersion.of(version, nextId++, replaced != null);
@@ -82,7 +78,6 @@ public final class EngineAssembly implements AssemblyTarget {
     }
 
     /** Parks the order in the engine, as the versions of its revision may not have arrived. */
-    @Override
     public void add(EventOrder order) {
         RecordOutput out = new RecordOutput(Long.BYTES + 2 * order.runs().size());
         out.putLong(order.revision());
@@ -95,13 +90,15 @@ public final class EngineAssembly implements AssemblyTarget {
         return new RecordCursor(buffered, table, from, to, memory.readAheadBytes());
     }
 
-    @Override
+    /**
+     * Indexes the changes and counts the versions. {@code revisions} receives the revision of each.
+     */
     public SizeAccounting.Totals index(LongConsumer revisions) {
         boolean unused = indexSome(revisions, Long.MAX_VALUE);
         return sizes.totals();
     }
 
-    @Override
+    /** Does a part of {@link #index} ahead of it, and returns whether more remains. */
     public boolean indexSome(LongConsumer revisions, long changesMax) {
         long done = 0;
         if (orders == null) {
@@ -207,7 +204,6 @@ public final class EngineAssembly implements AssemblyTarget {
         return count;
     }
 
-    @Override
     public OpenedStorage open(StoreState state, SortedLeases leases) {
         for (Lease lease : leases) {
             buffer.put(Table.METADATA, Records.leaseKey(lease.id()), Records.encode(lease));

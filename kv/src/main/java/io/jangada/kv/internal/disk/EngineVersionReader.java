@@ -15,7 +15,6 @@ import io.jangada.kv.internal.mvcc.PairCollector;
 import io.jangada.kv.internal.mvcc.ResultMeter;
 import io.jangada.kv.internal.mvcc.RevisionPin;
 import io.jangada.kv.internal.mvcc.VersionReader;
-import io.jangada.kv.internal.record.ApiAccess;
 import io.jangada.kv.internal.record.RecordCursor;
 import io.jangada.kv.internal.record.Records;
 import io.jangada.kv.internal.record.Records.Position;
@@ -167,7 +166,9 @@ public final class EngineVersionReader implements VersionReader {
     @Override
     public List<KeyValue> loadAll(List<? extends KeyVersion> versions, boolean keysOnly) {
         if (keysOnly || versions.size() < 2) {
-            return VersionReader.super.loadAll(versions, keysOnly);
+            return versions.stream()
+                    .map(each -> keysOnly ? KeyVersion.withValue(each, Value.EMPTY) : load(each))
+                    .toList();
         }
         KeyValue[] pairs = new KeyValue[versions.size()];
         List<Unread> unread = new ArrayList<>(pairs.length);
@@ -202,7 +203,7 @@ public final class EngineVersionReader implements VersionReader {
         budget.addPin(replaced);
         // A cached value is dropped, as the result would keep it after its eviction.
         StoredValue value = new StoredValue(stored.with(null), storage.reader(replaced), replaced);
-        return KeyVersion.withValue(stored, ApiAccess.get().value(value));
+        return KeyVersion.withValue(stored, Value.wrap(value));
     }
 
     private Value readValue(StoredVersion version) {
@@ -235,7 +236,7 @@ public final class EngineVersionReader implements VersionReader {
                                             record.length,
                                             version.valueSize()));
         }
-        return ApiAccess.get().value(record);
+        return Value.wrap(record);
     }
 
     /** Reads the newest version of the key of {@code version}, and leaves the cache alone. */

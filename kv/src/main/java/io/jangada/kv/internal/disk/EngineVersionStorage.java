@@ -19,7 +19,6 @@ import io.jangada.kv.internal.mvcc.StoreHistory;
 import io.jangada.kv.internal.mvcc.StoreState;
 import io.jangada.kv.internal.mvcc.VersionReader;
 import io.jangada.kv.internal.mvcc.VersionStorage;
-import io.jangada.kv.internal.record.ApiAccess;
 import io.jangada.kv.internal.record.CorruptionLatch;
 import io.jangada.kv.internal.record.RecordCursor;
 import io.jangada.kv.internal.record.Records;
@@ -28,7 +27,6 @@ import io.jangada.kv.internal.record.Records.Position;
 import io.jangada.kv.internal.record.StoredVersion;
 import io.jangada.kv.internal.record.VersionRecords;
 import io.jangada.kv.internal.record.WriteBuffer;
-import io.jangada.kv.internal.restore.OpenedStorage;
 import io.jangada.kv.internal.salvage.DerivedKeyIndex;
 
 import org.jspecify.annotations.Nullable;
@@ -221,17 +219,12 @@ public final class EngineVersionStorage implements VersionStorage {
     }
 
     @Override
-    public boolean isOnDisk() {
-        return true;
-    }
-
-    @Override
     public PinRegistry pins() {
         return pins;
     }
 
     @Override
-    public VersionReader reader() {
+    public EngineVersionReader reader() {
         return reader;
     }
 
@@ -379,9 +372,8 @@ public final class EngineVersionStorage implements VersionStorage {
         return collector.hasGarbage(compacted);
     }
 
-    /** Ignores {@code compacted}, as a compaction that is not committed may yet be undone. */
-    @Override
-    public boolean collectGarbage(long compacted, int steps) {
+    /** Frees what the committed compaction discards; a later one may yet be undone. */
+    public boolean collectGarbage(int steps) {
         requireWritable();
         boolean more = false;
         if (collectorHolds == 0 && collector.hasGarbage(committed.compactRevision())) {
@@ -400,7 +392,7 @@ public final class EngineVersionStorage implements VersionStorage {
         return more;
     }
 
-    @Override
+    /** Whether {@link #collectGarbage} has work left, even if that has to wait. */
     public boolean isCollecting(long compacted) {
         return collector.hasGarbage(compacted) || reclaimer.isRunning();
     }
@@ -420,7 +412,7 @@ public final class EngineVersionStorage implements VersionStorage {
     /** The new record hides an unreadable one from gets. Call this between two commands. */
     public void overwriteValue(StoredVersion version, Value copy) {
         requireWritable();
-        buffer.put(Table.VALUES, Records.valueKey(version.id()), ApiAccess.get().bytes(copy));
+        buffer.put(Table.VALUES, Records.valueKey(version.id()), copy.array());
         buffer.writeIfFull();
     }
 
@@ -437,13 +429,7 @@ public final class EngineVersionStorage implements VersionStorage {
         return buffered;
     }
 
-    /**
-     * @throws IllegalStateException if the store is on the heap
-     */
     public static EngineVersionStorage of(StoreHistory history) {
-        if (!(history.storage() instanceof EngineVersionStorage onEngine)) {
-            throw new IllegalStateException("a store on the heap has no engine to commit to");
-        }
-        return onEngine;
+        return (EngineVersionStorage) history.storage();
     }
 }

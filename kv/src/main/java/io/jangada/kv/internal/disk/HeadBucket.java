@@ -1,7 +1,7 @@
 package io.jangada.kv.internal.disk;
 
 import io.jangada.kv.Key;
-import io.jangada.kv.internal.record.ApiAccess;
+import io.jangada.kv.Value;
 import io.jangada.kv.internal.record.Records;
 import io.jangada.kv.internal.record.StoredVersion;
 
@@ -85,11 +85,7 @@ final class HeadBucket {
         }
         byte[] value = values[entry];
         return records.version(
-                key,
-                heads,
-                recordStart(at),
-                next(at),
-                value == null ? null : ApiAccess.get().value(value));
+                key, heads, recordStart(at), next(at), value == null ? null : Value.wrap(value));
     }
 
     byte @Nullable [] value(int entry) {

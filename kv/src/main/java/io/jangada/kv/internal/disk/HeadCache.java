@@ -3,7 +3,6 @@ package io.jangada.kv.internal.disk;
 import io.jangada.kv.Key;
 import io.jangada.kv.Value;
 import io.jangada.kv.internal.mvcc.VarHandles;
-import io.jangada.kv.internal.record.ApiAccess;
 import io.jangada.kv.internal.record.CorruptionLatch;
 import io.jangada.kv.internal.record.Records;
 import io.jangada.kv.internal.record.StoredVersion;
@@ -76,7 +75,7 @@ public final class HeadCache {
 
     /** The newest version of {@code key}, if {@code bucket} holds it. */
     @Nullable StoredVersion head(HeadBucket bucket, Key key) {
-        int entry = bucket.find(ApiAccess.get().bytes(key));
+        int entry = bucket.find(key.array());
         if (entry < 0) {
             return null;
         }
@@ -87,8 +86,7 @@ public final class HeadCache {
     /** The value of {@code version}, if it is cached. */
     @Nullable Value value(StoredVersion version) {
         HeadBucket bucket = bucket(slotOf(version.key()));
-        int entry =
-                bucket.valueBytes() == 0 ? -1 : bucket.find(ApiAccess.get().bytes(version.key()));
+        int entry = bucket.valueBytes() == 0 ? -1 : bucket.find(version.key().array());
         StoredVersion head =
                 entry < 0 || bucket.value(entry) == null ? null : head(bucket, version.key());
         return head != null && head.id() == version.id() ? head.value() : null;
@@ -137,16 +135,16 @@ public final class HeadCache {
         HeadBucket old;
         do {
             old = bucket(slot);
-        } while (!replace(slot, old, old.without(ApiAccess.get().bytes(key))));
+        } while (!replace(slot, old, old.without(key.array())));
     }
 
     private HeadBucket with(HeadBucket bucket, Key key, byte[] record, @Nullable Value value) {
         return bucket.with(
-                ApiAccess.get().bytes(key),
+                key.array(),
                 record,
                 value == null || Records.isInline(value.size()) || !fits(value.size())
                         ? null
-                        : ApiAccess.get().bytes(value));
+                        : value.array());
     }
 
     /** Whether a key or a value of this size is small enough to be cached. */

@@ -10,7 +10,6 @@ import io.jangada.kv.internal.mvcc.PairCollector;
 import io.jangada.kv.internal.mvcc.Ranges;
 import io.jangada.kv.internal.mvcc.ResultMeter;
 import io.jangada.kv.internal.mvcc.RevisionPin;
-import io.jangada.kv.internal.record.ApiAccess;
 import io.jangada.kv.internal.record.PackedKeys;
 import io.jangada.kv.internal.record.PackedVersions.Numbers;
 import io.jangada.kv.internal.record.PairSizes;
@@ -217,7 +216,7 @@ final class StoredPairCollector implements PairCollector {
 
     private StoredPairs stream(RevisionPin pin) {
         EngineVersionReader pinned = storage.reader(pin);
-        return ApiAccess.get().pairs(index(pinned, pin), counted, pinned, pin);
+        return new StoredPairs(index(pinned, pin), counted, pinned, pin);
     }
 
     private VersionIndex index(EngineVersionReader pinned, RevisionPin pin) {

@@ -1,10 +1,10 @@
 package io.jangada.kv.internal.disk;
 
 import io.jangada.kv.KeyValue;
+import io.jangada.kv.Value;
 import io.jangada.kv.engine.EngineException;
 import io.jangada.kv.engine.Table;
 import io.jangada.kv.internal.mvcc.KeyVersion;
-import io.jangada.kv.internal.record.ApiAccess;
 import io.jangada.kv.internal.record.RecordCursor;
 import io.jangada.kv.internal.record.Records;
 import io.jangada.kv.internal.record.StoredVersion;
@@ -42,7 +42,7 @@ public final class ValueScanner {
         if (next != null
                 && Arrays.equals(next.key(), Records.valueKey(version.id()))
                 && next.value().length == version.valueSize()) {
-            return KeyVersion.withValue(version, ApiAccess.get().value(next.value()));
+            return KeyVersion.withValue(version, Value.wrap(next.value()));
         }
         ascendingGets = ahead == null && version.id() > lastId ? ascendingGets + 1 : 0;
         lastId = version.id();

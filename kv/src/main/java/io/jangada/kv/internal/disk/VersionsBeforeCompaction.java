@@ -1,11 +1,8 @@
 package io.jangada.kv.internal.disk;
 
-import io.jangada.kv.Key;
-import io.jangada.kv.Span;
 import io.jangada.kv.engine.Table;
 import io.jangada.kv.internal.mvcc.KeyVersion;
 import io.jangada.kv.internal.mvcc.KeyVersions;
-import io.jangada.kv.internal.mvcc.VersionReader;
 import io.jangada.kv.internal.record.RecordCursor;
 import io.jangada.kv.internal.record.Records.Position;
 import io.jangada.kv.internal.record.StoredVersion;
@@ -20,19 +17,18 @@ import java.util.List;
 
 /**
  * Walks the versions below the compact revision that are still readable, by revision and then by
- * key. An engine has them in revision order, so only the puts of one revision are in memory. On the
- * heap they are sorted at the cost of one reference each. Used by one thread.
+ * key. An engine has them in revision order, so only the puts of one revision are in memory. Used
+ * by one thread.
  */
 public final class VersionsBeforeCompaction {
     private static final Comparator<KeyVersion> ORDER =
             Comparator.comparingLong(KeyVersion::modRevision).thenComparing(KeyVersion::key);
 
-    private final VersionReader reader;
+    private final EngineVersionReader reader;
     private final long compactRevision;
     private final boolean hasGarbage;
 
-    /** Null on the heap. */
-    private final @Nullable RecordCursor changes;
+    private final RecordCursor changes;
 
     private @Nullable StoredVersion nextStored;
     private Iterator<KeyVersion> sorted = Collections.emptyIterator();
@@ -43,32 +39,13 @@ public final class VersionsBeforeCompaction {
      *     lookup for each version
      */
     public VersionsBeforeCompaction(
-            VersionReader reader, long compactRevision, boolean hasGarbage) {
+            EngineVersionReader reader, long compactRevision, boolean hasGarbage) {
         this.reader = reader;
         this.compactRevision = compactRevision;
         this.hasGarbage = hasGarbage;
-        if (reader instanceof EngineVersionReader engine) {
-            byte[] end = Position.startOf(Math.max(0, compactRevision)).key();
-            changes = engine.cursor(Table.CHANGES, new byte[0], end);
-            nextStored = nextRetained();
-        } else {
-            changes = null;
-            sorted = sortOnHeap();
-        }
-    }
-
-    private Iterator<KeyVersion> sortOnHeap() {
-        List<KeyVersion> all = new ArrayList<>();
-        for (KeyVersions history : reader.in(Span.from(Key.EMPTY))) {
-            KeyVersion version = history.at(compactRevision);
-            if (version != null
-                    && !version.isTombstone()
-                    && version.modRevision() < compactRevision) {
-                all.add(version);
-            }
-        }
-        all.sort(ORDER);
-        return all.iterator();
+        byte[] end = Position.startOf(Math.max(0, compactRevision)).key();
+        changes = reader.cursor(Table.CHANGES, new byte[0], end);
+        nextStored = nextRetained();
     }
 
     /** Returns null after the last version. */
@@ -88,13 +65,11 @@ public final class VersionsBeforeCompaction {
     }
 
     private @Nullable StoredVersion nextRetained() {
-        if (changes == null || !(reader instanceof EngineVersionReader engine)) {
-            return null;
-        }
+
         for (RecordCursor.Entry record = changes.poll(); record != null; record = changes.poll()) {
-            Position position = engine.records().position(record.key());
+            Position position = reader.records().position(record.key());
             if (!position.isSummary() && !position.isCopy()) {
-                StoredVersion version = engine.records().change(position, record.value()).version();
+                StoredVersion version = reader.records().change(position, record.value()).version();
                 if (!version.isTombstone() && !(hasGarbage && isReplaced(version))) {
                     return version;
                 }

@@ -81,7 +81,7 @@ public final class LeaseTable {
         }
         byId = byId.without(id);
         storage.saveLease(id, null);
-        return storage.detachKeys(id);
+        return storage.leasedKeys(id, Key.EMPTY);
     }
 
     public void setRemaining(long id, long seconds) {

@@ -18,15 +18,11 @@ public interface ChangeCursor {
     record Bookmark(long revision, long slot, long unread) {}
 
     /** The place of the change that {@link #peek} returned; null if this cursor cannot seek. */
-    default @Nullable Bookmark bookmark() {
-        return null;
-    }
+    @Nullable Bookmark bookmark();
 
     /** Moves a new cursor to a bookmark in its first revision. */
-    default void moveTo(Bookmark bookmark) {
-        throw new UnsupportedOperationException("only a cursor on an engine has bookmarks");
-    }
+    void moveTo(Bookmark bookmark);
 
     /** Tells the cursor that this many are in use together, and share the memory of one. */
-    default void shareReadAhead(int cursors) {}
+    void shareReadAhead(int cursors);
 }

@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
 
 /**
  * Reads the change log in the order in which watchers receive it: write order, except that the
- * revisions before {@link Store#sortPastEventsByKey} are in key order. Used by one thread.
+ * revisions under {@link Store#sortEventsByKey} are in key order. Used by one thread.
  */
 public final class EventCursor {
 

@@ -12,9 +12,7 @@ public interface PairCollector {
     void add(KeyVersion version);
 
     /** Adds a pair that the budget has not counted, as {@link #sortAndLimit} may yet drop it. */
-    default void addCandidate(KeyVersion version) {
-        add(version);
-    }
+    void addCandidate(KeyVersion version);
 
     int size();
 
@@ -28,7 +26,5 @@ public interface PairCollector {
     List<KeyValue> finish(long revision);
 
     /** Returns a list that pins nothing itself, and is readable while {@code pin} is open. */
-    default List<KeyValue> finishUnder(RevisionPin pin) {
-        return finish(pin.revision());
-    }
+    List<KeyValue> finishUnder(RevisionPin pin);
 }

@@ -33,10 +33,6 @@ public final class StoreHistory {
         return storage;
     }
 
-    public boolean isOnDisk() {
-        return storage.isOnDisk();
-    }
-
     public long revision() {
         return published;
     }
@@ -71,8 +67,8 @@ public final class StoreHistory {
         return from < revision && revision <= to;
     }
 
-    public void sortPastEventsByKey() {
-        keyOrderUntil = published;
+    public void setKeyOrderUntil(long revision) {
+        keyOrderUntil = revision;
     }
 
     public RevisionPin pin() {

@@ -5,7 +5,8 @@ import io.jangada.kv.Store;
 /**
  * All of a store between two commands, except its versions and leases.
  *
- * @param keyOrderUntil the last revision that {@link Store#sortPastEventsByKey} covers, or 0
+ * @param keyOrderUntil the last revision whose events are in key order; see {@link
+ *     Store#sortEventsByKey}
  * @param full whether the quota alarm is raised
  */
 public record StoreState(

@@ -4,13 +4,11 @@ import io.jangada.kv.Key;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Range;
 import io.jangada.kv.Span;
-import io.jangada.kv.Value;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.stream.StreamSupport;
 
 /**
  * Reads a {@link VersionStorage}. Any thread may use it for the revisions that it has pinned, and
@@ -37,46 +35,25 @@ public interface VersionReader {
      *
      * @param wanted how many the caller expects to need, which only limits what is read ahead
      */
-    default Iterable<? extends KeyVersion> live(KeyInterval interval, long revision, long wanted) {
-        Iterable<KeyVersion> live =
-                () ->
-                        StreamSupport.stream(in(interval).spliterator(), false)
-                                .map(history -> history.at(revision))
-                                .filter(version -> version != null && !version.isTombstone())
-                                .iterator();
-        return live;
-    }
+    Iterable<? extends KeyVersion> live(KeyInterval interval, long revision, long wanted);
 
     /** Visits at least the keys that are live at the writer's revision, which may delete them. */
-    default void forEachLive(KeyInterval interval, long revision, Consumer<KeyVersions> action) {
-        in(interval).forEach(action);
-    }
+    void forEachLive(KeyInterval interval, long revision, Consumer<KeyVersions> action);
 
-    /** Null if counting has to visit every key. */
-    default @Nullable KeyCounter counter(long revision) {
-        return null;
-    }
+    /** Counts the keys that are live at {@code revision}. */
+    KeyCounter counter(long revision);
 
     /** Returns {@code version} with its value. */
     KeyValue load(KeyVersion version);
 
     /** Returns the pairs of {@code versions}. Their values are fetched together. */
-    default List<KeyValue> loadAll(List<? extends KeyVersion> versions, boolean keysOnly) {
-        KeyValue[] pairs = new KeyValue[versions.size()];
-        for (int i = 0; i < pairs.length; i++) {
-            KeyVersion version = versions.get(i);
-            pairs[i] = keysOnly ? KeyVersion.withValue(version, Value.EMPTY) : load(version);
-        }
-        return List.of(pairs);
-    }
+    List<KeyValue> loadAll(List<? extends KeyVersion> versions, boolean keysOnly);
 
     /**
      * Returns a version that the current command replaces, for its result. Where {@code budget}
      * allows that, the value stays on disk until it is used. Only the writer may call this.
      */
-    default KeyValue loadReplaced(KeyVersion version, ResultMeter budget) {
-        return load(version);
-    }
+    KeyValue loadReplaced(KeyVersion version, ResultMeter budget);
 
     /** The version or tombstone of the key at the revision before {@code change}, if any. */
     @Nullable KeyVersion before(KeyVersion change);
@@ -91,7 +68,5 @@ public interface VersionReader {
      * Starts a list for the pairs that {@code range} finds at {@code revision} now. Later writes of
      * the current command do not change the list.
      */
-    default PairCollector collector(ResultMeter budget, Range range, long revision) {
-        return collector(budget, range.keysOnly());
-    }
+    PairCollector collector(ResultMeter budget, Range range, long revision);
 }

@@ -2,6 +2,7 @@ package io.jangada.kv.internal.record;
 
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.kv.Key;
 import io.jangada.kv.Value;
 import io.jangada.kv.internal.mvcc.SizeAccounting;
 import io.jangada.kv.internal.record.PackedVersions.Numbers;
@@ -63,7 +64,7 @@ public final class PackedKeys implements VersionIndex {
         RecordOutput out = new RecordOutput(32 * BLOCK_SIZE);
         byte[] last = {};
         for (StoredVersion each : versions) {
-            byte[] key = ApiAccess.get().bytes(each.key());
+            byte[] key = each.key().array();
             int shared = Math.max(0, Arrays.mismatch(last, key));
             out.putVarint(shared)
                     .putVarint(key.length - shared)
@@ -75,7 +76,7 @@ public final class PackedKeys implements VersionIndex {
             if (findsValues) {
                 out.putVarint(each.id()).putVarint(each.valueSize());
                 if (each.isInline()) {
-                    out.putBytes(ApiAccess.get().bytes(requireNonNull(each.value())));
+                    out.putBytes(requireNonNull(each.value()).array());
                 }
             }
             last = key;
@@ -100,19 +101,11 @@ public final class PackedKeys implements VersionIndex {
             int size = findsValues ? in.getSize() : 0;
             Value inline =
                     findsValues && size <= Records.INLINE_VALUE_BYTES_MAX
-                            ? ApiAccess.get().value(in.getBytes(size))
+                            ? Value.wrap(in.getBytes(size))
                             : null;
             versions.add(
                     new StoredVersion(
-                            ApiAccess.get().key(key),
-                            id,
-                            create,
-                            mod,
-                            version,
-                            lease,
-                            size,
-                            false,
-                            inline));
+                            Key.wrap(key), id, create, mod, version, lease, size, false, inline));
         }
         return versions;
     }

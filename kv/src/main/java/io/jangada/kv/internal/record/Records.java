@@ -119,12 +119,12 @@ public final class Records {
     public static byte[] headKey(Key key) {
         byte[] headKey = new byte[1 + key.size()];
         headKey[0] = HEAD;
-        System.arraycopy(ApiAccess.get().bytes(key), 0, headKey, 1, key.size());
+        System.arraycopy(key.array(), 0, headKey, 1, key.size());
         return headKey;
     }
 
     public static Key keyOfHead(byte[] headKey) {
-        return ApiAccess.get().key(Arrays.copyOfRange(headKey, 1, headKey.length));
+        return Key.wrap(Arrays.copyOfRange(headKey, 1, headKey.length));
     }
 
     /** The key of the version that the one with this revision and id replaced. */
@@ -138,7 +138,7 @@ public final class Records {
     }
 
     private static RecordOutput putKey(RecordOutput out, Key key) {
-        return out.putVarint(key.size()).putBytes(ApiAccess.get().bytes(key));
+        return out.putVarint(key.size()).putBytes(key.array());
     }
 
     public static byte[] historyKey(StoredVersion successor) {
@@ -154,17 +154,16 @@ public final class Records {
         return new RecordOutput(1 + Long.BYTES + key.size())
                 .putByte(LEASE)
                 .putLong(lease)
-                .putBytes(ApiAccess.get().bytes(key))
+                .putBytes(key.array())
                 .toArray();
     }
 
     public static byte[] leasedKeysEnd(long lease) {
-        return ApiAccess.get()
-                .bytes(Span.prefix(ApiAccess.get().key(leasedKey(lease, Key.EMPTY))).end());
+        return Span.prefix(Key.wrap(leasedKey(lease, Key.EMPTY))).end().array();
     }
 
     public static Key keyOfLeased(byte[] leasedKey) {
-        return ApiAccess.get().key(Arrays.copyOfRange(leasedKey, 1 + Long.BYTES, leasedKey.length));
+        return Key.wrap(Arrays.copyOfRange(leasedKey, 1 + Long.BYTES, leasedKey.length));
     }
 
     public static byte[] valueKey(long id) {
@@ -228,7 +227,7 @@ public final class Records {
             out.putLong(version.lease());
         }
         if (isInline(valueSize)) {
-            out.putBytes(ApiAccess.get().bytes(requireNonNull(value)));
+            out.putBytes(requireNonNull(value).array());
         }
         return out;
     }
@@ -268,7 +267,7 @@ public final class Records {
         long lease = (flags & HAS_LEASE) == 0 ? 0 : in.getLong();
         Value value = loaded;
         if (isInline(size)) {
-            value = size == 0 ? Value.EMPTY : ApiAccess.get().value(in.getBytes(size));
+            value = size == 0 ? Value.EMPTY : Value.wrap(in.getBytes(size));
         }
         return new StoredVersion(
                 key, id, create, mod, version, lease, size, (flags & HAS_PREVIOUS) != 0, value);
@@ -296,7 +295,7 @@ public final class Records {
 
     public Change change(Position position, byte[] record) {
         RecordInput in = corruption.input(record, "a change");
-        Key key = ApiAccess.get().key(in.getBytes(in.getSize()));
+        Key key = Key.wrap(in.getBytes(in.getSize()));
         StoredVersion version = readVersion(in, key, null);
         in.check(version.modRevision() == position.revision);
         in.check(version.id() == position.slot || position.isCopy());

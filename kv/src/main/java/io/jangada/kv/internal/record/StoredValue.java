@@ -19,6 +19,6 @@ public record StoredValue(StoredVersion version, VersionReader reader, RevisionP
     @Override
     public byte[] read() {
         pin.requireOpen();
-        return ApiAccess.get().bytes(reader.load(version).value());
+        return reader.load(version).value().array();
     }
 }

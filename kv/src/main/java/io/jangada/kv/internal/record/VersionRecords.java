@@ -31,7 +31,7 @@ public final class VersionRecords {
         byte[] head =
                 Records.putVersion(out.clear(), pair, id, replaced != null, pair.value()).copy();
         if (!Records.isInline(pair.value().size())) {
-            buffer.put(Table.VALUES, Records.valueKey(id), ApiAccess.get().bytes(pair.value()));
+            buffer.put(Table.VALUES, Records.valueKey(id), pair.value().array());
         }
         buffer.put(
                 Table.CHANGES,

@@ -9,7 +9,6 @@ import io.jangada.kv.engine.Table;
 import io.jangada.kv.internal.disk.EngineVersionReader;
 import io.jangada.kv.internal.disk.EngineVersionStorage;
 import io.jangada.kv.internal.disk.HeadCache;
-import io.jangada.kv.internal.record.ApiAccess;
 import io.jangada.kv.internal.record.RecordCursor;
 import io.jangada.kv.internal.record.Records;
 import io.jangada.kv.internal.record.Records.Change;
@@ -38,10 +37,9 @@ public final class DerivedKeyIndex implements AutoCloseable {
      * a tombstone after its key's last version was indexed.
      *
      * @param scratch an empty engine, which {@link #close} closes
-     * @throws IllegalStateException if the store is on the heap
      */
     public DerivedKeyIndex(Store store, StorageEngine scratch) {
-        this.storage = EngineVersionStorage.of(ApiAccess.get().history(store));
+        this.storage = EngineVersionStorage.of(store.history());
         this.scratch = scratch;
         this.records = new Records(storage.corruption());
         this.buffer = new WriteBuffer(scratch, storage.memory().writeBufferBytes());
@@ -54,16 +52,10 @@ public final class DerivedKeyIndex implements AutoCloseable {
                         Position.startOf(store.revision() + 1).key(),
                         storage.memory().readAheadBytes());
         this.snapshot =
-                ApiAccess.get()
-                        .reopen(
-                                store.snapshot(),
-                                pin ->
-                                        new EngineVersionReader(
-                                                storage,
-                                                new Tables(),
-                                                records,
-                                                new HeadCache(0),
-                                                pin));
+                store.snapshot()
+                        .reopen(pin ->
+                                new EngineVersionReader(
+                                        storage, new Tables(), records, new HeadCache(0), pin));
         storage.holdCollector();
     }
 

@@ -9,7 +9,6 @@ import io.jangada.kv.engine.Table;
 import io.jangada.kv.internal.disk.EngineVersionStorage;
 import io.jangada.kv.internal.mvcc.KeyVersion;
 import io.jangada.kv.internal.mvcc.KeyVersions;
-import io.jangada.kv.internal.record.ApiAccess;
 import io.jangada.kv.internal.record.Records;
 import io.jangada.kv.internal.record.StoredVersion;
 
@@ -39,14 +38,10 @@ public final class UnreadableValues {
 
     private long nextRevision;
 
-    /**
-     * Starts a search at the first key.
-     *
-     * @throws IllegalStateException if the store is on the heap
-     */
+    /** Starts a search at the first key. */
     public UnreadableValues(Store store) {
         this.store = store;
-        this.storage = EngineVersionStorage.of(ApiAccess.get().history(store));
+        this.storage = EngineVersionStorage.of(store.history());
     }
 
     /** Checks about {@code bytes} of further versions, and returns the unreadable ones. */

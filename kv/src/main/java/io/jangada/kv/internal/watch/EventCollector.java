@@ -23,7 +23,7 @@ public final class EventCollector {
     /** The number of changes that ends a batch. */
     public static final int CHANGES_PER_STEP = 4096;
 
-    /** On disk, a revision with more changes is searched in steps. */
+    /** A revision with more changes is searched in steps. */
     public static final int REVISION_CHANGES_MAX = 8 * CHANGES_PER_STEP;
 
     /** The most {@link EventSizes#heapBytes} that a batch loads from the disk. */
@@ -88,7 +88,7 @@ public final class EventCollector {
      * Reads from {@code cursor}, which is before revision {@code from}, at most to {@code until}.
      */
     Batch collect(EventCursor cursor, long from, long until) {
-        boolean bounded = store.isOnDisk();
+
         long reached = from;
         int revisionStart = 0;
         KeyVersion change = cursor.peekVersion();
@@ -101,9 +101,7 @@ public final class EventCollector {
                 revisionStart = seen;
             }
             add(change);
-            if (bounded
-                    && (heapBytes > HEAP_BYTES_MAX
-                            || seen - revisionStart >= REVISION_CHANGES_MAX)) {
+            if (heapBytes > HEAP_BYTES_MAX || seen - revisionStart >= REVISION_CHANGES_MAX) {
                 discard(reached);
                 return batch(reached - 1, true);
             }

@@ -68,9 +68,7 @@ interface EventDelivery {
             if (wanted.isEmpty()) {
                 return true;
             }
-            return heapBytes > EventCollector.HEAP_BYTES_MAX
-                    ? EventDelivery.offer(watcher, EventSequence.of(wanted), revision)
-                    : watcher.listener.events(wanted, revision);
+            return watcher.listener.events(wanted, revision);
         }
     }
 

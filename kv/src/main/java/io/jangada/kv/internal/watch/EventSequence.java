@@ -3,7 +3,6 @@ package io.jangada.kv.internal.watch;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.kv.Event;
-import io.jangada.kv.KeyValue;
 import io.jangada.kv.StoredEvents;
 import io.jangada.kv.Value;
 import io.jangada.kv.internal.mvcc.EventCursor;
@@ -17,16 +16,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 
-/**
- * The events behind {@link StoredEvents}, from a list or from the change log.
- *
- * @param loaded the events, if they are on the heap already
- */
-public record EventSequence(
-        long size,
-        Supplier<Source> sources,
-        @Nullable List<Event> loaded,
-        @Nullable RevisionPin pin)
+/** The events behind {@link StoredEvents}, which are read from the change log. */
+public record EventSequence(long size, Supplier<Source> sources, RevisionPin pin)
         implements AutoCloseable {
     /** Yields the events in order. */
     public interface Source {
@@ -41,21 +32,13 @@ public record EventSequence(
      */
     public record Outline(Event event, int valueSize, int previousValueSize) {}
 
-    /** Wraps events that share their keys and values with a store on the heap. */
-    static EventSequence of(List<Event> events) {
-        return new EventSequence(events.size(), () -> new ListSource(events), events, null);
-    }
-
     /** Takes over {@code pin}, which keeps the revision of {@code location}. */
     static EventSequence of(
             StoreHistory store, RevisionPin pin, EventFilter filter, EventLocation location) {
         // Versions that the pinned revision replaced are compacted, even if they are still stored.
         boolean withPrevious = filter.previous() && location.revision() > pin.revision();
         return new EventSequence(
-                location.count(),
-                () -> new LogSource(store, filter, location, withPrevious),
-                null,
-                pin);
+                location.count(), () -> new LogSource(store, filter, location, withPrevious), pin);
     }
 
     /** Whether the events would take more heap than this. Reads no value. */
@@ -74,9 +57,7 @@ public record EventSequence(
     }
 
     public List<Event> load() {
-        if (loaded != null) {
-            return loaded;
-        }
+
         Source source = sources.get();
         List<Event> events = new ArrayList<>();
         for (long i = 0; i < size; i++) {
@@ -87,31 +68,7 @@ public record EventSequence(
 
     @Override
     public void close() {
-        if (pin != null) {
-            pin.close();
-        }
-    }
-
-    private static final class ListSource implements Source {
-        private final List<Event> events;
-        private int index = -1;
-
-        ListSource(List<Event> events) {
-            this.events = events;
-        }
-
-        @Override
-        public Outline next() {
-            Event event = events.get(++index);
-            KeyValue prev = event.prev();
-            return new Outline(
-                    event, event.kv().value().size(), prev == null ? 0 : prev.value().size());
-        }
-
-        @Override
-        public Event load(Outline current) {
-            return current.event;
-        }
+        pin.close();
     }
 
     private static final class LogSource implements Source {

@@ -245,7 +245,7 @@ final class UnsyncedWatchers {
             return;
         }
         List<Subscription> watchers = retainUnsynced(first.getValue());
-        RevisionPin pin = store.isOnDisk() ? store.pin(first.getKey()) : null;
+        RevisionPin pin = store.pin(first.getKey());
         if (pin == null) {
             watchers.forEach(this::add); // The next step finds out what has changed.
             return;

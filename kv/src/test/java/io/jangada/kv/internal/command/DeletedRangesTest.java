@@ -58,7 +58,7 @@ final class DeletedRangesTest {
 
     @Test
     void deletesKeyPutBetweenTwoDeletes() {
-        Store store = new Store();
+        Store store = Store.inMemory();
         DeleteRange all = DeleteRange.of(Span.ALL);
         Result.TxnResult result = applyTxn(store, txn(all, put("a", "1"), all));
         assertThat(result.results().getLast()).isEqualTo(new Result.DeleteResult(2, 1, List.of()));

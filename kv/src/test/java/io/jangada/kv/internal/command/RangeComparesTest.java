@@ -10,7 +10,6 @@ import io.jangada.kv.Store;
 import io.jangada.kv.Txn;
 import io.jangada.kv.internal.mvcc.RevisionPin;
 import io.jangada.kv.internal.mvcc.RevisionView;
-import io.jangada.kv.internal.record.ApiAccess;
 
 import org.junit.jupiter.api.Test;
 
@@ -25,7 +24,7 @@ final class RangeComparesTest {
     void summariesAgreeWithDirectEvaluation() {
         for (int seed = 0; seed < 200; seed++) {
             RandomRequests requests = new RandomRequests(new Random(seed));
-            Store store = new Store();
+            Store store = Store.inMemory();
             for (int i = 0; i < 30; i++) {
                 apply(store, i % 3 == 0 ? requests.command() : requests.put());
                 requests.around(store.revision());
@@ -33,7 +32,7 @@ final class RangeComparesTest {
             List<Compare> compares = Stream.generate(requests::compare).limit(100).toList();
             Txn nested = new Txn(compares.subList(50, 100), List.of(), List.of());
             Txn txn = new Txn(compares.subList(0, 50), List.of(), List.of(nested));
-            try (RevisionPin pin = ApiAccess.get().history(store).pin()) {
+            try (RevisionPin pin = store.history().pin()) {
                 RevisionView view = pin.view();
                 Predicate<Compare> holds = RangeCompares.of(txn, view);
                 assertThat(holds).isInstanceOf(RangeCompares.class);

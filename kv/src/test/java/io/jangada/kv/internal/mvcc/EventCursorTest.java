@@ -7,9 +7,9 @@ import io.jangada.kv.KeyValue;
 import io.jangada.kv.Operation;
 import io.jangada.kv.Put;
 import io.jangada.kv.Store;
+import io.jangada.kv.StoreFixtures;
 import io.jangada.kv.Txn;
 import io.jangada.kv.Value;
-import io.jangada.kv.internal.record.ApiAccess;
 
 import org.junit.jupiter.api.Test;
 
@@ -18,7 +18,7 @@ import java.util.List;
 
 /** The order of events for a reader that is mid-revision when past revisions are sorted by key. */
 final class EventCursorTest {
-    private final Store store = new Store();
+    private final Store store = Store.inMemory();
 
     private void write(String... keys) {
         List<Operation> puts = new ArrayList<>();
@@ -32,13 +32,13 @@ final class EventCursorTest {
     void finishesARevisionInTheOrderInWhichItBeganIt() {
         write("c", "b", "a");
         write("e", "d");
-        EventCursor cursor = ApiAccess.get().history(store).changes(2);
+        EventCursor cursor = store.history().changes(2);
 
         List<String> keys = new ArrayList<>();
         for (KeyValue event = cursor.peek(); event != null; event = cursor.peek()) {
             keys.add(event.key().toString());
             cursor.advance();
-            store.sortPastEventsByKey();
+            StoreFixtures.sortPastEventsByKey(store);
         }
 
         assertThat(keys).containsExactly("c", "b", "a", "d", "e");

@@ -26,9 +26,6 @@ public final class Checkpointer implements SnapshotCapture {
     private final Runnable wake;
     private final NodeState own;
 
-    /** Serves a machine that has not moved its state to disk yet. */
-    private final FullSnapshotCapture whileInMemory;
-
     /** The checkpoint that waits for the machine's flush. */
     private DriverInbox.@Nullable CheckpointCaptured pending;
 
@@ -47,7 +44,6 @@ public final class Checkpointer implements SnapshotCapture {
         this.inbox = inbox;
         this.wake = wake;
         this.own = own;
-        this.whileInMemory = new FullSnapshotCapture(adapter, own, guard, inbox);
     }
 
     /** Requests a full snapshot for a follower, as a {@link DriverInbox.ExportCaptured}. */
@@ -62,17 +58,13 @@ public final class Checkpointer implements SnapshotCapture {
 
     @Override
     public void request(long lastApplied) {
-        if (adapter.isDurable() || machine.isDurable()) {
-            checkpointRequested = true;
-            turn(lastApplied);
-        } else {
-            whileInMemory.request(lastApplied);
-        }
+        checkpointRequested = true;
+        turn(lastApplied);
     }
 
     @Override
     public boolean turn(long lastApplied) {
-        checkpointRequested |= adapter.commitIfNewlyDurable();
+
         if (!adapter.isReplaying()) {
             // A pending checkpoint is not replaced, or a slow flush would never complete one.
             if (checkpointRequested && pending == null) {

@@ -44,8 +44,6 @@ public final class DurableMachineAdapter<R> implements StateMachine<R>, MachineA
 
     private long term;
 
-    private volatile boolean durable;
-
     /** The index of the newest durable checkpoint. Written by the driver. */
     private volatile long checkpointIndex;
 
@@ -54,21 +52,15 @@ public final class DurableMachineAdapter<R> implements StateMachine<R>, MachineA
     public DurableMachineAdapter(DurableStateMachine<R> machine, Position stored, NodeState state) {
         this.machine = machine;
         this.hasBackgroundWork =
-                Stream.of("needsMaintenance", "maintain", "damage", "patcher", "isDurable")
+                Stream.of("needsMaintenance", "maintain", "damage", "patcher")
                         .anyMatch(method -> MachineAdapter.overrides(machine, method));
         this.stored = stored;
         this.state = state;
-        this.durable = stored.index() > 0;
     }
 
     @Override
     public Position stored() {
         return stored;
-    }
-
-    /** Whether the machine's state was on disk when the apply thread last asked. Any thread. */
-    public boolean isDurable() {
-        return durable;
     }
 
     /** Called when a checkpoint is durable. Driver thread. */
@@ -156,18 +148,6 @@ public final class DurableMachineAdapter<R> implements StateMachine<R>, MachineA
         };
     }
 
-    /** Returns true once, if the machine has moved its state to disk outside a batch. */
-    boolean commitIfNewlyDurable() {
-        if (durable || !machine.isDurable()) {
-            return false;
-        }
-        durable = true;
-        if (index > 0) {
-            machine.commit(new Position(index, term));
-        }
-        return index > 0;
-    }
-
     /** Declares the machine's state, as it is, to be that of the later position {@code next}. */
     void advanceTo(Position next) {
         stored = next;
@@ -198,7 +178,7 @@ public final class DurableMachineAdapter<R> implements StateMachine<R>, MachineA
         if (isReplaying()) {
             return;
         }
-        if (!hasStored(appliedIndex) && machine.isDurable()) {
+        if (!hasStored(appliedIndex)) {
             discardResults();
             machine.commit(new Position(appliedIndex, term));
         }
@@ -215,10 +195,10 @@ public final class DurableMachineAdapter<R> implements StateMachine<R>, MachineA
 
     @Override
     public @Nullable BooleanSupplier flush(long lastApplied) {
-        if (!machine.isDurable() || machine.isDiskFull()) {
+        if (machine.isDiskFull()) {
             return null;
         }
-        commitIfNewlyDurable();
+
         machine.flush();
         return () -> machine.durableIndex() >= lastApplied;
     }
@@ -276,6 +256,6 @@ public final class DurableMachineAdapter<R> implements StateMachine<R>, MachineA
     /** A checkpoint holds nothing of the machine, so it needs no room for it. */
     @Override
     public long snapshotBytes() {
-        return durable ? 0 : machine.snapshotBytes();
+        return 0;
     }
 }

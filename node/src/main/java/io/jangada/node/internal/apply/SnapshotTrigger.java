@@ -43,8 +43,7 @@ public final class SnapshotTrigger {
     public boolean recordEntry(int payloadBytes, StateMachine<?> machine) {
         bytes += payloadBytes + ENTRY_OVERHEAD_BYTES;
         entries++;
-        boolean durable =
-                machine instanceof DurableMachineAdapter<?> adapter && adapter.isDurable();
+        boolean durable = machine instanceof DurableMachineAdapter<?>;
         boolean snapshotDue =
                 bytes >= intervalBytes(policy, durable)
                         || (entries >= policy.entries()

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
  * @param sessions whether the state machine has a result codec
  */
 public record CodecSupport(String name, int version, boolean sessions) {
-    /** Stands for a member that advertises nothing, such as a server or an older release. */
+    /** Stands for a member that advertises nothing, such as a server. */
     public static final CodecSupport DEFAULT = new CodecSupport("", 1, true);
 
     public static final int VERSION_MAX = 999_999_999;

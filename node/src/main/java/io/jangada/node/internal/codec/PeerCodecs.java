@@ -20,11 +20,6 @@ public final class PeerCodecs {
     /** With this many entries, those of servers that are no members are dropped. */
     private static final int ENTRIES_MAX = 256;
 
-    /** How a transport finds the codecs behind its receiver. */
-    public interface CodecSource {
-        @Nullable PeerCodecs codecs();
-    }
-
     private final ServerId self;
     private final CodecSupport own;
     private final Supplier<Members> members;

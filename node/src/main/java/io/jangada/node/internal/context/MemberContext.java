@@ -6,7 +6,6 @@ import io.jangada.node.Stop;
 import io.jangada.node.Transport;
 import io.jangada.node.internal.apply.Applier;
 import io.jangada.node.internal.budget.MemberBudget;
-import io.jangada.node.internal.protocol.ProtocolSettings;
 import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.internal.queue.DriverLog;
 import io.jangada.node.internal.queue.MessageSender;
@@ -19,12 +18,10 @@ import io.jangada.node.storage.Journal;
  * The ports, queues and workers of one member, which the parts of its driver share.
  *
  * @param boot the random id of this start
- * @param shortcuts see {@link ProtocolSettings#shortcuts}; it also enables progress reports
  */
 public record MemberContext<R>(
         Config config,
         long boot,
-        boolean shortcuts,
         Clock clock,
         Journal journal,
         Transport transport,

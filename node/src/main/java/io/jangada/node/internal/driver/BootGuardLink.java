@@ -4,7 +4,6 @@ import io.jangada.node.boot.BootGuard;
 import io.jangada.node.boot.FoundingGuard;
 import io.jangada.node.boot.LogPosition;
 import io.jangada.node.internal.advice.Advice;
-import io.jangada.node.internal.advice.GuardWording;
 import io.jangada.node.internal.protocol.admission.Admission;
 import io.jangada.raft.Members;
 import io.jangada.raft.Raft;
@@ -18,28 +17,23 @@ import java.io.UncheckedIOException;
 import java.util.Set;
 
 /**
- * Tells the transport's {@link BootGuard} about the log and the configuration, and reads its
- * verdict for the protocol. Without a guard the directory counts as accepted. Owned by the driver.
+ * Tells the {@link BootGuard} about the log and the configuration, and reads its verdict for the
+ * protocol. Owned by the driver.
  */
 final class BootGuardLink {
-    private final @Nullable BootGuard guard;
+    private final BootGuard guard;
     private final Raft raft;
     private @Nullable Members committed;
 
-    BootGuardLink(@Nullable BootGuard guard, Raft raft, Runnable wakeDriver) {
+    BootGuardLink(BootGuard guard, Raft raft, Runnable wakeDriver) {
         this.guard = guard;
         this.raft = raft;
-        if (guard != null) {
-            guard.onDiskFailure(wakeDriver);
-        }
+        guard.onDiskFailure(wakeDriver);
         onReconfigured(raft.members());
         update(raft.status());
     }
 
     Admission admission() {
-        if (guard == null) {
-            return Admission.ACCEPTED;
-        }
         FoundingGuard founding = guard.founding();
         Admission.Founding stage =
                 founding.isSilent()
@@ -52,55 +46,44 @@ final class BootGuardLink {
 
     /** Whether this member's directory is refused. Any thread. */
     boolean isRefused() {
-        return guard != null && guard.isRefused();
+        return guard.isRefused();
     }
 
     /** The founders that this member has found absent; none unless the cluster is new. */
     Set<ServerId> absentFounders() {
-        return guard != null && guard.founding().isNewCluster()
-                ? guard.founding().absentFounders()
-                : Set.of();
+        return guard.founding().isNewCluster() ? guard.founding().absentFounders() : Set.of();
     }
 
     /** Records that a member holds the initial cluster version. May wait for the disk, once. */
     void onVersionHeld() {
         try {
-            if (guard != null) {
-                guard.founding().onVersionHeld();
-            }
+            guard.founding().onVersionHeld();
         } catch (UncheckedIOException ignored) {
             // The driver finds it in diskFailure, and stops the member.
         }
     }
 
     Advice advice() {
-        return new Advice(GuardWording.of(guard));
+        return new Advice(guard.wording());
     }
 
     /** The failure of a write of the guard, which stops the member; null if there was none. */
     @Nullable UncheckedIOException diskFailure() {
-        return guard == null ? null : guard.diskFailure();
+        return guard.diskFailure();
     }
 
     /** Records that the leader has found acknowledged entries missing. May wait for the disk. */
     void onEntriesLost() {
-        if (guard != null) {
-            guard.onEntriesLost();
-        }
+        guard.onEntriesLost();
     }
 
     /** Called when a configuration takes effect, before its entry is sent to any follower. */
     void onReconfigured(Members latest) {
-        if (guard != null) {
-            guard.updateLatest(latest);
-        }
+        guard.updateLatest(latest);
     }
 
     /** Called after each turn of the driver. */
     void update(Status status) {
-        if (guard == null) {
-            return;
-        }
         guard.updateStatus(status.lastLogIndex() == 0, status.role() == Standing.LEADER);
         guard.updateLeaderKnown(status.leader() != null);
         long index = status.commitIndex();

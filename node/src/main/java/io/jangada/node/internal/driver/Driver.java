@@ -113,7 +113,7 @@ public final class Driver<R> implements Part, ProtocolRunner {
             List<DeadlineQueue<?>> applyRequests) {
         Config config = member.config();
         Journal journal = member.journal();
-        BootGuard guard = member.transport().bootGuard();
+        BootGuard guard = member.inbox().bootGuard();
         Start start = RecoveredStart.of(config, storage, chance);
         DiskStage slowDisk = new DiskStage(chance, member.electionTimeoutNanos());
         this.member = member;
@@ -133,8 +133,7 @@ public final class Driver<R> implements Part, ProtocolRunner {
                                 recorder.recordSteps(instruments.observer()),
                                 config.priority(),
                                 journal.payloadBytesMax(),
-                                member.shortcuts(),
-                                guard != null,
+                                guard::hasHandshake,
                                 QuiescenceCoordinator.isEnabled(member)));
         Raft raft = protocol.core();
         this.boots = new BootGuardLink(guard, raft, member.inbox()::wakeDriver);

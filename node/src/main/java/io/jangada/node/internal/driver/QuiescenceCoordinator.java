@@ -43,7 +43,7 @@ final class QuiescenceCoordinator {
     }
 
     static boolean isEnabled(MemberContext<?> member) {
-        return member.shortcuts() && member.transport().detectsSilentPeers();
+        return member.transport().detectsSilentPeers();
     }
 
     /** Called in each turn that has done anything, before its messages are flushed. */

@@ -6,13 +6,11 @@ import io.jangada.node.Readiness.Stage;
 import io.jangada.node.Stats;
 import io.jangada.node.boot.BootGuard;
 import io.jangada.node.internal.advice.Advice;
-import io.jangada.node.internal.advice.GuardWording;
 import io.jangada.node.internal.advice.Wording;
 import io.jangada.node.internal.codec.PeerCodecs;
+import io.jangada.node.internal.handshake.Handshake;
 import io.jangada.node.internal.progress.Stall;
 import io.jangada.raft.Status;
-
-import org.jspecify.annotations.Nullable;
 
 import java.util.function.Supplier;
 
@@ -24,9 +22,9 @@ import java.util.function.Supplier;
 public record ReadinessRules(
         Driver<?> driver,
         StartupGate startup,
-        @Nullable BootGuard guard,
+        BootGuard guard,
         Supplier<Stats> stats,
-        PeerCodecs.CodecSource codecs) {
+        Handshake.Source codecs) {
 
     /**
      * Whether a cause applies that can end the readiness of a running member. Unlike {@link
@@ -45,8 +43,8 @@ public record ReadinessRules(
         if (driver.isStopped()) {
             return Readiness.notReady(Cause.STOPPED, "this member has stopped");
         }
-        String founding = guard == null ? null : guard.founding().describe();
-        if (guard != null && founding != null) {
+        String founding = guard.founding().describe();
+        if (founding != null) {
             return guard.founding().isRefused()
                     ? Readiness.notReady(Cause.REFUSED, founding)
                     : noLeader(founding);
@@ -106,7 +104,7 @@ public record ReadinessRules(
     }
 
     private Wording wording() {
-        return GuardWording.of(guard);
+        return guard.wording();
     }
 
     private Readiness noLeader(String wait) {
@@ -118,7 +116,7 @@ public record ReadinessRules(
 
     private String describeWait(Status status) {
         String wait =
-                status.leader() == null && guard != null && !guard.refusedPeers().isEmpty()
+                status.leader() == null && !guard.refusedPeers().isEmpty()
                         ? "no leader is known, and the data directories of the members %s are refused; %s"
                                 .formatted(
                                         wording().ids(guard.refusedPeers()),

@@ -75,7 +75,7 @@ public final class RemovedMemberGuard {
         return caughtUp ? null : Refusal.CHANGE_UNDER_WAY;
     }
 
-    /** A cluster that is held at the initial version behaves as release 0.4.0 does. */
+    /** The initial cluster version does not record removed ids. */
     private boolean isEnabled() {
         return Math.max(state.clusterVersion(), state.support().allowed()) > ClusterVersion.INITIAL;
     }

@@ -62,7 +62,7 @@ final class ForwardStage {
         sinceReportNanos += elapsedNanos;
         sinceProbeNanos += elapsedNanos;
         if (isLeader || sinceReportNanos >= limits.unprovenNanos()) {
-            // Nothing could end the stall: there is no other leader, or one of an older release.
+            // Nothing could end the stall: there is no other leader.
             stalled = false;
             arrivals = -1;
         }

@@ -58,19 +58,17 @@ final class LeaderReports {
 
     private void send(PeerStatus peer) {
         ServerId to = peer.peer();
-        if (!protocol.isOlderRelease(to)) {
-            Status status = protocol.core().status();
-            long arrivals = member.transport().receivedChunks(to) + probes.getOrDefault(to, 0L);
-            var report =
-                    new LeaderReport(
-                            status.currentTerm(),
-                            status.commitIndex(),
-                            arrivals,
-                            peer.heard(),
-                            protocol.needsSnapshot(peer),
-                            commit.stall() != null);
-            member.sender().send(to, new PeerMessage.Progress(report));
-            ageNanos.put(to, 0L);
-        }
+        Status status = protocol.core().status();
+        long arrivals = member.transport().receivedChunks(to) + probes.getOrDefault(to, 0L);
+        var report =
+                new LeaderReport(
+                        status.currentTerm(),
+                        status.commitIndex(),
+                        arrivals,
+                        peer.heard(),
+                        protocol.needsSnapshot(peer),
+                        commit.stall() != null);
+        member.sender().send(to, new PeerMessage.Progress(report));
+        ageNanos.put(to, 0L);
     }
 }

@@ -96,9 +96,7 @@ public final class ProgressMonitor {
         lastTickNanos = now;
         Status status = protocol.core().status();
         disk.update(now, member.journal().writeInFlightNanos(now), status);
-        if (!member.shortcuts()) {
-            return;
-        }
+
         boolean termDurable = protocol.core().durableTerm() == status.currentTerm();
         boolean othersAhead =
                 Math.max(leaderCommit, status.commitIndex()) > status.durableIndex()
@@ -232,7 +230,7 @@ public final class ProgressMonitor {
      * The stall that causes any others, or null. It allocates nothing if there is none. Any thread.
      */
     public @Nullable Stall stall() {
-        return member.shortcuts() ? first(raftThread.stall(), stall) : null;
+        return first(raftThread.stall(), stall);
     }
 
     /** Whether the last tick found a stall. Any thread. */

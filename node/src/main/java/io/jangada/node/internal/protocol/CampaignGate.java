@@ -42,7 +42,7 @@ final class CampaignGate {
         return caughtUp || holdEnded;
     }
 
-    /** A leader that is removed, or of an older release, picks its successor by the log alone. */
+    /** A leader that is removed picks its successor by the log alone. */
     void holdTimeoutNow(ServerId from, long term) {
         heldFrom = from;
         heldTerm = term;

@@ -5,7 +5,6 @@ import io.jangada.node.internal.wire.ProgressMessage;
 import io.jangada.node.internal.wire.ProgressMessage.Activity;
 import io.jangada.node.internal.wire.ProgressMessage.Report;
 import io.jangada.node.internal.wire.ProgressMessage.Request;
-import io.jangada.node.internal.wire.ProgressMessage.Unsupported;
 import io.jangada.raft.PeerStatus;
 import io.jangada.raft.ServerId;
 
@@ -43,7 +42,6 @@ final class FollowerReports {
         long appliedIndex = -1;
         boolean behind;
         Activity activity = Activity.UNKNOWN;
-        boolean unsupported;
     }
 
     /** Stands for a peer that was not asked, and never changes. */
@@ -63,7 +61,7 @@ final class FollowerReports {
         newestBarrier = Barrier.NONE;
     }
 
-    /** The peer may have restarted, and with another release. */
+    /** The peer may have restarted. */
     void onConnectionChanged(ServerId peer) {
         followers.remove(peer);
     }
@@ -78,18 +76,9 @@ final class FollowerReports {
                             || state.declinesLeadership();
             send(
                     from,
-                    state.settings.shortcuts()
-                            ? new Report(
-                                    term,
-                                    sequence,
-                                    state.facts.appliedIndex(),
-                                    behind,
-                                    ownActivity())
-                            : new Unsupported(term, sequence));
+                    new Report(term, sequence, state.facts.appliedIndex(), behind, ownActivity()));
         } else if (message instanceof Report report) {
-            onResponse(from, report, false);
-        } else if (message instanceof Unsupported(long term, long sequence)) {
-            onResponse(from, new Report(term, sequence, -1, false), true);
+            onResponse(from, report);
         }
     }
 
@@ -102,7 +91,7 @@ final class FollowerReports {
                 : activity;
     }
 
-    private void onResponse(ServerId from, Report report, boolean unsupported) {
+    private void onResponse(ServerId from, Report report) {
         Follower follower = follower(from);
         if (report.term() == state.raft.status().currentTerm()
                 && report.sequence() <= follower.askedSequence
@@ -111,7 +100,6 @@ final class FollowerReports {
             follower.appliedIndex = report.appliedIndex();
             follower.behind = report.behind();
             follower.activity = report.activity();
-            follower.unsupported = unsupported;
         }
     }
 
@@ -125,7 +113,7 @@ final class FollowerReports {
         followers.keySet().retainAll(peers.stream().map(PeerStatus::peer).toList());
         for (PeerStatus peer : peers) {
             ServerId id = peer.peer();
-            if (!peer.heard() || isUnsupported(id)) {
+            if (!peer.heard()) {
                 continue;
             }
             Follower follower = followers.computeIfAbsent(id, ignored -> new Follower());
@@ -172,15 +160,12 @@ final class FollowerReports {
         return barrier.sequence() == 0 || state.now() - barrier.startNanos() >= state.timeoutNanos;
     }
 
-    /** A member of an older release passes every barrier. */
     boolean hasPassed(ServerId peer, Barrier barrier) {
-        return isUnsupported(peer)
-                || (hasResponded(peer, barrier) && hasApplied(peer, barrier.index()));
+        return hasResponded(peer, barrier) && hasApplied(peer, barrier.index());
     }
 
     boolean hasResponded(ServerId peer, Barrier barrier) {
-        return (appliedIndex(peer) >= 0 || follower(peer).unsupported)
-                && follower(peer).seenSequence >= barrier.sequence();
+        return appliedIndex(peer) >= 0 && follower(peer).seenSequence >= barrier.sequence();
     }
 
     /** Whether {@code peer} last reported that it has applied {@code index} and is not behind. */
@@ -197,17 +182,8 @@ final class FollowerReports {
         return state.facts.diskSlow() && activity(peer) == Activity.SLOW;
     }
 
-    boolean isOlderRelease(ServerId peer) {
-        return isUnsupported(peer)
-                || (appliedIndex(peer) >= 0 && activity(peer) == Activity.UNKNOWN);
-    }
-
     Activity activity(ServerId peer) {
         return follower(peer).activity;
-    }
-
-    boolean isUnsupported(ServerId peer) {
-        return !state.settings.shortcuts() || follower(peer).unsupported;
     }
 
     /** The applied index that {@code peer} last reported, or -1 if there is none. */
@@ -230,7 +206,6 @@ final class FollowerReports {
             each.appliedIndex = codec.number(each.appliedIndex);
             each.behind = codec.flag(each.behind);
             each.activity = codec.choice(each.activity, Activity.values());
-            each.unsupported = codec.flag(each.unsupported);
         }
     }
 }

@@ -58,7 +58,7 @@ final class LeaderFailureDetector {
     }
 
     void onConnectionClosed(ServerId leader, Members members) {
-        if (!settings.shortcuts() || !members.isVoter(self) || stickinessEnded) {
+        if (!members.isVoter(self) || stickinessEnded) {
             return;
         }
         suspect = leader;

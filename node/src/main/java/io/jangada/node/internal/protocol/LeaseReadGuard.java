@@ -55,7 +55,7 @@ final class LeaseReadGuard {
 
     private static String describe(ServerId voter, long millis) {
         return millis == 0
-                ? voter + " does not report its election timeout (it may run an older version)"
+                ? voter + " does not report its election timeout"
                 : voter + " has an election timeout of " + millis + " ms";
     }
 

@@ -17,14 +17,10 @@ final class LeaseWaiver {
         LEASE_USABLE
     }
 
-    private State state;
+    private State state = State.WAIVING;
 
     /** The ticket of the read that revoked the waiver. Later reads have higher tickets. */
     private long revokingTicket;
-
-    LeaseWaiver(boolean enabled) {
-        state = enabled ? State.WAIVING : State.LEASE_USABLE;
-    }
 
     boolean isWaiving() {
         return state == State.WAIVING;

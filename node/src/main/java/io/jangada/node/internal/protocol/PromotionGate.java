@@ -76,8 +76,7 @@ final class PromotionGate {
     void promoteNext() {
         Members members = raft.members();
         for (ServerId learner : members.joining()) {
-            if (state.settings.shortcuts()
-                    && !members.isJoint()
+            if (!members.isJoint()
                     && hasLog(learner)
                     && !reports.isBehind(learner)
                     && held.stream().noneMatch(each -> promotedBy(each.change).contains(learner))) {

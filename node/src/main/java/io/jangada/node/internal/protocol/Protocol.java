@@ -63,14 +63,7 @@ public final class Protocol {
     /** Creates a follower from its recovered state. Its timers run from its first step. */
     public static Protocol start(Start start, ProtocolSettings settings) {
         boolean forced = SoleVoterRule.endsWithForcedConfiguration(start.log(), start.prevTerm());
-        if (!settings.shortcuts()) {
-            return new Protocol(
-                    new Raft(start, settings.core(), settings.timeouts(), settings.probes()),
-                    settings,
-                    forced);
-        }
-        Raft raft =
-                Raft.withShortcuts(start, settings.core(), settings.timeouts(), settings.probes());
+        Raft raft = new Raft(start, settings.core(), settings.timeouts(), settings.probes());
         raft.disableAutomaticPromotion();
         Protocol protocol = new Protocol(raft, settings, forced);
         protocol.startup = forced ? Startup.FORCED : Startup.ORDINARY;
@@ -192,7 +185,8 @@ public final class Protocol {
     private void onCoreMessage(ServerId from, PeerMessage.Plain received) {
         state.lostFollowers.onReceived(from, received.message());
         Message message = state.readmission.sanitize(state.facts.admission(), received.message());
-        if (state.settings.readmits() && state.readmission.revealsLostEntries(from, message)) {
+        if (state.settings.readmits().getAsBoolean()
+                && state.readmission.revealsLostEntries(from, message)) {
             state.step(new Input.Lost(from));
         }
         boolean passes =
@@ -329,11 +323,6 @@ public final class Protocol {
     /** The applied index that a follower last reported to this leader, or -1. */
     public long reportedIndex(ServerId peer) {
         return state.reports.appliedIndex(peer);
-    }
-
-    /** Whether a follower has answered this leader as release 0.6.0 or an older one does. */
-    public boolean isOlderRelease(ServerId peer) {
-        return state.reports.isOlderRelease(peer);
     }
 
     /** Whether this leader has compacted the next entry that {@code follower} needs. */

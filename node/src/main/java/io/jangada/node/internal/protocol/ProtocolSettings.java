@@ -6,6 +6,7 @@ import io.jangada.raft.ServerId;
 import io.jangada.raft.Settings;
 import io.jangada.raft.Timeouts;
 
+import java.util.function.BooleanSupplier;
 import java.util.function.ToIntFunction;
 
 /**
@@ -14,8 +15,6 @@ import java.util.function.ToIntFunction;
  * @param observer sees each step of the core, and changes nothing
  * @param priority the election priority of each member
  * @param payloadBytesMax the largest entry that the log can store
- * @param shortcuts false to behave like release 0.4.0: without the core's shortcuts, fast failover,
- *     the campaign gate and the sole voter's early election
  * @param readmits whether a follower may come back with a shorter log
  * @param quiesces whether an idle group goes quiet
  */
@@ -26,8 +25,7 @@ public record ProtocolSettings(
         Observer observer,
         ToIntFunction<ServerId> priority,
         int payloadBytesMax,
-        boolean shortcuts,
-        boolean readmits,
+        BooleanSupplier readmits,
         boolean quiesces) {
     /** Every rule but quiescence is on, and all members have the same priority. */
     public static ProtocolSettings shipped(
@@ -39,21 +37,12 @@ public record ProtocolSettings(
                 observer,
                 member -> 0,
                 Integer.MAX_VALUE,
-                true,
-                true,
+                () -> true,
                 false);
     }
 
     public ProtocolSettings withQuiescence(boolean on) {
         return new ProtocolSettings(
-                core,
-                timeouts,
-                probes,
-                observer,
-                priority,
-                payloadBytesMax,
-                shortcuts,
-                readmits,
-                on);
+                core, timeouts, probes, observer, priority, payloadBytesMax, readmits, on);
     }
 }

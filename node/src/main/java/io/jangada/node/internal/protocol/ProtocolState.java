@@ -57,7 +57,7 @@ final class ProtocolState {
         this.settings = settings;
         this.timeoutNanos = settings.core().electionTimeoutMin();
         this.failover = new LeaderFailureDetector(raft.status().self(), settings, timers);
-        this.waiver = new LeaseWaiver(settings.shortcuts());
+        this.waiver = new LeaseWaiver();
         this.readmission = new ReadmissionGate(raft);
         this.campaigns = new CampaignGate(timeoutNanos, timers);
         this.reports = new FollowerReports(this);
@@ -239,8 +239,7 @@ final class ProtocolState {
     boolean isCaughtUp() {
         Status status = raft.status();
         long readyIndex = Math.min(status.commitIndex(), status.durableIndex());
-        return !settings.shortcuts()
-                || (!facts.applyBehind() && facts.appliedIndex() >= readyIndex);
+        return !facts.applyBehind() && facts.appliedIndex() >= readyIndex;
     }
 
     boolean needsSnapshot(PeerStatus follower) {

@@ -35,10 +35,6 @@ final class StuckLeaderRule {
         if (!stuck) {
             return List.of();
         }
-        if (ahead.isEmpty()) {
-            // An older release may be stuck too, but it never hands the leadership on for that.
-            return voters.stream().filter(state.reports::isUnsupported).toList();
-        }
         long leadNanos = AHEAD_TIMEOUTS * state.timeoutNanos;
         return ahead.stream()
                 .filter(id -> now - aheadSinceNanos.getOrDefault(id, now) >= leadNanos)

@@ -8,8 +8,10 @@ import io.jangada.node.Reason;
 import io.jangada.node.TransferOutcome;
 import io.jangada.node.Transport;
 import io.jangada.node.VersionSupport;
+import io.jangada.node.boot.BootGuard;
 import io.jangada.node.internal.budget.MemoryShare;
 import io.jangada.node.internal.codec.PeerCodecs;
+import io.jangada.node.internal.handshake.Handshake;
 import io.jangada.node.internal.wire.Payloads;
 import io.jangada.node.internal.wire.RepairMessage;
 import io.jangada.node.storage.Payload;
@@ -26,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntSupplier;
@@ -38,7 +41,7 @@ import java.util.function.IntSupplier;
  *
  * <p>One lock guards the queue and is held only to append to a list or to swap it.
  */
-public final class DriverInbox implements Transport.Receiver, PeerCodecs.CodecSource {
+public final class DriverInbox implements Transport.Receiver, Handshake.Source {
     /** An event for the driver. */
     public sealed interface Event {}
 
@@ -182,7 +185,6 @@ public final class DriverInbox implements Transport.Receiver, PeerCodecs.CodecSo
     private final PayloadQueue chunks = new PayloadQueue();
     private int controlFrames;
     private long dropped;
-    private boolean routineWakes = true;
 
     /** Changed only by the driver, under the lock. */
     private boolean awaitsApplier;
@@ -192,6 +194,7 @@ public final class DriverInbox implements Transport.Receiver, PeerCodecs.CodecSo
     private volatile IntSupplier clusterVersion = () -> ClusterVersion.INITIAL;
     private volatile Set<ServerId> removedIds = Set.of();
     private volatile @Nullable PeerCodecs codecs;
+    private volatile @Nullable BootGuard bootGuard;
 
     /** {@code wake} runs after an event was added. */
     public DriverInbox(
@@ -303,6 +306,16 @@ public final class DriverInbox implements Transport.Receiver, PeerCodecs.CodecSo
         removedIds = ids;
     }
 
+    /** Call it before the inbox is shared. */
+    public void publishGuard(BootGuard guard) {
+        bootGuard = guard;
+    }
+
+    @Override
+    public BootGuard bootGuard() {
+        return Objects.requireNonNull(bootGuard);
+    }
+
     public void publishCodecs(PeerCodecs published) {
         codecs = published;
     }
@@ -372,23 +385,17 @@ public final class DriverInbox implements Transport.Receiver, PeerCodecs.CodecSo
 
     /**
      * Adds the report of a batch that changes nothing for the driver but its count of what is
-     * applied. After {@link #stopRoutineWakes}, the driver finds it in its next turn, at the latest
-     * at its next tick.
+     * applied. The driver finds it in its next turn, at the latest at its next tick.
      */
     public void reportRoutine(EntriesApplied event) {
         boolean wakes;
         synchronized (this) {
             urgent.add(event);
-            wakes = routineWakes || awaitsApplier;
+            wakes = awaitsApplier;
         }
         if (wakes) {
             wake.run();
         }
-    }
-
-    /** From now on, {@link #reportRoutine} wakes the driver only while it awaits the applier. */
-    public synchronized void stopRoutineWakes() {
-        routineWakes = false;
     }
 
     /** Sets whether the driver holds back entries until the applier reports. Driver thread. */
@@ -399,7 +406,7 @@ public final class DriverInbox implements Transport.Receiver, PeerCodecs.CodecSo
         boolean missed;
         synchronized (this) {
             awaitsApplier = awaits;
-            missed = awaits && !routineWakes && !urgent.isEmpty();
+            missed = awaits && !urgent.isEmpty();
         }
         if (missed) {
             wake.run();

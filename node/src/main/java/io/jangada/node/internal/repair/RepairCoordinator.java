@@ -1,6 +1,5 @@
 package io.jangada.node.internal.repair;
 
-import io.jangada.node.internal.advice.GuardWording;
 import io.jangada.node.internal.apply.CommitDispatcher;
 import io.jangada.node.internal.apply.PatchMailbox;
 import io.jangada.node.internal.context.MemberContext;
@@ -119,7 +118,7 @@ public final class RepairCoordinator {
             case ProtocolOutput.NeedSnapshot(long index) -> neededByLog = index;
             case ProtocolOutput.ReplaceState plan -> state.execute(plan);
             case ProtocolOutput.GiveUp(var missing, String advice) -> {
-                String reason = missing.describe(GuardWording.of(member.transport().bootGuard()));
+                String reason = missing.describe(member.inbox().bootGuard().wording());
                 member.inbox().report(new DriverInbox.FatalError(reason + advice, null));
             }
         }

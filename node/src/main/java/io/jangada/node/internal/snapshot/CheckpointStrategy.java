@@ -27,8 +27,8 @@ final class CheckpointStrategy implements SnapshotStrategy {
     private final SnapshotSaver saver;
     private final SnapshotTransfers transfers;
 
-    /** Serves a machine that has not moved its state to disk yet. */
-    private final FullSnapshotStrategy whileInMemory;
+    /** Offers the newest snapshot to the followers that have lost their state. */
+    private final Runnable offerSnapshot;
 
     private boolean capturingCheckpoint;
     private long checkpointNotBeforeNanos;
@@ -36,14 +36,15 @@ final class CheckpointStrategy implements SnapshotStrategy {
     CheckpointStrategy(
             SnapshotContext context,
             Checkpointer checkpointer,
-            FullSnapshotStrategy whileInMemory,
+            SnapshotSaver saver,
+            Runnable offerSnapshot,
             long now) {
         this.context = context;
         this.checkpointer = checkpointer;
         this.machine = checkpointer.adapter();
-        this.saver = whileInMemory.saver();
+        this.saver = saver;
         this.transfers = new SnapshotTransfers(context, checkpointer, now);
-        this.whileInMemory = whileInMemory;
+        this.offerSnapshot = offerSnapshot;
         this.checkpointNotBeforeNanos = now;
     }
 
@@ -51,11 +52,6 @@ final class CheckpointStrategy implements SnapshotStrategy {
     public void start() {
         Position stored = machine.stored();
         context.step(new ProtocolInput.MachineOpened(stored.index(), stored.term()));
-    }
-
-    @Override
-    public boolean writesCheckpoints() {
-        return machine.isDurable();
     }
 
     @Override
@@ -68,7 +64,7 @@ final class CheckpointStrategy implements SnapshotStrategy {
                                 checkpointer,
                                 new Position(at.lastIncludedIndex(), at.lastIncludedTerm()));
             }
-        } else if (machine.isDurable()) {
+        } else {
             transfers.tick(now);
             boolean followerWaits =
                     transfers.isCapturing() || context.protocol().hasLostFollowers();
@@ -78,22 +74,19 @@ final class CheckpointStrategy implements SnapshotStrategy {
             }
             saver.writeIfDurable();
             requestCheckpointIfNeeded(now);
-        } else {
-            whileInMemory.tick(now);
         }
     }
 
     @Override
     public boolean isBusy() {
-        return machine.isDurable()
-                && (transfers.isBusy() || context.worker().newestFullIndex() > 0);
+        return transfers.isBusy() || context.worker().newestFullIndex() > 0;
     }
 
     /** Replaces a full snapshot file, and makes the core offer a snapshot in place of entries. */
     private void requestCheckpointIfNeeded(long now) {
         Status status = context.raft().status();
         if (status.snapshotIndex() > 0) {
-            whileInMemory.offerSnapshot().run();
+            offerSnapshot.run();
         }
         long full = context.worker().newestFullIndex();
         boolean needed =
@@ -139,9 +132,7 @@ final class CheckpointStrategy implements SnapshotStrategy {
     @Override
     public Message.@Nullable InstallSnapshot toOffer(
             ServerId to, Message.InstallSnapshot offer, long now) {
-        if (!machine.isDurable()) {
-            return offer;
-        }
+
         Snapshot export =
                 offer.term() == context.raft().status().currentTerm()
                         ? transfers.offer(to, now)
@@ -151,9 +142,7 @@ final class CheckpointStrategy implements SnapshotStrategy {
 
     @Override
     public SnapshotResponse offerForRepair(ServerId peer, long minIndex, long now) {
-        return machine.isDurable()
-                ? new SnapshotResponse(transfers.offerForRepair(peer, minIndex, now), true)
-                : whileInMemory.offerForRepair(peer, minIndex, now);
+        return new SnapshotResponse(transfers.offerForRepair(peer, minIndex, now), true);
     }
 
     @Override
@@ -177,8 +166,6 @@ final class CheckpointStrategy implements SnapshotStrategy {
 
     @Override
     public ExportStatus exportStatus(long now) {
-        return machine.isDurable()
-                ? transfers.status(context.applier().damage().description() != null, now)
-                : whileInMemory.exportStatus(now);
+        return transfers.status(context.applier().damage().description() != null, now);
     }
 }

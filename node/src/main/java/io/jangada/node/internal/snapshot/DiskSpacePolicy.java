@@ -8,8 +8,6 @@ import io.jangada.raft.Status;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.function.BooleanSupplier;
-
 /**
  * Decides on snapshots and log compaction by the space that the write-ahead log (WAL) occupies on
  * this member's disk.
@@ -32,7 +30,7 @@ final class DiskSpacePolicy {
     private final SnapshotPolicy policy;
     private final Journal journal;
     private final LogRetention retention;
-    private final BooleanSupplier durable;
+    private final boolean durable;
 
     /** Null unless the member shares its disk with the other groups of a host. */
     private final @Nullable HostedLogTrimmer trimmer;
@@ -44,10 +42,7 @@ final class DiskSpacePolicy {
     private long attemptUsableBytes;
 
     DiskSpacePolicy(
-            SnapshotContext context,
-            LogRetention retention,
-            BooleanSupplier durable,
-            long nowNanos) {
+            SnapshotContext context, LogRetention retention, boolean durable, long nowNanos) {
         this.durable = durable;
         this.policy = context.config().snapshots();
         this.journal = context.journal();
@@ -61,7 +56,7 @@ final class DiskSpacePolicy {
     /** Call it before the other decisions of a tick. */
     void update(long nowNanos, Status status, long stateBytes) {
         if (trimmer != null) {
-            trimmer.update(nowNanos, status, stateBytes, durable.getAsBoolean());
+            trimmer.update(nowNanos, status, stateBytes, durable);
         }
     }
 
@@ -140,8 +135,7 @@ final class DiskSpacePolicy {
         // avoids two snapshots in a row, and gives all members a snapshot of the same index.
         return diskBytes
                         >= Math.max(
-                                SnapshotTrigger.intervalBytes(policy, durable.getAsBoolean()),
-                                JOURNAL_BYTES_MIN)
+                                SnapshotTrigger.intervalBytes(policy, durable), JOURNAL_BYTES_MIN)
                 && retention.bytesAfter(snapshotIndex) < diskBytes - diskBytes / 4;
     }
 }

@@ -47,13 +47,14 @@ public final class SnapshotCoordinator {
                 new LogRetention(context.config().snapshots(), snapshot.lastIncludedIndex());
         this.saver = new SnapshotSaver(context, retention, requestTurn, now);
         this.installer = new SnapshotInstaller(context, commitDispatcher, retention, saver);
-        FullSnapshotStrategy full =
-                new FullSnapshotStrategy(context.protocol(), saver, this::offerToLostFollowers);
+        Runnable offer = this::offerToLostFollowers;
         this.strategy =
                 context.applier().capture() instanceof Checkpointer checkpointer
-                        ? new CheckpointStrategy(context, checkpointer, full, now)
-                        : full;
-        this.diskSpace = new DiskSpacePolicy(context, retention, strategy::writesCheckpoints, now);
+                        ? new CheckpointStrategy(context, checkpointer, saver, offer, now)
+                        : new FullSnapshotStrategy(context.protocol(), saver, offer);
+        this.diskSpace =
+                new DiskSpacePolicy(
+                        context, retention, strategy instanceof CheckpointStrategy, now);
     }
 
     public SnapshotSaver saver() {

@@ -32,11 +32,6 @@ public sealed interface SnapshotStrategy permits FullSnapshotStrategy, Checkpoin
         return offer;
     }
 
-    /** Whether the member's snapshot files leave out the state machine. */
-    default boolean writesCheckpoints() {
-        return false;
-    }
-
     /** Lowers a compaction index so that the log keeps what running transfers need. */
     default long limitCompaction(long upTo) {
         return upTo;

@@ -14,8 +14,7 @@ import java.util.function.BiConsumer;
  * an idle part is due again after a time on this clock. Any number of members may share a
  * scheduler.
  *
- * <p>By default, each part runs as {@link Placement#DEDICATED} says. {@link NodeAccess} passes
- * another scheduler to a member.
+ * <p>By default, each part runs as {@link Placement#DEDICATED} says.
  */
 public interface PartScheduler extends Clock {
     /**

@@ -6,7 +6,6 @@ import io.jangada.node.internal.wire.ProgressMessage.LeaderReport;
 import io.jangada.node.internal.wire.ProgressMessage.Probe;
 import io.jangada.node.internal.wire.ProgressMessage.Report;
 import io.jangada.node.internal.wire.ProgressMessage.Request;
-import io.jangada.node.internal.wire.ProgressMessage.Unsupported;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Message;
@@ -19,9 +18,7 @@ import java.util.List;
 
 /**
  * Carries a {@link ProgressMessage} as a chunk request or response for index 0, which no snapshot
- * has. Every transport delivers those, and an older release answers that it lacks the snapshot. The
- * leader thus never has to take silence for an older release. A probe is a forward of zeros, which
- * no release would append.
+ * has. Every transport delivers those. A probe is a forward of zeros, which no member would append.
  */
 final class ProgressCodec {
     /** Shares its range with the types of the repair messages. */
@@ -29,8 +26,7 @@ final class ProgressCodec {
 
     private static final byte LEADER_REPORT = 35;
 
-    /** Without the activity, which follows as one more byte. */
-    private static final int REPORT_BYTES = 10;
+    private static final int REPORT_BYTES = 11;
 
     private static final int LEADER_REPORT_BYTES = 12;
 
@@ -52,16 +48,11 @@ final class ProgressCodec {
                             group,
                             new Message.FetchSnapshot(term, PeerCodec.NO_SNAPSHOT, term, sequence),
                             List.of());
-            case Unsupported(long term, long sequence) ->
-                    new Frame(group, chunk(term, sequence, Sizes.NONE), List.of());
             case Report report -> {
                 int activity = ACTIVITIES.indexOf(report.activity());
-                byte[] body = new byte[REPORT_BYTES + (activity == 0 ? 0 : 1)];
+                byte[] body = new byte[REPORT_BYTES];
                 ByteBuffer to = ByteBuffer.wrap(body).put(REPORT).putLong(report.appliedIndex());
-                to.put(flag(report.behind()));
-                if (to.hasRemaining()) {
-                    to.put((byte) activity);
-                }
+                to.put(flag(report.behind())).put((byte) activity);
                 yield frame(
                         group,
                         chunk(report.term(), report.sequence(), Sizes.of(body.length)),
@@ -118,7 +109,7 @@ final class ProgressCodec {
             return null;
         }
         if (payloads.isEmpty()) {
-            return new Unsupported(chunk.lastIncludedTerm(), chunk.offset());
+            return null;
         }
         ByteBuffer body = payloads.getFirst().bytes().buffer();
         // A later release may append fields.
@@ -139,7 +130,7 @@ final class ProgressCodec {
     private static @Nullable Report decodeReport(Message.SnapshotChunk chunk, ByteBuffer body) {
         long appliedIndex = body.getLong();
         boolean behind = body.get() != 0;
-        int code = body.hasRemaining() ? Byte.toUnsignedInt(body.get()) : 0;
+        int code = Byte.toUnsignedInt(body.get());
         Activity activity = code < ACTIVITIES.size() ? ACTIVITIES.get(code) : Activity.WORKING;
         return appliedIndex < 0
                 ? null

@@ -7,7 +7,7 @@ public sealed interface ProgressMessage {
 
     /** What a follower does about its log. */
     enum Activity {
-        /** The follower runs release 0.6.0, which does not say. */
+        /** The follower has not reported yet. */
         UNKNOWN,
         /** It receives or writes entries or a snapshot, or did lately. */
         WORKING,
@@ -24,18 +24,10 @@ public sealed interface ProgressMessage {
 
     /** {@code behind} is whether the sender is too slow to lead. */
     record Report(long term, long sequence, long appliedIndex, boolean behind, Activity activity)
-            implements ProgressMessage {
-        /** A report as release 0.6.0 sends it. */
-        public Report(long term, long sequence, long appliedIndex, boolean behind) {
-            this(term, sequence, appliedIndex, behind, Activity.UNKNOWN);
-        }
-    }
-
-    /** The sender runs release 0.5.0 or older, which reports no progress. */
-    record Unsupported(long term, long sequence) implements ProgressMessage {}
+            implements ProgressMessage {}
 
     /**
-     * What a follower cannot learn from heartbeats. Older releases ignore it.
+     * What a follower cannot learn from heartbeats.
      *
      * @param arrivals a count that grows with each probe, and each part of a large frame, that the
      *     leader receives from this follower

@@ -42,10 +42,10 @@ public sealed interface RepairMessage {
     /** Asks the leader for the turn to replace a damaged state, or renews it. */
     record TurnRequest() implements RepairMessage {}
 
-    /** Says whether the requester has the turn. Release 0.5.0 sends no response. */
+    /** Says whether the requester has the turn. */
     record TurnResponse(boolean granted) implements RepairMessage {}
 
-    /** Asks for parts of the state machine's data. Release 0.5.0 sends no response. */
+    /** Asks for parts of the state machine's data. */
     record PatchRequest(Bytes request) implements RepairMessage {}
 
     /** Supplies some of those parts. A member that has none sends no response. */

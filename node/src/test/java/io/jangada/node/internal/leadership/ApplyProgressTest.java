@@ -124,16 +124,6 @@ class ApplyProgressTest {
     }
 
     @Test
-    void olderReleaseIsPromotedAndLeads() {
-        world.older.add(new ServerId(4));
-        VirtualMember older = addLearner(4, true, true);
-        assertThat(statusOf(older).appliedLag()).isEmpty();
-        assertThat(statusOf(older).toString()).doesNotContain("appliedLag");
-        assertThat(world.await(leader.member.transferLeadership(older.id)))
-                .isEqualTo(new TransferOutcome.Transferred(older.id));
-    }
-
-    @Test
     void showsAppliedLag() {
         stall(first);
         stall(first);
@@ -274,15 +264,6 @@ class ApplyProgressTest {
         world.run(2 * TIMEOUT);
         assertThat(second.isLeader()).isTrue();
         assertThat(term()).isEqualTo(term + 1);
-    }
-
-    @Test
-    void stuckLeaderHandsOverToOlderRelease() {
-        world.older.add(new ServerId(4));
-        VirtualMember older = addLearner(4, true, true);
-        stall(leader, first, second);
-        world.run(6 * TIMEOUT);
-        assertThat(older.isLeader()).isTrue();
     }
 
     @Test

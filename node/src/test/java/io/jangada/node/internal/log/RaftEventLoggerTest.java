@@ -14,6 +14,7 @@ import io.jangada.node.storage.Limits;
 import io.jangada.node.storage.Opening;
 import io.jangada.node.storage.Recovery;
 import io.jangada.node.support.Counter;
+import io.jangada.node.support.TestNodes;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
@@ -178,7 +179,7 @@ final class RaftEventLoggerTest {
         Disk disk = FileDisk.open(directory.resolve(self.toString()));
         Identity identity = Identity.expected(1, self, 5, "test");
         Node<Long> node =
-                Node.start(
+                TestNodes.start(
                         config,
                         (Opening.Recovered) Recovery.open(disk, identity, false, Limits.DEFAULT),
                         new Counter(),

@@ -76,9 +76,9 @@ class ClusterVersionRaiserTest {
     }
 
     @Test
-    void peerOfAnOlderReleaseHoldsTheInitialVersion() {
+    void peerThatAllowsNoMoreHoldsTheInitialVersion() {
         assertThat(versions.isInitialVersionHeld(A)).isFalse();
-        versions.onAdvertised(A, VersionSupport.UNADVERTISED, MEMBERS);
+        versions.onAdvertised(A, VersionSupport.DEFAULT, MEMBERS);
         assertThat(versions.isInitialVersionHeld(A)).isTrue();
     }
 

@@ -33,7 +33,7 @@ import java.util.concurrent.CompletableFuture;
 class ClusterVersionTest {
     private static final VersionSupport NEW = VersionSupport.of("0.5.0", 2);
     private static final VersionSupport HELD = VersionSupport.of("0.5.0", 1);
-    private static final VersionSupport OLD = VersionSupport.UNADVERTISED;
+    private static final VersionSupport OLD = new VersionSupport("0.4.0", 1, 1, 1);
     private static final long SECOND = 1000 * MILLISECOND;
     private static final SnapshotPolicy FREQUENT =
             new SnapshotPolicy(1 << 20, 20, 3600 * SECOND, 0, 0, 64 << 20, 50 * MILLISECOND);

@@ -16,7 +16,6 @@ import io.jangada.raft.Status;
 
 import org.junit.jupiter.api.Test;
 
-import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Members that answer heartbeats and do no work, on virtual time. The simulator has more cases. */
@@ -90,22 +89,6 @@ class ProgressMonitorTest {
         assertStalled(leader, Readiness.Stage.REPLICATION);
         assertThat(world.await(leader.member.read(ReadMode.READ_INDEX)))
                 .isInstanceOf(ReadOutcome.Ready.class);
-    }
-
-    @Test
-    void leaderStaysIfItsFollowersRunAnOlderRelease() {
-        VirtualMember leader = start();
-        for (VirtualMember each : List.copyOf(world.all())) {
-            if (each != leader) {
-                world.older.add(each.id);
-                world.restart(each);
-            }
-        }
-        loseEntriesOfTerm(termOf(leader));
-
-        writeFor(leader, 20 * ELECTION);
-
-        assertThat(leader.isLeader()).isTrue();
     }
 
     @Test

@@ -55,8 +55,7 @@ class LeaderPreferenceTest {
                         Observer.NONE,
                         priority,
                         Integer.MAX_VALUE,
-                        true,
-                        true,
+                        () -> true,
                         true));
     }
 

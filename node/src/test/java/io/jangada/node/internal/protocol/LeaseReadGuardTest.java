@@ -54,11 +54,7 @@ class LeaseReadGuardTest {
         String shorter = MEMBER + "2 has an election timeout of 999 ms";
         String none = MEMBER + "3 does not report its election timeout";
         String own = ", and this member has 1000 ms; give all members the same election timeout";
-        assertThat(lines)
-                .containsExactly(
-                        shorter + own,
-                        none + " (it may run an older version)" + own,
-                        shorter + own);
+        assertThat(lines).containsExactly(shorter + own, none + own, shorter + own);
     }
 
     @Test

@@ -153,7 +153,13 @@ class ProtocolTest {
                                     var to,
                                     PeerMessage.Progress(ProgressMessage.Request request))
                     && to.equals(OTHER)) {
-                var report = new ProgressMessage.Report(2, request.sequence(), applied, false);
+                var report =
+                        new ProgressMessage.Report(
+                                2,
+                                request.sequence(),
+                                applied,
+                                false,
+                                ProgressMessage.Activity.UNKNOWN);
                 return step(
                         millis,
                         new ProtocolInput.Received(OTHER, new PeerMessage.Progress(report)));

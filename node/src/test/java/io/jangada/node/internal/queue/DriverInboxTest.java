@@ -96,7 +96,6 @@ class DriverInboxTest {
 
     @Test
     void routineReportWakesADriverThatStartsToWaitAfterIt() {
-        inbox.stopRoutineWakes();
         inbox.reportRoutine(new DriverInbox.EntriesApplied(1, 10));
         assertThat(wakes).isEqualTo(0);
 

@@ -138,38 +138,39 @@ class DurableRestartTest extends DurableClusterTestBase {
     @ParameterizedTest
     @ValueSource(ints = {0, 3})
     void replacesTheSnapshotFileOnceTheMachineIsDurable(int entriesAfterSnapshot) {
-        VirtualMember first = world.get(1);
-        first.storage.durable = false;
-        VirtualMember one = world.restart(first);
+        world.durable = false;
+        VirtualMember one = world.restart(world.get(1));
         add(5);
         awaitSum(one, 5);
         world.await(one.member.saveSnapshot());
         add(entriesAfterSnapshot);
         assertThat(files(one, "snapshot-")).hasSize(1);
 
-        one.storage.durable = true;
-        world.until(() -> files(one, "snapshot-").isEmpty());
-        one.storage.losePower();
-        VirtualMember again = world.restart(one);
+        world.durable = true;
+        VirtualMember durable = world.restart(one);
+        world.until(() -> files(durable, "snapshot-").isEmpty());
+        durable.storage.losePower();
+        VirtualMember again = world.restart(durable);
         awaitSum(again, 5 + entriesAfterSnapshot);
         assertThat(again.machine.restoredVersion).isZero();
     }
 
     @Test
     void skipsAFullSnapshotThatTheMachineHasPassed() {
-        VirtualMember first = world.get(1);
-        first.storage.durable = false;
-        VirtualMember one = world.restart(first);
+        world.durable = false;
+        VirtualMember one = world.restart(world.get(1));
         add(20);
         world.await(one.member.saveSnapshot());
         add(5);
         awaitSum(one, 25);
         one.storage.flushStalled = true;
-        one.storage.durable = true;
+        world.durable = true;
+        VirtualMember durable = world.restart(one);
+        awaitSum(durable, 25);
         world.run(10 * MS);
-        assertThat(files(one, "snapshot-")).hasSize(1);
+        assertThat(files(durable, "snapshot-")).hasSize(1);
 
-        VirtualMember again = world.restart(one);
+        VirtualMember again = world.restart(durable);
         awaitSum(again, 25);
         assertThat(again.machine.restoredVersion).isZero();
         assertThat(again.counter.indexes).isEmpty();

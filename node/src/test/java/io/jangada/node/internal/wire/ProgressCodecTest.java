@@ -16,9 +16,10 @@ class ProgressCodecTest {
     void decodesWhatItEncodes() {
         for (ProgressMessage message :
                 List.of(
-                        new ProgressMessage.Request(3, 9), new ProgressMessage.Unsupported(3, 9),
-                        new ProgressMessage.Report(3, 9, 0, true),
-                                new ProgressMessage.Report(3, 9, Long.MAX_VALUE, false))) {
+                        new ProgressMessage.Request(3, 9),
+                        new ProgressMessage.Report(3, 9, 0, true, ProgressMessage.Activity.IDLE),
+                        new ProgressMessage.Report(
+                                3, 9, Long.MAX_VALUE, false, ProgressMessage.Activity.IDLE))) {
             Frame frame = ProgressCodec.encode(1, message);
             assertThat(ProgressCodec.decode(frame.message(), frame.payloads())).isEqualTo(message);
         }
@@ -37,7 +38,10 @@ class ProgressCodecTest {
 
     @Test
     void rejectsTruncatedReport() {
-        Frame frame = ProgressCodec.encode(1, new ProgressMessage.Report(3, 9, 7, false));
+        Frame frame =
+                ProgressCodec.encode(
+                        1,
+                        new ProgressMessage.Report(3, 9, 7, false, ProgressMessage.Activity.IDLE));
         Payload whole = frame.payloads().getFirst();
         for (int size = 0; size < whole.size(); size++) {
             Payload cut = new Payload(whole.kind(), whole.bytes().slice(0, size));

@@ -105,16 +105,7 @@ class ReleasedBytesTest {
                 new PeerMessage.Progress(new ProgressMessage.Request(5, 7)),
                 frame(new Message.FetchSnapshot(5, 0, 5, 7)),
                 TrafficClass.CONTROL);
-        assertFrame(
-                new PeerMessage.Progress(new ProgressMessage.Unsupported(5, 7)),
-                frame(new Message.SnapshotChunk(5, 0, 5, 7, Sizes.NONE)),
-                TrafficClass.CONTROL);
-        assertFrame(
-                new PeerMessage.Progress(new ProgressMessage.Report(5, 7, 9, true)),
-                frame(
-                        new Message.SnapshotChunk(5, 0, 5, 7, Sizes.of(10)),
-                        payload("20" + longs(9) + "01")),
-                TrafficClass.CONTROL);
+
         assertFrame(
                 new PeerMessage.Progress(
                         new ProgressMessage.Report(5, 7, 9, false, ProgressMessage.Activity.IDLE)),

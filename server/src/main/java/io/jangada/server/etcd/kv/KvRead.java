@@ -18,15 +18,13 @@ import io.jangada.kv.Txn;
 import io.jangada.kv.auth.Caller;
 import io.jangada.server.etcd.rpc.ResponseReservation;
 import io.jangada.server.etcd.rpc.StoreReaders;
-import io.jangada.server.etcd.state.ActiveStore;
 import io.jangada.server.etcd.state.EtcdError;
+import io.jangada.server.etcd.state.ResultBudgets;
 import io.jangada.server.etcd.state.ResultSizeLimits;
-import io.jangada.server.etcd.state.StoreStrategy;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
-import java.util.OptionalLong;
 
 /**
  * One range or read-only transaction, from the store to its response. Single keys are read on the
@@ -75,10 +73,8 @@ final class KvRead {
     }
 
     private void read(boolean mayBlock) {
-        ActiveStore active = responder.executor.replica().activeStore();
-        Store store = active.store();
-        StoreStrategy strategy = active.strategy();
-        ResultBudget budget = strategy.readBudget(sortedKeysMax);
+        Store store = responder.executor.replica().store();
+        ResultBudget budget = ResultBudgets.forRead(sortedKeysMax);
         if (sortsInPasses) {
             budget.sortInPasses();
         }
@@ -90,16 +86,13 @@ final class KvRead {
             case Refusal refusal -> throw EtcdError.of(refusal).exception();
             case Result.Answer incomplete when budget.isExceeded() -> {
                 StoredPairs.release(incomplete);
-                OptionalLong bytesMax = strategy.readBytesMax();
-                if (bytesMax.isPresent()) {
-                    throw tooLarge(bytesMax.getAsLong() + " bytes");
-                }
+
                 if (!budget.isSortLimitExceeded()) {
                     throw KvResponder.messageTooLarge();
                 }
                 allowLargerSort();
             }
-            case Result.Answer result -> respond(result, strategy);
+            case Result.Answer result -> respond(result);
         }
     }
 
@@ -157,7 +150,7 @@ final class KvRead {
         return bytes / ResultSizeLimits.SORT_BYTES_PER_KEY;
     }
 
-    private void respond(Result.Answer result, StoreStrategy strategy) {
+    private void respond(Result.Answer result) {
         call.reportResult(result);
         if (KvResponder.isWhole(result)) {
             if (reservation.reserveOrReadAgain(responder.wholeBytes(result))) {
@@ -166,7 +159,7 @@ final class KvRead {
             }
             return;
         }
-        KvResponder.Streamed response = responder.prepareStreamed(result, strategy);
+        KvResponder.Streamed response = responder.prepareStreamed(result);
         if (reservation.reserveOrReadAgain(response.bytes())) {
             responder.executor.replica().counters().recordResult(result);
             responder.sendStreamed(response.message());

@@ -17,7 +17,6 @@ import io.jangada.server.etcd.rpc.ResponseReservation;
 import io.jangada.server.etcd.rpc.StoreReaders;
 import io.jangada.server.etcd.state.ResultMemory;
 import io.jangada.server.etcd.state.ResultSizeLimits;
-import io.jangada.server.etcd.state.StoreStrategy;
 
 import java.util.concurrent.Executor;
 
@@ -60,7 +59,7 @@ final class KvResponder {
      *
      * @throws StatusRuntimeException if the response is too large for a protobuf message
      */
-    Streamed prepareStreamed(Result.Answer result, StoreStrategy strategy) {
+    Streamed prepareStreamed(Result.Answer result) {
         Runnable release = () -> StoredPairs.release(result);
         try {
             MessageLayout layout = ResultLayout.of(executor.header(result.revision()), result);
@@ -70,16 +69,13 @@ final class KvResponder {
             StreamedMessage message =
                     new StreamedMessage(
                             layout, threadsFor(result), StoreReaders::statusOf, release);
-            if (strategy.reloadsValues()) {
-                message.allowReloading(call.memory());
-            }
+            message.allowReloading(call.memory());
             return new Streamed(
                     message,
-                    strategy.heldBytes(result, executor.memory())
+                    ResultMemory.heapBytes(result)
                             + ResultMemory.scanBytes(result)
                             + readAheadBytes(result, layout.elementBytesMax())
-                            + StreamedMessage.workingBytes(layout, call.isJson())
-                            - strategy.sharedBytes(layout));
+                            + StreamedMessage.workingBytes(layout, call.isJson()));
         } catch (RuntimeException | OutOfMemoryError failure) {
             release.run();
             throw failure;

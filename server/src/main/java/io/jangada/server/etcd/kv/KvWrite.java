@@ -14,8 +14,7 @@ import io.jangada.kv.StoredPairs;
 import io.jangada.server.etcd.rpc.SessionRequest;
 import io.jangada.server.etcd.rpc.StoreReaders;
 import io.jangada.server.etcd.rpc.WriteListener;
-import io.jangada.server.etcd.state.ActiveStore;
-import io.jangada.server.etcd.state.StoreStrategy;
+import io.jangada.server.etcd.state.ResultMemory;
 import io.jangada.server.etcd.state.WriteBudgets;
 
 import org.jspecify.annotations.Nullable;
@@ -35,9 +34,6 @@ final class KvWrite implements WriteListener {
     /** What the request holds for copies that are garbage once the command is applied. */
     private final long spareBytes;
 
-    /** Of the store that built the result, once that is admitted. */
-    private StoreStrategy strategy;
-
     /** The result if it has found no room, and what its response takes once it is loaded. */
     private @Nullable UnloadedResult unloaded;
 
@@ -48,7 +44,6 @@ final class KvWrite implements WriteListener {
         this.call = responder.call;
         this.memory = call.memory();
         this.spareBytes = memory.requestBytes() / 2;
-        this.strategy = responder.executor.replica().activeStore().strategy();
     }
 
     void propose(Command command) {
@@ -68,18 +63,14 @@ final class KvWrite implements WriteListener {
         if (isShort(result)) {
             return result;
         }
-        ActiveStore active = responder.executor.replica().activeStore();
-        Store store = active.store();
-        strategy = active.strategy();
-        long bytes = strategy.heldBytes(result, responder.executor.memory());
+        Store store = responder.executor.replica().store();
+        long bytes = ResultMemory.heapBytes(result);
         if (isCovered(bytes)) {
             return result;
         }
         // A later compaction may have removed the values that the write has replaced.
         boolean reloadable =
-                strategy.reloadsValues()
-                        && KvResponder.isWhole(result)
-                        && store.compactRevision() < result.revision();
+                KvResponder.isWhole(result) && store.compactRevision() < result.revision();
         if (reloadable && !memory.response().tryResize(bytes)) {
             return unload(result, store);
         }
@@ -166,7 +157,7 @@ final class KvWrite implements WriteListener {
     private void stream(Result.Answer result) {
         KvResponder.Streamed response;
         try {
-            response = responder.prepareStreamed(result, strategy);
+            response = responder.prepareStreamed(result);
         } catch (StatusRuntimeException tooLarge) {
             reportWithoutResponse(result);
             return;

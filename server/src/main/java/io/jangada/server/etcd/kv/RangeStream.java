@@ -20,7 +20,6 @@ import io.jangada.server.etcd.rpc.ResponseReservation;
 import io.jangada.server.etcd.rpc.StoreReaders;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.ResultMemory;
-import io.jangada.server.etcd.state.StoreStrategy;
 
 import java.util.List;
 
@@ -108,12 +107,11 @@ final class RangeStream {
     /** Reserves the chunk's memory on this thread, so that it is never held uncounted. */
     private void read() {
         Chunk chunk = readChunk();
-        StoreStrategy strategy = executor.replica().activeStore().strategy();
+
         Result pairs = new Result.RangeResult(revision, chunk.pairs, false, 0);
         MessageLayout layout = layout(chunk);
         long bytes =
-                ResultMemory.heapBytes(pairs, strategy)
-                        + StreamedMessage.workingBytes(layout, call.isJson());
+                ResultMemory.heapBytes(pairs) + StreamedMessage.workingBytes(layout, call.isJson());
         if (reservation.reserveOrReadAgain(bytes)) {
             call.execute(() -> send(chunk, layout));
         }

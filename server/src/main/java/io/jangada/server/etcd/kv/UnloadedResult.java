@@ -7,7 +7,6 @@ import io.jangada.kv.Result;
 import io.jangada.kv.Span;
 import io.jangada.kv.Store;
 import io.jangada.kv.Value;
-import io.jangada.server.etcd.state.DiskStrategy;
 import io.jangada.server.etcd.state.ResultMemory;
 
 import org.jspecify.annotations.Nullable;
@@ -56,8 +55,7 @@ final class UnloadedResult implements AutoCloseable {
     }
 
     long heapBytes() {
-        return ResultMemory.heapBytes(outline, DiskStrategy.INSTANCE)
-                + (long) PIN_BYTES * pins.size();
+        return ResultMemory.heapBytes(outline) + (long) PIN_BYTES * pins.size();
     }
 
     /** Returns null after {@link #close}, or if a value was compacted before it was pinned. */

@@ -109,11 +109,9 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
         Caller user = Objects.requireNonNullElse(caller, Caller.ANONYMOUS);
         if (!executor.guard().isEnabled()) {
             renew(renewal);
-        } else if (executor.replica().activeStore().strategy().readsMayBlock()) {
+        } else {
             // The check reads keys of the lease.
             executor.readers().executor().execute(() -> checkAndRenew(user, renewal));
-        } else {
-            checkAndRenew(user, renewal);
         }
         resumeReading();
     }

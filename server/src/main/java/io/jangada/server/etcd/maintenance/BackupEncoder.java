@@ -6,7 +6,7 @@ import io.jangada.backup.HashingStream;
 import io.jangada.backup.StoreBackupHeader;
 import io.jangada.backup.bbolt.BboltWriter;
 import io.jangada.backup.etcdfile.EtcdSnapshotWriter;
-import io.jangada.database.DurableDatabase;
+import io.jangada.database.Database;
 import io.jangada.database.StoreImage;
 import io.jangada.raft.Bytes;
 import io.jangada.server.etcd.state.EtcdError;
@@ -52,8 +52,8 @@ public record BackupEncoder(
     public EncodedBackup encode(
             BackupFormat choice, long index, StoreImage snapshot, Runnable onProgress) {
         // Read after the snapshot was taken, so it is no lower than the snapshot's format needs.
-        // Version 3 adds nothing to a store, so its backups also restore in 0.5.0 and 0.6.0.
-        int version = Math.min(clusterVersion.getAsInt(), DurableDatabase.ENGINE_CLUSTER_VERSION);
+        // Version 3 adds nothing to a store, so its backups have version 2.
+        int version = Math.min(clusterVersion.getAsInt(), Database.WRITE_ORDER_CLUSTER_VERSION);
         BackupFormat format = choice.at(version);
         if (format == BackupFormat.ETCD && !EtcdSnapshotWriter.canHold(snapshot.auth())) {
             if (choice == BackupFormat.ETCD) {

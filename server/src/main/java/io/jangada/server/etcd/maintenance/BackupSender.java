@@ -17,7 +17,7 @@ import io.jangada.node.ImageOutcome;
 import io.jangada.raft.Bytes;
 import io.jangada.server.etcd.maintenance.BackupEncoder.EncodedBackup;
 import io.jangada.server.etcd.rpc.StoreReaders;
-import io.jangada.server.etcd.state.BackupPolicy;
+import io.jangada.server.etcd.state.BackupDiskLimit;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.ReportedVersions;
 import io.jangada.server.etcd.state.ServerStateMachine.ServerSnapshot;
@@ -34,14 +34,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
-import java.util.function.Supplier;
 
 /**
  * Streams backups to clients. Each backup reads a snapshot taken at its start, while writes
- * continue. It is sent as fast as the client reads, within the store's {@link BackupPolicy}.
+ * continue. It is sent as fast as the client reads, within a {@link BackupDiskLimit}.
  */
 final class BackupSender {
-    /** How often a backup that waits for its client checks the memory or disk that it holds. */
+    /** How often a backup that waits for its client checks the disk space that it holds. */
     private static final Duration RESOURCE_CHECK_INTERVAL = Duration.ofMillis(100);
 
     /** The record that is being sent, and the next, which has shown that the page is full. */
@@ -66,13 +65,13 @@ final class BackupSender {
             IntSupplier backupsMax,
             Duration stallCheckInterval,
             int chunksPerIntervalMin,
-            Supplier<BackupPolicy> policy) {
+            BackupDiskLimit disk) {
         /**
          * Two backups, or one of a store with oversized keys, each read at a MiB a minute or more.
          */
-        static BackupLimits standard(Supplier<BackupPolicy> policy, BooleanSupplier oversizedKeys) {
+        static BackupLimits standard(BackupDiskLimit disk, BooleanSupplier oversizedKeys) {
             return new BackupLimits(
-                    () -> oversizedKeys.getAsBoolean() ? 1 : 2, Duration.ofSeconds(60), 32, policy);
+                    () -> oversizedKeys.getAsBoolean() ? 1 : 2, Duration.ofSeconds(60), 32, disk);
         }
     }
 
@@ -111,7 +110,7 @@ final class BackupSender {
      * already running, makes it run once more. The atomic counter thus ensures that one thread at a
      * time works on it and that no wake-up is lost.
      */
-    private final class BackupTransfer implements BackupPolicy.Transfer {
+    private final class BackupTransfer {
         private final CallContext call;
         private final Reservation records;
         private final BackupFormat choice;
@@ -126,7 +125,6 @@ final class BackupSender {
         /** Frees what the backup holds. This and {@link #overLimit} hold on to the store. */
         private Runnable release = () -> {};
 
-        private BackupPolicy policy = limits.policy.get();
         private BooleanSupplier overLimit = () -> false;
 
         /** What to send; null until the file is ready. The stall check reads it. */
@@ -174,8 +172,7 @@ final class BackupSender {
         }
 
         void onSnapshot(ImageOutcome taken) {
-            policy = limits.policy.get();
-            overLimit = policy.track();
+            overLimit = limits.disk.track();
             outcome = taken;
             wake();
         }
@@ -241,27 +238,13 @@ final class BackupSender {
                         summary =
                                 new BackupLog.Summary(
                                         backup.format(), index, taken.store().revision());
-                        stream = policy.open(backup.streams(), this);
+                        stream = backup.streams().get();
                     }
                 }
                 case ImageOutcome.Taken _, ImageOutcome.None _ ->
                         throw new IllegalStateException(
                                 "expected a snapshot of the store, got " + arrived);
             }
-        }
-
-        @Override
-        public void holdInstead(BackupPolicy limit, Runnable releaseNext) {
-            Runnable previous = release;
-            release = releaseNext;
-            policy = limit;
-            overLimit = limit.track();
-            previous.run();
-        }
-
-        @Override
-        public void warn(String event, String reason) {
-            log.warn(event, reason);
         }
 
         /** Called for each record, so it checks only after a wake-up, as the timer causes them. */
@@ -274,8 +257,8 @@ final class BackupSender {
             }
         }
 
-        @Override
-        public boolean abortIfAbandoned() {
+        /** Ends the backup if it must not go on, and returns whether it has ended. */
+        private boolean abortIfAbandoned() {
             if (ended) {
                 return true;
             }
@@ -285,7 +268,7 @@ final class BackupSender {
             } else if (stalled) {
                 abort(EtcdError.SNAPSHOT_STUCK.exception(), "the client read too slowly");
             } else if (overLimit.getAsBoolean()) {
-                abort(policy.error().exception(), policy.reason());
+                abort(EtcdError.SNAPSHOT_KEEPS_DISK.exception(), BackupDiskLimit.REASON);
             }
             return ended;
         }

@@ -36,7 +36,7 @@ import io.jangada.raft.ServerId;
 import io.jangada.raft.Status;
 import io.jangada.server.etcd.rpc.LocalBackup;
 import io.jangada.server.etcd.rpc.RequestExecutor;
-import io.jangada.server.etcd.state.BackupPolicy;
+import io.jangada.server.etcd.state.BackupDiskLimit;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.ReadinessText;
 import io.jangada.server.etcd.state.Replica;
@@ -49,7 +49,6 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /** etcd's Maintenance service: status, alarms, backups, hashes and leadership transfer. */
 public final class MaintenanceService implements MaintenanceGrpc.AsyncService {
@@ -70,17 +69,13 @@ public final class MaintenanceService implements MaintenanceGrpc.AsyncService {
         this.executor = executor;
         this.replica = executor.replica();
         this.stopAdvisor = stopAdvisor;
-        Supplier<BackupPolicy> policy =
-                () ->
-                        replica.activeStore()
-                                .strategy()
-                                .backupPolicy(replica::store, dataDir, storeDir);
         this.backups =
                 new BackupSender(
                         replica::snapshot,
                         BackupEncoder.of(replica),
                         BackupSender.BackupLimits.standard(
-                                policy, () -> replica.activeStore().hasOversizedKeys()),
+                                BackupDiskLimit.standard(replica::store, storeDir),
+                                () -> replica.store().engine().hasOversizedKeys()),
                         BackupLog.of(replica));
         this.backupFormat = format;
         this.hasher = new StoreHasher(replica::snapshot);

@@ -17,11 +17,6 @@ final class KeyLengthLimit {
     private KeyLengthLimit() {}
 
     /** Returns the error for {@code command}, or null if it may be proposed. */
-    static @Nullable Status check(
-            MemoryBudget budget, Command command, @Nullable StorageEngine engine) {
-        return engine == null ? null : check(budget, command, engine.keyBytesMax());
-    }
-
     static @Nullable Status check(MemoryBudget budget, Command command, int keyBytesMax) {
         if (keyBytesMax == Integer.MAX_VALUE
                 || !(command instanceof Operation operation)

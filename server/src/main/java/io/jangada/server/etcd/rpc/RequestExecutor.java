@@ -31,7 +31,6 @@ import io.jangada.node.ReadOutcome;
 import io.jangada.node.Reason;
 import io.jangada.node.internal.timing.Phase;
 import io.jangada.raft.Bytes;
-import io.jangada.server.etcd.state.ActiveStore;
 import io.jangada.server.etcd.state.AuthTokens;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.RejectedRequest;
@@ -227,7 +226,7 @@ public final class RequestExecutor {
 
     private void submit(Proposal proposal, Caller caller, Command command) {
         Store store = replica.store();
-        Status tooLong = KeyLengthLimit.check(budget, command, store.engine());
+        Status tooLong = KeyLengthLimit.check(budget, command, store.engine().keyBytesMax());
         if (tooLong != null) {
             proposal.refuse(caller, tooLong);
             return;
@@ -236,7 +235,7 @@ public final class RequestExecutor {
         proposal.submit(
                 caller,
                 replica.encode(caller, command),
-                StateDemand.of(command, replica.activeStore(), inSession));
+                StateDemand.of(command, replica.store(), inSession));
     }
 
     /** A check of permissions that gives its verdict on the call's event loop; null permits. */
@@ -247,13 +246,13 @@ public final class RequestExecutor {
     /** Using a lease needs permission for all its keys, which may have to be read from disk. */
     private void checkPermissions(
             Proposal proposal, Caller caller, Command command, Consumer<@Nullable Refusal> next) {
-        ActiveStore active = replica.activeStore();
+
         if (!guard.isEnabled()) {
             next.accept(null);
         } else if (caller.name().isEmpty()) {
             next.accept(Refusal.USER_EMPTY); // Also for a transaction that names no key.
-        } else if (!active.strategy().readsMayBlock() || !usesLease(command)) {
-            next.accept(guard.check(caller, command, active.store()));
+        } else if (!usesLease(command)) {
+            next.accept(guard.check(caller, command, replica.store()));
         } else {
             StoreReaders.<@Nullable Refusal>readThen(
                     proposal.call(),

@@ -16,7 +16,6 @@ import io.jangada.kv.Range;
 import io.jangada.kv.Span;
 import io.jangada.kv.Txn;
 import io.jangada.kv.Value;
-import io.jangada.kv.internal.record.ApiAccess;
 import io.jangada.kv.internal.record.ExternalValue;
 import io.jangada.server.etcd.state.EtcdError;
 
@@ -129,12 +128,12 @@ public final class RequestMapper {
     }
 
     public static Key key(ByteString bytes) {
-        return bytes.isEmpty() ? Key.EMPTY : ApiAccess.get().key(bytes.toByteArray());
+        return bytes.isEmpty() ? Key.EMPTY : Key.wrap(bytes.toByteArray());
     }
 
     /** A put's value is only copied into its log entry, so it needs no array of its own. */
     private static Value view(ByteString bytes) {
-        return bytes.isEmpty() ? Value.EMPTY : ApiAccess.get().value(new ValueInRequest(bytes));
+        return bytes.isEmpty() ? Value.EMPTY : Value.wrap(new ValueInRequest(bytes));
     }
 
     private record ValueInRequest(ByteString bytes) implements ExternalValue {
@@ -155,6 +154,6 @@ public final class RequestMapper {
     }
 
     private static Value value(ByteString bytes) {
-        return bytes.isEmpty() ? Value.EMPTY : ApiAccess.get().value(bytes.toByteArray());
+        return bytes.isEmpty() ? Value.EMPTY : Value.wrap(bytes.toByteArray());
     }
 }

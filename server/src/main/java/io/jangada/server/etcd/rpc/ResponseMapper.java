@@ -14,7 +14,6 @@ import io.jangada.api.mvccpb.Event;
 import io.jangada.api.mvccpb.KeyValue;
 import io.jangada.kv.Key;
 import io.jangada.kv.Result;
-import io.jangada.kv.internal.record.ApiAccess;
 
 /**
  * Converts the store's results to protobuf responses. Keys and values are immutable, so they are
@@ -119,12 +118,12 @@ public final class ResponseMapper {
                 .setCreateRevision(kv.createRevision())
                 .setModRevision(kv.modRevision())
                 .setVersion(kv.version())
-                .setValue(UnsafeByteOperations.unsafeWrap(ApiAccess.get().bytes(kv.value())))
+                .setValue(UnsafeByteOperations.unsafeWrap(kv.value().array()))
                 .setLease(kv.lease())
                 .build();
     }
 
     public static ByteString bytes(Key key) {
-        return UnsafeByteOperations.unsafeWrap(ApiAccess.get().bytes(key));
+        return UnsafeByteOperations.unsafeWrap(key.array());
     }
 }

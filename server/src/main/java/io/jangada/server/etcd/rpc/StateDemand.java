@@ -4,7 +4,7 @@ import io.jangada.frontend.memory.StateMemory.Use;
 import io.jangada.kv.Command;
 import io.jangada.kv.LeaseGrant;
 import io.jangada.kv.Operation;
-import io.jangada.server.etcd.state.ActiveStore;
+import io.jangada.kv.Store;
 import io.jangada.server.etcd.state.StateCosts;
 
 /**
@@ -14,11 +14,9 @@ record StateDemand(Use use, long bytes) {
     static final StateDemand NONE = new StateDemand(Use.SESSIONS, 0);
 
     /** The grant of a lease whose ID is in use adds nothing, and gets its usual error. */
-    static StateDemand of(Command command, ActiveStore active, boolean inSession) {
-        if (command instanceof LeaseGrant grant
-                && active.strategy().leaseBytes() > 0
-                && active.store().lease(grant.id()) == null) {
-            return new StateDemand(Use.LEASES, active.strategy().leaseBytes());
+    static StateDemand of(Command command, Store store, boolean inSession) {
+        if (command instanceof LeaseGrant grant && store.lease(grant.id()) == null) {
+            return new StateDemand(Use.LEASES, StateCosts.LEASE_BYTES);
         }
         return inSession && command instanceof Operation operation
                 ? new StateDemand(Use.RESPONSES, StateCosts.ofResponse(operation))

@@ -2,6 +2,7 @@ package io.jangada.server.etcd.state;
 
 import io.jangada.kv.Store;
 
+import java.nio.file.Path;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -15,30 +16,25 @@ import java.util.function.Supplier;
  * @param freeBytes supplies the free space of the engine's disk
  * @param smallStoreBytes what the snapshot of a smaller store may keep, in the units of the quota
  */
-public record BackupDiskLimit(Supplier<Store> store, LongSupplier freeBytes, long smallStoreBytes)
-        implements BackupPolicy {
-    static BackupDiskLimit standard(Supplier<Store> store, LongSupplier freeBytes) {
-        return new BackupDiskLimit(store, freeBytes, 1L << 30);
+public record BackupDiskLimit(Supplier<Store> store, LongSupplier freeBytes, long smallStoreBytes) {
+    /** What the log says of a backup that has exceeded the limit. */
+    public static final String REASON = "it kept too much compacted history on disk";
+
+    public static BackupDiskLimit standard(Supplier<Store> store, Path storeDir) {
+        return new BackupDiskLimit(store, storeDir.toFile()::getUsableSpace, 1L << 30);
     }
 
-    @Override
+    /** Returns a check of whether a snapshot that is taken now has come to keep too much. */
+    @SuppressWarnings("ReferenceEquality")
     public BooleanSupplier track() {
-        SnapshotRetention retention = new SnapshotRetention(store);
-        long bytesMax = Math.max(smallStoreBytes, store.get().bytes());
+        Store pinned = store.get();
+        long compactedBefore = pinned.compactedBytes();
+        long bytesMax = Math.max(smallStoreBytes, pinned.bytes());
         return () -> {
-            long retained = retention.bytes();
+            long compacted = pinned.compactedBytes() - compactedBefore;
+            long retained = store.get() == pinned ? compacted : compacted + pinned.bytes();
             // A backup that keeps nothing goes on even if the disk is full.
             return retained > bytesMax || (retained > 0 && retained > freeBytes.getAsLong());
         };
-    }
-
-    @Override
-    public EtcdError error() {
-        return EtcdError.SNAPSHOT_KEEPS_DISK;
-    }
-
-    @Override
-    public String reason() {
-        return "it kept too much compacted history on disk";
     }
 }

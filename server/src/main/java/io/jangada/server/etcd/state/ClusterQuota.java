@@ -17,13 +17,9 @@ public final class ClusterQuota {
     /** Stands for no quota. */
     public static final long NONE = Long.MAX_VALUE;
 
-    /** A store below this fraction of its cap is converted long before it can reach the cap. */
-    private static final int QUICK_CONVERSION_DIVISOR = 16;
-
     private final ServerId self;
     private final long configuredBytes;
     private final MemberAttributes attributes;
-    private final Supplier<ActiveStore> active;
 
     private volatile Supplier<Members> members = () -> Members.NONE;
     private volatile Lowest lowest = new Lowest(Members.NONE, Map.of(), NONE, false);
@@ -38,15 +34,10 @@ public final class ClusterQuota {
     /**
      * @param configuredBytes this member's flag; positive
      */
-    public ClusterQuota(
-            ServerId self,
-            long configuredBytes,
-            MemberAttributes attributes,
-            Supplier<ActiveStore> active) {
+    public ClusterQuota(ServerId self, long configuredBytes, MemberAttributes attributes) {
         this.self = self;
         this.configuredBytes = configuredBytes;
         this.attributes = attributes;
-        this.active = active;
     }
 
     /** Connects the node, which can only be started after its state machine exists. */
@@ -66,20 +57,7 @@ public final class ClusterQuota {
             known = new Lowest(configuration, table, bytes, quotas.containsKey(self));
             lowest = known;
         }
-        return known.includesSelf ? known.bytes : Math.min(known.bytes, ownBytes());
-    }
-
-    /** Returns this member's flag, capped by its heap while the store is in memory. */
-    public long ownBytes() {
-        return Math.min(configuredBytes, active.get().strategy().quotaBytesMax());
-    }
-
-    /** Returns what this member should publish now, given that the cluster is at version 2. */
-    public long bytesToPublish() {
-        long own = ownBytes();
-        return active.get().store().bytes() < own / QUICK_CONVERSION_DIVISOR
-                ? configuredBytes
-                : own;
+        return known.includesSelf ? known.bytes : Math.min(known.bytes, configuredBytes);
     }
 
     /** Returns the quotas of the current members that have published one. */

@@ -79,10 +79,6 @@ public enum EtcdError {
     /** Not in etcd, which waits for a slow client. */
     SNAPSHOT_STUCK(
             Status.Code.ABORTED, "snapshot stopped: the client has taken too little for too long"),
-    SNAPSHOT_OUT_OF_MEMORY(
-            Status.Code.ABORTED,
-            "snapshot stopped: it keeps too much compacted history in memory; free disk space on"
-                    + " the member, so that it can spool the snapshot"),
     SNAPSHOT_KEEPS_DISK(
             Status.Code.ABORTED,
             "snapshot stopped: it keeps too much compacted history on the member's disk; save it"
@@ -91,10 +87,6 @@ public enum EtcdError {
             Status.Code.FAILED_PRECONDITION,
             "etcd's snapshot format cannot hold a user or role whose name exceeds 32768 bytes;"
                     + " delete it, or use the backup format jangada"),
-    SNAPSHOT_DISK_FULL(
-            Status.Code.ABORTED,
-            "snapshot stopped: the member's disk is almost full; try again to receive it from"
-                    + " memory"),
     NOT_FOR_LEARNERS(Status.Code.FAILED_PRECONDITION, "rpc not supported for learner"),
     UNHEALTHY(Status.Code.UNAVAILABLE, "unhealthy cluster"),
     CORRUPT(Status.Code.DATA_LOSS, "corrupt cluster"),

@@ -13,16 +13,15 @@ import io.jangada.kv.Store;
 import io.jangada.kv.Txn;
 import io.jangada.kv.auth.AuthCommand;
 import io.jangada.kv.auth.Caller;
-import io.jangada.kv.engine.StorageEngine;
 import io.jangada.node.Clock;
 import io.jangada.node.ImageOutcome;
 import io.jangada.node.Node;
+import io.jangada.node.NodeRuntime;
 import io.jangada.node.Outcome;
 import io.jangada.node.ReadMode;
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.Reason;
 import io.jangada.node.internal.queue.PendingProposal;
-import io.jangada.node.internal.thread.NodeAccess;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Status;
@@ -48,9 +47,8 @@ public final class Replica implements TimerHost {
     /** The cluster version from which the node splits large commands. */
     public static final int SPLIT_COMMANDS_VERSION = 2;
 
-    private final NodeAccess nodeAccess = NodeAccess.get();
-    private final Node<Result> node;
-    private final Supplier<ActiveStore> store;
+    private final NodeRuntime<Result> node;
+    private final Supplier<Store> store;
     private final MemberView memberView;
     private final ReplicaSettings settings;
     private final TimeoutClassifier timeoutClassifier;
@@ -82,8 +80,8 @@ public final class Replica implements TimerHost {
      * @param store supplies the current store, which is replaced when the node restores a snapshot
      */
     public Replica(
-            Node<Result> node,
-            Supplier<ActiveStore> store,
+            NodeRuntime<Result> node,
+            Supplier<Store> store,
             MemberView memberView,
             ReplicaSettings settings,
             TimeoutClassifier timeoutClassifier,
@@ -146,7 +144,7 @@ public final class Replica implements TimerHost {
 
     /** Proposes a batch, none of whose commands may be {@linkplain #isTooLarge too large}. */
     public void submit(List<PendingProposal<Result>> batch) {
-        nodeAccess.submit(node, batch);
+        node.submit(batch);
     }
 
     public boolean isTooLarge(Bytes command) {
@@ -239,16 +237,12 @@ public final class Replica implements TimerHost {
     }
 
     /** Returns the node, for the operations to which this class adds nothing. */
-    public Node<Result> node() {
+    public NodeRuntime<Result> node() {
         return node;
     }
 
     @Override
     public Store store() {
-        return store.get().store();
-    }
-
-    public ActiveStore activeStore() {
         return store.get();
     }
 
@@ -281,7 +275,7 @@ public final class Replica implements TimerHost {
 
     /** Like {@link #status}, for a caller that needs no applied index. */
     public Status publishedStatus() {
-        return nodeAccess.publishedStatus(node);
+        return node.publishedStatus();
     }
 
     /** Returns the leader of the current term, or null if this member knows none. */
@@ -308,10 +302,10 @@ public final class Replica implements TimerHost {
      * disk. A full disk rejects all other writes too.
      */
     public boolean isFull() {
-        StorageEngine engine = store().engine();
+
         return isOverQuota(store(), quotaBytes())
                 || node.isDiskFull()
-                || (engine != null && engine.isDiskFull());
+                || store().engine().isDiskFull();
     }
 
     static boolean isOverQuota(Store store, long quotaBytes) {

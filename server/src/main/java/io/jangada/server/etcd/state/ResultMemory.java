@@ -35,11 +35,11 @@ public final class ResultMemory {
     }
 
     /** Returns the heap that only {@code result} holds. */
-    public static long heapBytes(Result result, StoreStrategy strategy) {
+    public static long heapBytes(Result result) {
         if (result instanceof Result.TxnResult txn) {
             long sum = ANSWER_BYTES;
             for (Result.Answer inner : txn.results()) {
-                sum += heapBytes(inner, strategy);
+                sum += heapBytes(inner);
             }
             return sum;
         }
@@ -51,7 +51,7 @@ public final class ResultMemory {
         if (pairs instanceof StoredPairs stored) {
             return ANSWER_BYTES + stored.heapBytes();
         }
-        return ANSWER_BYTES + strategy.pairBytes(result, pairs.size());
+        return ANSWER_BYTES + ResultBudget.bytesOf(result);
     }
 
     /**

@@ -3,9 +3,9 @@ package io.jangada.server.etcd.state;
 import io.jangada.database.consistency.StoreTrust;
 import io.jangada.node.Clock;
 import io.jangada.node.Node;
+import io.jangada.node.NodeRuntime;
 import io.jangada.node.Readiness;
 import io.jangada.node.Readiness.Cause;
-import io.jangada.node.internal.thread.NodeAccess;
 import io.jangada.raft.Status;
 
 import java.time.Duration;
@@ -32,7 +32,7 @@ public final class ServerReadiness {
             boolean ready,
             long readyNanos) {}
 
-    private final Node<?> node;
+    private final NodeRuntime<?> node;
     private final Supplier<StoreTrust> trust;
     private final SnapshotLoadProgress load;
     private final BooleanSupplier connectedToQuorum;
@@ -43,7 +43,7 @@ public final class ServerReadiness {
     private volatile Observation last;
 
     public ServerReadiness(
-            Node<?> node,
+            NodeRuntime<?> node,
             Supplier<StoreTrust> trust,
             SnapshotLoadProgress load,
             BooleanSupplier connectedToQuorum,
@@ -114,9 +114,7 @@ public final class ServerReadiness {
     /** While the whole cluster cannot commit, its watches are current, and its reads may work. */
     private boolean isAsGoodAsAny(Readiness state) {
         return state.isReady()
-                || (state.cause() == Cause.STALLED
-                        && admitsCalls()
-                        && NodeAccess.get().isStalledWithCluster(node));
+                || (state.cause() == Cause.STALLED && admitsCalls() && node.isStalledWithCluster());
     }
 
     /** Whether this member has been not ready for longer than an ordinary election takes. */

@@ -27,7 +27,6 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 
 /**
  * The server's replicated state machine: the database, the members' published attributes and the
@@ -47,7 +46,6 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
     private final Runnable onCheckerWork;
     private final Runnable onBatchApplied;
     private final List<ApplyListener> listeners;
-    private volatile Runnable beforeRestoreIntoMemory = () -> {};
     private volatile LongSupplier revisionPinnedByWatches = () -> Long.MAX_VALUE;
     private volatile LongSupplier lingerNanos = () -> 0;
     private volatile SnapshotListener snapshotListener = new SnapshotListener() {};
@@ -59,7 +57,7 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
         /** A command of a standby has changed the store, or may have. */
         default void sourceFollowed() {}
 
-        /** The store on disk is about to commit the entries up to {@code index}. */
+        /** The store is about to commit the entries up to {@code index}. */
         default void committing(long index) {}
 
         default void batchApplied(long index) {}
@@ -76,7 +74,7 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
      * run on the apply thread or the snapshot thread.
      */
     public interface SnapshotListener {
-        /** The node has begun to save a snapshot, or a checkpoint if the store is on disk. */
+        /** The node has begun to save a checkpoint. */
         default void snapshotTaken(long revision) {}
 
         /** The node has captured a snapshot to send to a follower. */
@@ -94,7 +92,6 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
 
     private final WriteBudgets budgets;
     private final ResultBudget noResult = ResultBudget.none();
-    private final Supplier<ActiveStore> active;
     private final CompactionProgress compactions = new CompactionProgress();
     private volatile boolean compactionAwaitsWatches;
 
@@ -102,11 +99,10 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
      * @param database a database that is already open
      * @param onCheckerWork runs after {@code checker} has been given a command or a restore
      * @param onBatchApplied runs after each batch of commands is visible in the store, and after
-     *     the store has moved to disk
+     *     the store was replaced
      */
     public ServerStateMachine(
             DurableDatabase database,
-            Supplier<ActiveStore> active,
             WriteBudgets budgets,
             MemberAttributes attributes,
             AuthTokens tokens,
@@ -120,7 +116,7 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
         this.listeners = List.copyOf(listeners);
         this.database = database;
         this.standby = new StandbyMachine(database);
-        this.active = active;
+
         this.budgets = budgets;
         this.attributes = attributes;
         this.tokens = tokens;
@@ -135,7 +131,7 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
     /** From now on, charges the state on the heap to {@code memory} after each batch. */
     public void chargeTo(StateMemory memory, SessionStats sessions) {
         chargeState = memory::refresh;
-        memory.track(Use.LEASES, () -> StateCosts.ofLeases(active.get()));
+        memory.track(Use.LEASES, () -> StateCosts.ofLeases(database.store()));
         memory.track(Use.SESSIONS, () -> StateCosts.ofSessions(sessions));
         memory.track(Use.RESPONSES, sessions::cachedBytes);
         memory.track(Use.USERS, () -> usersBytes);
@@ -202,11 +198,6 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
     }
 
     @Override
-    public boolean isDurable() {
-        return database.isDurable();
-    }
-
-    @Override
     public void saveResult(long index, Bytes result) {
         database.saveResult(index, result);
     }
@@ -228,14 +219,14 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
      */
     @Override
     public Result apply(long index, Bytes command) {
-        StoreStrategy strategy = active.get().strategy();
-        ResultBudget budget = budgets.next(strategy);
+
+        ResultBudget budget = budgets.next();
         Result result = apply(index, command, budget);
         if (budget.isExceeded() && result instanceof Result.Answer incomplete) {
             StoredPairs.release(incomplete);
             return DatabaseResultCodec.withoutResponse(incomplete);
         }
-        budgets.retain(result, strategy);
+        budgets.retain(result);
         return result;
     }
 
@@ -454,18 +445,8 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
 
     @Override
     public Loader restorer(int clusterVersion) {
-        if (clusterVersion < DurableDatabase.ENGINE_CLUSTER_VERSION) {
-            beforeRestoreIntoMemory.run();
-        }
-        return restorer(database.restorer(clusterVersion));
-    }
 
-    /**
-     * Runs {@code action} on the apply thread before each restore that loads the store onto the
-     * heap.
-     */
-    public void beforeRestoreIntoMemory(Runnable action) {
-        beforeRestoreIntoMemory = action;
+        return restorer(database.restorer(clusterVersion));
     }
 
     public void setSnapshotListener(SnapshotListener listener) {

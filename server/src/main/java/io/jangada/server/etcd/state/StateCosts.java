@@ -4,6 +4,7 @@ import io.jangada.kv.DeleteRange;
 import io.jangada.kv.Operation;
 import io.jangada.kv.Put;
 import io.jangada.kv.Range;
+import io.jangada.kv.Store;
 import io.jangada.kv.Txn;
 import io.jangada.kv.auth.AuthCommand;
 import io.jangada.kv.auth.AuthStore;
@@ -42,8 +43,8 @@ public final class StateCosts {
 
     private StateCosts() {}
 
-    static long ofLeases(ActiveStore active) {
-        return active.strategy().leaseBytes() * active.store().leaseCount();
+    static long ofLeases(Store store) {
+        return LEASE_BYTES * store.leaseCount();
     }
 
     static long ofSessions(SessionStats table) {

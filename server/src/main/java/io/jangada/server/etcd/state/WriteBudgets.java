@@ -44,13 +44,13 @@ public final class WriteBudgets {
         freeBytes = () -> Math.min(responseBytesMax, source.getAsLong() + overdraft);
     }
 
-    public ResultBudget next(StoreStrategy strategy) {
-        return strategy.writeBudget(freeBytes.getAsLong() - batchBytes);
+    public ResultBudget next() {
+        return ResultBudgets.forWrite(freeBytes.getAsLong() - batchBytes);
     }
 
     /** Counts {@code result} until the batch ends. */
-    public void retain(Result result, StoreStrategy strategy) {
-        batchBytes += ResultMemory.heapBytes(result, strategy);
+    public void retain(Result result) {
+        batchBytes += ResultMemory.heapBytes(result);
     }
 
     public boolean isBatchFull() {

@@ -13,8 +13,8 @@ import io.jangada.client.Activity;
 import io.jangada.client.Client;
 import io.jangada.client.Operation;
 import io.jangada.client.Range;
+import io.jangada.client.TestCommands;
 import io.jangada.client.Watch;
-import io.jangada.client.cli.CommandRunner;
 import io.jangada.client.cli.text.CommandConsole;
 import io.jangada.server.support.TestMember;
 import io.jangada.testing.Await;
@@ -184,7 +184,7 @@ final class TopTest {
     private static Output run(String line) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         int status =
-                CommandRunner.run(
+                TestCommands.run(
                         List.of((line + " --once --command-timeout=1m").split(" ", -1)),
                         Map.of(),
                         new CommandConsole(InputStream.nullInputStream(), out, out));

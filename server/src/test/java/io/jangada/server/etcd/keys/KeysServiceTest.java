@@ -13,7 +13,7 @@ import io.jangada.api.jangadapb.KeysGrpc;
 import io.jangada.client.Client;
 import io.jangada.client.KeyLevel;
 import io.jangada.client.KeyUsage;
-import io.jangada.client.cli.CommandRunner;
+import io.jangada.client.TestCommands;
 import io.jangada.client.cli.text.CommandConsole;
 import io.jangada.server.support.RealEtcd;
 import io.jangada.server.support.TestMember;
@@ -39,7 +39,7 @@ final class KeysServiceTest {
     private static String run(String endpoint, String line) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         int status =
-                CommandRunner.run(
+                TestCommands.run(
                         List.of(
                                 (line + " --command-timeout=1m --endpoints=" + endpoint)
                                         .split(" ", -1)),

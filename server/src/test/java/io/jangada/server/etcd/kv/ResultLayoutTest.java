@@ -60,7 +60,9 @@ final class ResultLayoutTest {
 
     private static Store filled(boolean onDisk) {
         Store store =
-                onDisk ? Store.open(new MemoryEngineDirectory().create(), 1 << 20) : new Store();
+                onDisk
+                        ? Store.open(new MemoryEngineDirectory().create(), 1 << 20)
+                        : Store.inMemory();
         Result _ = store.apply(new LeaseGrant(LEASE, 100), Long.MAX_VALUE);
         Random random = new Random(1);
         for (int i = 0; i < 200; i++) {

@@ -25,25 +25,16 @@ import io.jangada.node.Reason;
 import io.jangada.raft.Bytes;
 import io.jangada.server.etcd.state.BackupDiskLimit;
 import io.jangada.server.etcd.state.ServerStateMachine;
-import io.jangada.server.legacy.BackupMemoryLimit;
-import io.jangada.server.legacy.BackupSpool;
 import io.jangada.server.support.FakeCallContext;
 import io.jangada.testing.Await;
 import io.netty.channel.embedded.EmbeddedChannel;
 
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-import java.io.IOException;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,12 +58,7 @@ class BackupSenderTest {
             new DurableDatabase(new MemoryEngineDirectory(), 1 << 20);
     private final AtomicInteger openSnapshots = new AtomicInteger();
 
-    @TempDir private Path folder;
-
-    /** With no free space, which is the default here, backups are sent from the snapshot. */
     private final AtomicLong freeBytes = new AtomicLong();
-
-    private long memoryBytesMax = Long.MAX_VALUE;
     private long smallStoreBytes = Long.MAX_VALUE;
 
     @BeforeEach
@@ -84,13 +70,6 @@ class BackupSenderTest {
 
     private void apply(Command command) {
         database.apply(1, Commands.encode(command, Long.MAX_VALUE));
-    }
-
-    private void moveToEngine() {
-        database.clusterVersionRaised(ClusterVersion.LATEST);
-        while (!database.isDurable()) {
-            boolean _ = database.maintain();
-        }
     }
 
     private void collectGarbage() {
@@ -131,37 +110,13 @@ class BackupSenderTest {
             Consumer<Consumer<ImageOutcome>> snapshots,
             int backupsMax,
             Duration stallCheckInterval) {
-        BackupMemoryLimit memory =
-                new BackupMemoryLimit(
-                        database::store, memoryBytesMax, new BackupSpool(folder, freeBytes::get));
         BackupDiskLimit disk =
                 new BackupDiskLimit(database::store, freeBytes::get, smallStoreBytes);
         return new BackupSender(
                 snapshots,
                 new BackupEncoder(7, 1, () -> ClusterVersion.LATEST, () -> false),
-                new BackupSender.BackupLimits(
-                        () -> backupsMax,
-                        stallCheckInterval,
-                        2,
-                        () -> database.store().isOnDisk() ? disk : memory),
+                new BackupSender.BackupLimits(() -> backupsMax, stallCheckInterval, 2, disk),
                 LOG);
-    }
-
-    /** The number of this process's open files in the spool directory, with or without a name. */
-    private long openSpoolFiles() throws IOException {
-        String directory = folder.toRealPath().toString();
-        long open = 0;
-        try (DirectoryStream<Path> descriptors =
-                Files.newDirectoryStream(Path.of("/proc/self/fd"))) {
-            for (Path descriptor : descriptors) {
-                try {
-                    open += Files.readSymbolicLink(descriptor).startsWith(directory) ? 1 : 0;
-                } catch (NoSuchFileException _) {
-                    // Another thread has closed it.
-                }
-            }
-        }
-        return open;
     }
 
     /** Reads only as many responses as the test allows. */
@@ -251,7 +206,7 @@ class BackupSenderTest {
     @ParameterizedTest
     @EnumSource(names = {"ETCD", "JANGADA"})
     void chargesTheRecordThatItWaitsIn(BackupFormat format) {
-        moveToEngine();
+
         FakeCallContext call = new FakeCallContext();
         FakeClient client = new FakeClient();
         client.allowed = 2;
@@ -280,48 +235,27 @@ class BackupSenderTest {
 
     @ParameterizedTest
     @EnumSource(names = {"ETCD", "JANGADA"})
-    void spoolingReleasesTheSnapshotAndChangesNoMessage(BackupFormat format) throws Exception {
+    void compactionDuringABackupChangesNoMessage(BackupFormat format) throws Exception {
+        overwriteAndCompact();
         FakeClient direct = send(backups(LONG), format, 1_000);
         assertThat(direct.awaitStatus()).isEqualTo(Status.OK);
 
         freeBytes.set(Long.MAX_VALUE);
-        memoryBytesMax = 3_000_000;
+
         FakeClient slow = send(backups(LONG), format, 1);
         Await.until(() -> slow.received == 1);
-        assertThat(openSnapshots).hasValue(0);
-        assertThat(openSpoolFiles()).isOne();
-        assertThat(folder).as("what a crash would leave").isEmptyDirectory();
-        overwriteAndCompact();
-        slow.allow(1_000);
-        assertThat(slow.awaitStatus()).isEqualTo(Status.OK);
-        assertThat(slow.responses).isEqualTo(direct.responses);
-        assertThat(openSpoolFiles()).isZero();
-    }
 
-    @ParameterizedTest
-    @EnumSource(names = {"ETCD", "JANGADA"})
-    void engineGivesTheSameBackupWithoutSpoolOrMemoryLimit(BackupFormat format) throws Exception {
-        overwriteAndCompact();
-        FakeClient fromHeap = send(backups(LONG), format, 1_000);
-        assertThat(fromHeap.awaitStatus()).isEqualTo(Status.OK);
-
-        moveToEngine();
-        freeBytes.set(Long.MAX_VALUE);
-        memoryBytesMax = 1;
-        FakeClient slow = send(backups(LONG), format, 1);
-        Await.until(() -> slow.received == 1);
-        assertThat(openSpoolFiles()).isZero();
         overwriteAndCompact();
         collectGarbage();
         slow.allow(1_000);
         assertThat(slow.awaitStatus()).isEqualTo(Status.OK);
-        assertThat(slow.responses).isEqualTo(fromHeap.responses);
+        assertThat(slow.responses).isEqualTo(direct.responses);
         assertThat(openSnapshots).hasValue(0);
     }
 
     @Test
     void abortsBackupThatKeepsMoreHistoryOnDiskThanTheStoreHas() {
-        moveToEngine();
+
         freeBytes.set(Long.MAX_VALUE);
         smallStoreBytes = 1;
         FakeClient client = send(backups(LONG), 1);
@@ -336,7 +270,7 @@ class BackupSenderTest {
 
     @Test
     void backsUpEngineOnFullDiskUntilHistoryIsCompacted() {
-        moveToEngine();
+
         FakeClient client = send(backups(LONG), 1);
         Await.until(() -> client.received == 1);
         overwriteAndCompact();
@@ -344,43 +278,7 @@ class BackupSenderTest {
     }
 
     @Test
-    void freesSpoolWhenClientCancels() throws Exception {
-        freeBytes.set(Long.MAX_VALUE);
-        BackupSender backups = backups(callback -> callback.accept(takeSnapshot()), 1, LONG);
-        FakeClient client = send(backups, 1);
-        Await.until(() -> client.received == 1);
-        client.cancel();
-        Await.until(() -> send(backups, 1_000).awaitStatus().isOk());
-        assertThat(openSpoolFiles()).isZero();
-    }
-
-    @Test
-    void givesUpSpoolWhenTheDiskFills() throws Exception {
-        freeBytes.set(Long.MAX_VALUE);
-        FakeClient client = send(backups(LONG), 1);
-        Await.until(() -> client.received == 1);
-        freeBytes.set(100 << 20);
-        assertThat(client.awaitStatus().getDescription()).contains("disk is almost full");
-        assertThat(openSpoolFiles()).isZero();
-    }
-
-    @Test
-    void abortsUnspooledBackupThatKeepsTooMuchCompactedHistory() {
-        memoryBytesMax = 5_000_000;
-        FakeClient client = send(backups(LONG), 1);
-        Await.until(() -> client.received == 1);
-        overwriteAndCompact();
-        client.allow(1);
-        Await.until(() -> client.received == 2);
-        overwriteAndCompact();
-        assertThat(client.awaitStatus().getDescription())
-                .contains("keeps too much compacted history in memory");
-        assertThat(openSnapshots).hasValue(0);
-    }
-
-    @Test
-    void abortsUnspooledBackupThatKeepsAReplacedStore() {
-        memoryBytesMax = 3_000_000;
+    void abortsBackupThatKeepsAReplacedStoreOnAFullDisk() {
         FakeClient client = send(backups(LONG), 1);
         Await.until(() -> client.received == 1);
         Loader restorer = database.restorer();
@@ -390,13 +288,7 @@ class BackupSenderTest {
             }
         }
         restorer.end();
-        assertThat(client.awaitStatus().getDescription()).contains("in memory");
-    }
-
-    @Test
-    void backsUpStoreThatExceedsTheMemoryLimitByItself() {
-        memoryBytesMax = 1;
-        assertThat(send(backups(LONG), 1_000).awaitStatus()).isEqualTo(Status.OK);
+        assertThat(client.awaitStatus().getDescription()).contains("on the member's disk");
     }
 
     @Test
@@ -463,7 +355,9 @@ class BackupSenderTest {
     @Test
     void allowsOneBackupWhileTheStoreHasOversizedKeys() {
         AtomicBoolean oversized = new AtomicBoolean();
-        var limits = BackupSender.BackupLimits.standard(Assertions::fail, oversized::get);
+        var limits =
+                BackupSender.BackupLimits.standard(
+                        new BackupDiskLimit(database::store, freeBytes::get, 0), oversized::get);
         assertThat(limits.backupsMax().getAsInt()).isEqualTo(2);
         oversized.set(true);
         assertThat(limits.backupsMax().getAsInt()).isOne();
@@ -511,14 +405,14 @@ class BackupSenderTest {
     }
 
     @Test
-    void hashIsTheSameOnTheHeapAndOnTheEngine() {
+    void hashIgnoresWhetherGarbageIsCollected() {
         StoreHasher hasher = new StoreHasher(callback -> callback.accept(takeSnapshot()));
         overwriteAndCompact();
-        FakeClient onHeap = hash(hasher, Runnable::run);
-        moveToEngine();
-        assertThat(hash(hasher, Runnable::run).responses).hasSize(1).isEqualTo(onHeap.responses);
+        FakeClient before = hash(hasher, Runnable::run);
+        collectGarbage();
+        assertThat(hash(hasher, Runnable::run).responses).hasSize(1).isEqualTo(before.responses);
         fill();
-        assertThat(hash(hasher, Runnable::run).responses).isNotEqualTo(onHeap.responses);
+        assertThat(hash(hasher, Runnable::run).responses).isNotEqualTo(before.responses);
     }
 
     @Test
@@ -540,7 +434,7 @@ class BackupSenderTest {
 
     @Test
     void failedEngineSendsBackupAndHashToAnotherMember() {
-        moveToEngine();
+
         collectGarbage();
         database.close();
         StoreHasher hasher = new StoreHasher(callback -> callback.accept(takeSnapshot()));

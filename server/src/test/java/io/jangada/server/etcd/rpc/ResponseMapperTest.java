@@ -2,8 +2,9 @@ package io.jangada.server.etcd.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.kv.Key;
 import io.jangada.kv.KeyValue;
-import io.jangada.kv.internal.record.ApiAccess;
+import io.jangada.kv.Value;
 
 import org.junit.jupiter.api.Test;
 
@@ -12,10 +13,10 @@ final class ResponseMapperTest {
     @Test
     void responseSharesTheBytesOfItsPair() {
         byte[] bytes = {1};
-        ApiAccess access = ApiAccess.get();
+
         var response =
                 ResponseMapper.keyValue(
-                        new KeyValue(access.key(bytes), 1, 1, 1, access.value(bytes), 0));
+                        new KeyValue(Key.wrap(bytes), 1, 1, 1, Value.wrap(bytes), 0));
 
         bytes[0] = 2;
 

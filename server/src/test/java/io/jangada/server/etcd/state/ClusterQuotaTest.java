@@ -2,16 +2,9 @@ package io.jangada.server.etcd.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.kv.Key;
-import io.jangada.kv.Put;
-import io.jangada.kv.Result;
-import io.jangada.kv.Store;
-import io.jangada.kv.Value;
-import io.jangada.kv.engine.MemoryEngineDirectory;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
-import io.jangada.server.member.StoreSelector;
 
 import org.junit.jupiter.api.Test;
 
@@ -22,15 +15,11 @@ final class ClusterQuotaTest {
     private static final ServerId A = new ServerId(1);
     private static final ServerId B = new ServerId(2);
     private static final ServerId C = new ServerId(3);
-    private static final long HEAP_BYTES = 100_000;
     private static final long CONFIGURED = 900_000;
 
     private final MemberAttributes attributes = new MemberAttributes(Map.of());
-    private Store store = new Store();
     private Members members = Members.of(A, B).withLearner(C);
-    private final ClusterQuota quota =
-            new ClusterQuota(
-                    A, CONFIGURED, attributes, new StoreSelector(() -> store, () -> HEAP_BYTES));
+    private final ClusterQuota quota = new ClusterQuota(A, CONFIGURED, attributes);
 
     ClusterQuotaTest() {
         quota.readMembersFrom(() -> members);
@@ -41,20 +30,6 @@ final class ClusterQuotaTest {
         assertThat(PublishAttributes.matches(command)).isTrue();
         assertThat(AuthTokens.isLoginEntry(command) || RejectedRequest.matches(command)).isFalse();
         attributes.publish(PublishAttributes.decode(command));
-    }
-
-    private void moveToDisk() {
-        MemoryEngineDirectory directory = new MemoryEngineDirectory();
-        assertThat(directory.open()).isNull();
-        store = Store.open(directory.create(), 1 << 20);
-    }
-
-    @Test
-    void heapCapsTheQuotaOnlyWhileTheStoreIsInMemory() {
-        publish(A, 0);
-        assertThat(quota.effectiveBytes()).isEqualTo(40_000);
-        moveToDisk();
-        assertThat(quota.effectiveBytes()).isEqualTo(CONFIGURED);
     }
 
     @Test
@@ -68,16 +43,6 @@ final class ClusterQuotaTest {
         assertThat(quota.effectiveBytes()).isEqualTo(600_000);
         members = members.without(C);
         assertThat(quota.effectiveBytes()).isEqualTo(CONFIGURED);
-    }
-
-    @Test
-    void memberThatStillConvertsALargeStorePublishesItsCap() {
-        assertThat(quota.bytesToPublish()).isEqualTo(CONFIGURED);
-        Result _ = store.apply(Put.of(Key.of("k"), Value.of("v".repeat(5000))), CONFIGURED);
-        assertThat(quota.bytesToPublish()).isEqualTo(40_000);
-        moveToDisk();
-        Result _ = store.apply(Put.of(Key.of("k"), Value.of("v".repeat(90_000))), CONFIGURED);
-        assertThat(quota.bytesToPublish()).isEqualTo(CONFIGURED);
     }
 
     @Test

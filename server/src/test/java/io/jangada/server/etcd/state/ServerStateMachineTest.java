@@ -16,7 +16,6 @@ import io.jangada.node.DurableStateMachine.Position;
 import io.jangada.node.Image;
 import io.jangada.raft.ServerId;
 import io.jangada.rocksdb.RocksDbDirectory;
-import io.jangada.server.member.StoreSelector;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,7 +44,6 @@ final class ServerStateMachineTest {
     private static ServerStateMachine machine(DurableDatabase database, long alarmIndex) {
         return new ServerStateMachine(
                 database,
-                new StoreSelector(database::store, () -> 1L << 30),
                 new WriteBudgets(64 << 20),
                 new MemberAttributes(Map.of()),
                 new AuthTokens(database::auth, null, Duration.ofMinutes(1)),

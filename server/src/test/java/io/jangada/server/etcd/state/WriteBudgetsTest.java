@@ -16,11 +16,8 @@ import io.jangada.kv.StoredPairs;
 import io.jangada.kv.Txn;
 import io.jangada.kv.Value;
 import io.jangada.kv.engine.MemoryEngineDirectory;
-import io.jangada.server.member.StoreSelector;
 
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.List;
 import java.util.stream.IntStream;
@@ -31,9 +28,8 @@ final class WriteBudgetsTest {
     private static final Range SORTED =
             ALL.sort(new Range.Sort(Range.Order.DESCENDING, Range.Target.MOD));
 
-    private static Store filled(boolean onDisk, int keys, int valueBytes) {
-        Store store =
-                onDisk ? Store.open(new MemoryEngineDirectory().create(), 1 << 20) : new Store();
+    private static Store filled(int keys, int valueBytes) {
+        Store store = Store.open(new MemoryEngineDirectory().create(), 1 << 20);
         Value value = Value.of("v".repeat(valueBytes));
         for (int i = 0; i < keys; i++) {
             Result _ = store.apply(Put.of(Key.of("k" + i), value), Long.MAX_VALUE);
@@ -47,24 +43,23 @@ final class WriteBudgetsTest {
         return !budget.isExceeded();
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void resultsOfOneBatchShareTheFreeMemory(boolean onDisk) {
-        Store store = filled(onDisk, 1_200, 0);
-        long free = 1_300 * (onDisk ? ResultSizeLimits.SORT_BYTES_PER_KEY : 8);
-        StoreStrategy strategy = new StoreSelector(() -> store, () -> 0).get().strategy();
+    @Test
+    void resultsOfOneBatchShareTheFreeMemory() {
+        Store store = filled(1_200, 0);
+        long free = 1_300 * ResultSizeLimits.SORT_BYTES_PER_KEY;
+
         WriteBudgets budgets = new WriteBudgets(free);
-        assertThat(fits(store, SORTED.limit(1_199), budgets.next(strategy))).isTrue();
-        budgets.retain(store.range(ALL), strategy);
-        assertThat(fits(store, SORTED.limit(1_199), budgets.next(strategy))).isFalse();
+        assertThat(fits(store, SORTED.limit(1_199), budgets.next())).isTrue();
+        budgets.retain(store.range(ALL));
+        assertThat(fits(store, SORTED.limit(1_199), budgets.next())).isFalse();
         budgets.endBatch();
-        assertThat(fits(store, SORTED.limit(1_199), budgets.next(strategy))).isTrue();
+        assertThat(fits(store, SORTED.limit(1_199), budgets.next())).isTrue();
     }
 
     @Test
     void memberWithoutFreeMemoryLoadsEveryResultThatASessionCaches() {
-        Store store = filled(true, DatabaseResultCodec.PAIRS_MAX, 110);
-        ResultBudget budget = new WriteBudgets(0).next(DiskStrategy.INSTANCE);
+        Store store = filled(DatabaseResultCodec.PAIRS_MAX, 110);
+        ResultBudget budget = new WriteBudgets(0).next();
         Result result = store.range(ALL, budget);
 
         assertThat(budget.isExceeded()).isFalse();
@@ -74,8 +69,8 @@ final class WriteBudgetsTest {
 
     @Test
     void rangesAndDeletedPairsNeedNoFreeMemory() {
-        Store store = filled(true, 1_500, 0);
-        ResultBudget budget = new WriteBudgets(0).next(DiskStrategy.INSTANCE);
+        Store store = filled(1_500, 0);
+        ResultBudget budget = new WriteBudgets(0).next();
         Txn txn =
                 new Txn(
                         List.of(),
@@ -84,15 +79,13 @@ final class WriteBudgetsTest {
         Result result = store.apply(txn, Long.MAX_VALUE, budget);
 
         assertThat(budget.isExceeded()).isFalse();
-        assertThat(ResultMemory.heapBytes(result, DiskStrategy.INSTANCE)).isLessThan(3_000);
-        assertThat(result).isEqualTo(filled(false, 1_500, 0).apply(txn, Long.MAX_VALUE));
+        assertThat(ResultMemory.heapBytes(result)).isLessThan(3_000);
+        assertThat(result).isEqualTo(filled(1_500, 0).apply(txn, Long.MAX_VALUE));
     }
 
     @Test
     void sessionJudgesAStoredResultWithoutReadingIt() {
-        Result result =
-                filled(true, 4, 100_000)
-                        .range(ALL, new WriteBudgets(0).next(DiskStrategy.INSTANCE));
+        Result result = filled(4, 100_000).range(ALL, new WriteBudgets(0).next());
         StoredPairs.release(result); // A read would now throw.
 
         assertThat(ResultMemory.hasStoredPairs(result)).isTrue();
@@ -101,25 +94,25 @@ final class WriteBudgetsTest {
 
     @Test
     void previousValuesOfPutsNeedNoFreeMemory() {
-        ResultBudget budget = new WriteBudgets(0).next(DiskStrategy.INSTANCE);
-        Result result = filled(true, 6, 1 << 20).apply(overwrite(0, 6), Long.MAX_VALUE, budget);
+        ResultBudget budget = new WriteBudgets(0).next();
+        Result result = filled(6, 1 << 20).apply(overwrite(0, 6), Long.MAX_VALUE, budget);
 
         assertThat(budget.isExceeded()).isFalse();
-        assertThat(ResultMemory.heapBytes(result, DiskStrategy.INSTANCE)).isLessThan(4_000);
+        assertThat(ResultMemory.heapBytes(result)).isLessThan(4_000);
         assertThat(ResultMemory.hasStoredPairs(result)).isTrue();
         Result loaded = ResultMemory.load((Result.Answer) result);
         StoredPairs.release(result); // A read would now throw.
         assertThat(DatabaseResultCodec.INSTANCE.isCacheable(result)).isFalse();
-        Result expected = filled(false, 6, 1 << 20).apply(overwrite(0, 6), Long.MAX_VALUE);
+        Result expected = filled(6, 1 << 20).apply(overwrite(0, 6), Long.MAX_VALUE);
         assertThat(loaded.equals(expected)).isTrue();
     }
 
     @Test
     void loadedResultsFillTheBatch() {
-        Result result = filled(true, 2, 1 << 20).range(ALL);
+        Result result = filled(2, 1 << 20).range(ALL);
         WriteBudgets budgets = new WriteBudgets(4 << 20);
 
-        budgets.retain(result, DiskStrategy.INSTANCE);
+        budgets.retain(result);
         assertThat(budgets.isBatchFull()).isTrue();
         budgets.endBatch();
         assertThat(budgets.isBatchFull()).isFalse();

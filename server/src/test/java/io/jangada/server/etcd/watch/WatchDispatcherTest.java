@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /** The watch dispatcher without watchers, and after it is closed. */
 final class WatchDispatcherTest {
-    private volatile Store store = new Store();
+    private volatile Store store = Store.inMemory();
 
     /** The stores that the watch thread has read. */
     private final BlockingQueue<Store> storesRead = new LinkedBlockingQueue<>();
@@ -39,7 +39,7 @@ final class WatchDispatcherTest {
                 new WatchDispatcher(this::store, () -> 0, TestHttpServer.newAccount())) {
             dispatcher.onBatchApplied();
             assertThat(storesRead.poll(30, TimeUnit.SECONDS)).isSameAs(store);
-            store = new Store();
+            store = Store.inMemory();
             dispatcher.onBatchApplied();
             Store read;
             do {
@@ -58,7 +58,7 @@ final class WatchDispatcherTest {
             dispatcher.watches().add(new Watcher(Span.ALL, 2, new IgnoringListener()));
             awaitWatched(dispatcher);
             WeakReference<Store> old = new WeakReference<>(store);
-            store = new Store();
+            store = Store.inMemory();
             dispatcher.onBatchApplied();
             long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
             while (!old.refersTo(null)) {

@@ -56,7 +56,8 @@ final class WatchSenderTest {
 
     private final ScheduledExecutorService loop = Executors.newSingleThreadScheduledExecutor();
     private MemoryAccount memory = new MemoryAccount(32 << 20, "get more", () -> 0);
-    private final WatchDispatcher dispatcher = new WatchDispatcher(Store::new, () -> 0, memory);
+    private final WatchDispatcher dispatcher =
+            new WatchDispatcher(Store::inMemory, () -> 0, memory);
 
     @AfterEach
     void stop() {
@@ -98,7 +99,7 @@ final class WatchSenderTest {
         watches.add(new Watcher(Span.ALL, store.revision() + 1, listener));
         store.apply(DeleteRange.of(Span.ALL), Long.MAX_VALUE);
         while (watches.doWork()) {}
-        current[0] = new Store();
+        current[0] = Store.inMemory();
         assertThat(watches.doWork()).isFalse();
         return large.getFirst();
     }
@@ -293,11 +294,11 @@ final class WatchSenderTest {
     @Test
     void twoGibibytesNeedFragments() throws Exception {
         Client client = new Client(Integer.MAX_VALUE);
-        client.queue(deleteLarge(new Store(), 2050));
+        client.queue(deleteLarge(Store.inMemory(), 2050));
         assertThat(await(client.cancelled)).contains("2 GiB", "fragment");
 
         try (LargeWatchResponse fragmented =
-                new LargeWatchResponse(deleteLarge(new Store(), 2050), head(), 3 << 20)) {
+                new LargeWatchResponse(deleteLarge(Store.inMemory(), 2050), head(), 3 << 20)) {
             long bytes = 0;
             LargeWatchResponse.Part part;
             do {

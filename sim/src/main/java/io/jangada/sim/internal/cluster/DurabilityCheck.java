@@ -212,7 +212,7 @@ public final class DurabilityCheck {
                 && mayHaveDownloaded(raft, snapshot)) {
             downloaded = true;
             String checkpoint = "checkpoint-" + CrashPointInjector.name(snapshot);
-            if (startedEmpty && host.isShipped() && host.disk.has(checkpoint)) {
+            if (startedEmpty && host.disk.has(checkpoint)) {
                 world.count(IMPORTED); // Only the machine has this state, so I29 applies.
             } else {
                 fullSnapshotIndex = Math.max(fullSnapshotIndex, snapshot.lastIncludedIndex());
@@ -245,16 +245,10 @@ public final class DurabilityCheck {
         backupsRequested++;
     }
 
-    void onSnapshot(long at, boolean durable) {
-        if (!durable) {
-            fullSnapshotIndex = Math.max(fullSnapshotIndex, at);
-        } else if (backupsRequested == 0) {
+    void onSnapshot(long at) {
+        if (backupsRequested == 0) {
             report("I30", "took a snapshot at entry %d, but no backup was requested", at);
         }
-    }
-
-    boolean isBackupRequested() {
-        return backupsRequested > 0;
     }
 
     void onSnapshotForFollower(long at) {

@@ -45,11 +45,6 @@ public final class DurableHost<R> implements MachineStorage.Host {
         this.storage = storage.apply(this);
     }
 
-    /** The saved seeds of the legacy profile depend on downloads into files. */
-    boolean allowsImport() {
-        return host.isShipped();
-    }
-
     public StoreDamage damage() {
         return damage;
     }
@@ -61,11 +56,6 @@ public final class DurableHost<R> implements MachineStorage.Host {
 
     public DurabilityCheck check() {
         return check;
-    }
-
-    @Override
-    public boolean isShipped() {
-        return world.shipped;
     }
 
     @Override

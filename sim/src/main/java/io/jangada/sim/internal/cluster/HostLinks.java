@@ -79,7 +79,7 @@ final class HostLinks implements Extension {
     private void fail(SimHost<?> one, SimHost<?> other) {
         if (connected[one.number][other.number]) {
             setConnected(one, other, false);
-            world.find(BootHandshakes.class).orElseThrow().disconnect(one, other);
+            world.handshakes().disconnect(one, other);
             world.network().dropInFlight(one, other);
             reportLost(one, other);
             reportLost(other, one);

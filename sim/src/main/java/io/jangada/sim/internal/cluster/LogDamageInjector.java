@@ -43,9 +43,7 @@ public final class LogDamageInjector<R> implements Extension {
 
     @Override
     public void begin() {
-        if (world.find(BootHandshakes.class).isEmpty()) {
-            connect();
-        }
+
         // A change could remove the member that has the last intact copy.
         if (!world.setup().changes() && world.hosts().size() > 1) {
             world.repeatDuringFaults(choice, intervalMaxNanos, this::damageSomeHosts);
@@ -74,18 +72,6 @@ public final class LogDamageInjector<R> implements Extension {
     @Override
     public void onStarted(SimHost<?> host, Member<?> member) {
         member.setScrubPolicy(scrubPolicy);
-    }
-
-    /** A transport connects without a frame to send, and a suspect member sends none. */
-    private void connect() {
-        for (SimHost<R> from : world.hosts()) {
-            for (SimHost<R> to : world.hosts()) {
-                if (from.number != to.number && world.network().isOpen(from.number, to.number)) {
-                    world.onConnected(from, to);
-                }
-            }
-        }
-        world.after(world.heartbeat(), this::connect);
     }
 
     private void damageSomeHosts() {

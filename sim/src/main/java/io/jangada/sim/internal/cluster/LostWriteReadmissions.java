@@ -26,8 +26,8 @@ final class LostWriteReadmissions implements Extension {
         this.choice = world.choice("lost writes");
     }
 
-    private BootHandshakes handshakes() {
-        return world.find(BootHandshakes.class).orElseThrow();
+    private Handshakes handshakes() {
+        return world.handshakes();
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.jangada.sim.internal.cluster;
 
-import io.jangada.node.ClusterVersion;
 import io.jangada.node.DurableStateMachine;
 import io.jangada.node.Image;
 import io.jangada.node.Loader;
@@ -114,9 +113,6 @@ final class MonitoredDurableMachine<R> extends MonitoredStateMachine<R>
     @Override
     void onCommand(long index) {
         check.onCommand(index, state());
-        if (clusterVersion() > ClusterVersion.INITIAL && !machine.isDurable()) {
-            check.count(DurableCase.COMMAND_WHILE_MOVING_TO_DISK);
-        }
     }
 
     @Override
@@ -137,11 +133,6 @@ final class MonitoredDurableMachine<R> extends MonitoredStateMachine<R>
 
     @Override
     public void applied(long index) {
-        if (restored != null) { // The machine is not durable yet, so there was no commit.
-            check.onRestored(restored.index(), index, restored.seekable());
-            resume(index, restored.state());
-            restored = null;
-        }
         check.onApplied(index);
         super.applied(index);
     }
@@ -153,15 +144,7 @@ final class MonitoredDurableMachine<R> extends MonitoredStateMachine<R>
 
     @Override
     public boolean maintain() {
-        boolean wasDurable = machine.isDurable();
-        if (!wasDurable && clusterVersion() > ClusterVersion.INITIAL) {
-            host.crashPoint(DurableCase.CRASHED_WHILE_MOVING_TO_DISK);
-        }
-        boolean more = machine.maintain();
-        if (!wasDurable && machine.isDurable()) {
-            check.count(DurableCase.MOVED_TO_DISK);
-        }
-        return more;
+        return machine.maintain();
     }
 
     @Override
@@ -177,21 +160,14 @@ final class MonitoredDurableMachine<R> extends MonitoredStateMachine<R>
     }
 
     @Override
-    public boolean isDurable() {
-        return machine.isDurable();
-    }
-
-    @Override
     public long snapshotBytes() {
         return machine.snapshotBytes();
     }
 
     @Override
     public @Nullable Image snapshot() {
-        check.onSnapshot(appliedIndex(), machine.isDurable());
-        Purpose purpose =
-                machine.isDurable() || check.isBackupRequested() ? Purpose.BACKUP : Purpose.SAVE;
-        return withHeader(capture(purpose, machine::snapshot));
+        check.onSnapshot(appliedIndex());
+        return withHeader(capture(Purpose.BACKUP, machine::snapshot));
     }
 
     @Override
@@ -215,7 +191,7 @@ final class MonitoredDurableMachine<R> extends MonitoredStateMachine<R>
 
     @Override
     public boolean canImport(int clusterVersion) {
-        return host.allowsImport() && machine.canImport(clusterVersion);
+        return machine.canImport(clusterVersion);
     }
 
     @Override

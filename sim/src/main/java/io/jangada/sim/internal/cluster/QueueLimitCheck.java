@@ -11,11 +11,8 @@ import org.jspecify.annotations.Nullable;
  * Checks a member's queue depths and buffer sizes against their limits (I22). A single item that is
  * larger than its limit is accepted into an empty queue. One message or batch can exceed a limit
  * that is checked before it is added.
- *
- * @param versionMayRise whether the heartbeat rounds of a version raise may exceed the limit on
- *     reads
  */
-record QueueLimitCheck(Config config, Limits limits, int machines, boolean versionMayRise) {
+record QueueLimitCheck(Config config, Limits limits, int machines) {
     /** The bytes of a log record beyond its payload: header, checksum and padding. */
     private static final long RECORD_OVERHEAD_BYTES = 80;
 
@@ -29,7 +26,7 @@ record QueueLimitCheck(Config config, Limits limits, int machines, boolean versi
 
     /** Returns a description of the first exceeded limit, or null. */
     @Nullable String exceeded(Fill depths) {
-        int readsReserve = versionMayRise ? READS_RESERVE : 0;
+
         return first(
                 over("proposals", depths.proposals(), config.proposalsMax()),
                 depths.proposals() == 1
@@ -38,7 +35,7 @@ record QueueLimitCheck(Config config, Limits limits, int machines, boolean versi
                                 "bytes of proposals",
                                 depths.proposalBytes(),
                                 config.proposalBytesMax()),
-                over("reads", depths.reads(), config.readsMax() + readsReserve),
+                over("reads", depths.reads(), config.readsMax() + READS_RESERVE),
                 over("control frames", depths.controlFrames(), config.framesMax()),
                 over("frames with entries", depths.appendFrames(), config.framesMax()),
                 depths.appendFrames() == 1

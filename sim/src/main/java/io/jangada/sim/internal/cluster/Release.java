@@ -2,27 +2,27 @@ package io.jangada.sim.internal.cluster;
 
 import io.jangada.node.ClusterVersion;
 import io.jangada.node.VersionSupport;
-import io.jangada.sim.world.Profile;
 
-/** What a host runs. */
+/** What a host runs. An upgrade leads to an imagined release with one more cluster version. */
 public enum Release {
-    /** Behaves as 0.4.0: supports only the initial cluster version, and stops at anything newer. */
-    OLD(VersionSupport.UNADVERTISED),
-    /** Supports the latest version, but holds the cluster at the initial one. */
-    HELD(VersionSupport.of("new", ClusterVersion.INITIAL)),
-    /** The default of {@link Profile#LEGACY}, which never raises the cluster version. */
-    BARE(VersionSupport.DEFAULT),
+    /** This release. */
+    CURRENT(ClusterVersion.LATEST, ClusterVersion.LATEST),
+    /** This release, which holds the cluster at the initial version. */
+    CURRENT_HELD(ClusterVersion.LATEST, ClusterVersion.INITIAL),
+    /** The next release, which holds the cluster at the initial version. */
+    NEXT_HELD(ClusterVersion.LATEST + 1, ClusterVersion.INITIAL),
+    /** The next release, which raises the version beyond what this one supports. */
+    NEXT(ClusterVersion.LATEST + 1, ClusterVersion.LATEST + 1);
 
-    NEW(VersionSupport.of("new", ClusterVersion.LATEST));
+    private final int highest;
+    private final int allowed;
 
-    @SuppressWarnings("ImmutableEnumChecker") // A record of a string and numbers.
-    private final VersionSupport support;
-
-    Release(VersionSupport support) {
-        this.support = support;
+    Release(int highest, int allowed) {
+        this.highest = highest;
+        this.allowed = allowed;
     }
 
     VersionSupport support() {
-        return support;
+        return new VersionSupport(name(), ClusterVersion.INITIAL, highest, allowed);
     }
 }

@@ -57,9 +57,7 @@ public final class SickMembers implements Extension {
     }
 
     private boolean isUndisturbed() {
-        return world.faults().isEmpty()
-                && !world.setup().changes()
-                && world.hosts().stream().allMatch(SimHost::isShipped);
+        return world.faults().isEmpty() && !world.setup().changes();
     }
 
     private void awaitNext() {

@@ -14,7 +14,7 @@ import io.jangada.node.Stop;
 import io.jangada.node.Transport;
 import io.jangada.node.boot.BootGuard;
 import io.jangada.node.internal.budget.HostBudget;
-import io.jangada.node.internal.thread.NodeAccess;
+import io.jangada.node.internal.handshake.MembershipView;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Lane;
@@ -109,12 +109,11 @@ public final class SimHost<R> {
     private @Nullable Disk attached;
 
     /** The release of the next process. */
-    public Release release = Release.BARE;
+    public Release release = Release.CURRENT;
 
-    /** Whether its members take the protocol's shortcuts, if their release has them. */
-    public boolean takesShortcuts;
+    private @Nullable MembershipView membership;
 
-    /** The guard of the latest process, if that has one. */
+    /** The guard of the latest process; null before the first. */
     public @Nullable BootGuard bootGuard;
 
     /** What the state machine keeps on disk, or null if it is not durable. */
@@ -156,6 +155,10 @@ public final class SimHost<R> {
                 return choice.between(min, max);
             }
         };
+    }
+
+    MembershipView membership() {
+        return Objects.requireNonNull(membership, "the host has never started");
     }
 
     public boolean isUp() {
@@ -341,12 +344,7 @@ public final class SimHost<R> {
                         : durable.machine();
         machine = watched;
         Config config = world.config(id);
-        queueLimits =
-                new QueueLimitCheck(
-                        config,
-                        world.setup().limits(),
-                        world.setup().members(),
-                        world.clusterVersionMayRise);
+        queueLimits = new QueueLimitCheck(config, world.setup().limits(), world.setup().members());
         agents.clear();
         Member<R> started = assemble(config, recovered, watched);
         member = started;
@@ -364,9 +362,7 @@ public final class SimHost<R> {
         for (Lane lane : LANES) {
             agents.add(started.disk(lane));
         }
-        if (isShipped()) {
-            agents.add(started.catchUpWorker(() -> endSleep(CATCH_UP)));
-        }
+        agents.add(started.catchUpWorker(() -> endSleep(CATCH_UP)));
         for (int agent = 0; agent < agents.size(); agent++) {
             woken[agent] = false;
             wake(agent);
@@ -376,8 +372,8 @@ public final class SimHost<R> {
     }
 
     private Member<R> assemble(Config config, Opening.Recovered storage, StateMachine<R> watched) {
-        Transport transport =
-                new SimTransport(world.handshakes().start(id, storage.identity().incarnation()));
+        membership = world.newMembership(id);
+        Transport transport = new SimTransport();
         Clock time = () -> clock.read(world.now());
         HostBudget budget = shared == null ? null : shared.budget();
         Stop stop = new StopHandler();
@@ -388,38 +384,19 @@ public final class SimHost<R> {
                         () -> wake(SNAPSHOT),
                         lane -> wake(FIRST_LANE + LANES.indexOf(lane)));
         Member.Instruments instruments = WitnessObserver.instruments(world, this);
-        return isShipped()
-                ? NodeAccess.get()
-                        .assemble(
-                                config,
-                                storage,
-                                watched,
-                                transport,
-                                time,
-                                memberRandom,
-                                stop,
-                                wakes,
-                                instruments,
-                                release.support(),
-                                budget)
-                : NodeAccess.get()
-                        .newBareMember(
-                                config,
-                                storage,
-                                watched,
-                                transport,
-                                time,
-                                memberRandom,
-                                stop,
-                                wakes,
-                                instruments,
-                                release.support(),
-                                takesShortcuts && release != Release.OLD,
-                                budget);
-    }
-
-    public boolean isShipped() {
-        return world.shipped && takesShortcuts && release != Release.OLD;
+        return new Member<>(
+                config,
+                storage,
+                world.handshakes().guard(this),
+                watched,
+                transport,
+                time,
+                memberRandom,
+                stop,
+                wakes,
+                instruments,
+                release.support(),
+                budget);
     }
 
     private static long idleNanos(int agent, Config config) {
@@ -519,9 +496,7 @@ public final class SimHost<R> {
     /** As in a real member, every agent sleeps for as long as it says. */
     private boolean turnUnlessAsleep(int agent) {
         Part part = agents.get(agent);
-        if (!isShipped()) {
-            return part.turn();
-        }
+
         long now = clock.read(world.now());
         // A real member's Raft thread wakes the applier when the state machine needs maintenance.
         boolean needed = agent == APPLIER && part.patience(SLEEP_NANOS_MAX) <= IDLE_NANOS;
@@ -727,30 +702,20 @@ public final class SimHost<R> {
 
     /** The member's transport, which sends through the simulated network. */
     private final class SimTransport implements Transport {
-        private final HandshakeSimulation.Endpoint endpoint;
-
-        SimTransport(HandshakeSimulation.Endpoint endpoint) {
-            this.endpoint = endpoint;
-        }
 
         @Override
         public void members(Members committed, long index, Members latest) {
-            endpoint.members(committed, index, latest);
+            membership().updateMembers(committed, index, latest);
         }
 
         @Override
         public void committed(long index, boolean settled) {
-            endpoint.handshake.updateCommitted(index, settled);
+            membership().updateCommitted(index, settled);
         }
 
         @Override
         public void leader(@Nullable ServerId leader) {
-            endpoint.handshake.updateLeader(leader);
-        }
-
-        @Override
-        public @Nullable BootGuard bootGuard() {
-            return bootGuard;
+            membership().updateLeader(leader);
         }
 
         @Override
@@ -765,10 +730,7 @@ public final class SimHost<R> {
 
         @Override
         public boolean isUnreachable(ServerId peer) {
-            return shared != null
-                    && !world.find(BootHandshakes.class)
-                            .orElseThrow()
-                            .isOpen(SimHost.this, world.host(peer));
+            return shared != null && !world.handshakes().isOpen(SimHost.this, world.host(peer));
         }
 
         @Override

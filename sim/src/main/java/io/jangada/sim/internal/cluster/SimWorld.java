@@ -2,6 +2,7 @@ package io.jangada.sim.internal.cluster;
 
 import io.jangada.node.Config;
 import io.jangada.node.Frame;
+import io.jangada.node.internal.handshake.MembershipView;
 import io.jangada.node.storage.Opening;
 import io.jangada.raft.HardState;
 import io.jangada.raft.Input;
@@ -14,7 +15,6 @@ import io.jangada.sim.chance.KeyedRandom;
 import io.jangada.sim.check.InvariantOracle;
 import io.jangada.sim.world.Coverage;
 import io.jangada.sim.world.HealingGoal;
-import io.jangada.sim.world.Profile;
 import io.jangada.sim.world.Setup;
 import io.jangada.sim.world.Trouble;
 import io.jangada.sim.world.Witness;
@@ -43,7 +43,7 @@ public final class SimWorld<R> {
     private final InvariantOracle oracle;
     private final SimNetwork network;
     private final CodecRoundTrip codec;
-    private final HandshakeSimulation handshakes;
+    private final Handshakes handshakes;
     private final BitRotInjector bitRot;
     private final LostResults lostResults = new LostResults();
     private final Members members;
@@ -61,13 +61,8 @@ public final class SimWorld<R> {
     public @Nullable Consumer<String> traceSink;
     public Witness witness = Witness.NONE;
 
-    /** Whether the members are assembled as real ones are; see {@link Profile}. */
-    public boolean shipped;
-
     /** The groups with which this cluster shares its machines, or null if it has its own. */
     @Nullable HostedGroups hosted;
-
-    public boolean clusterVersionMayRise;
 
     final List<Extension> extensions = new ArrayList<>();
     private @Nullable ServerId preferred;
@@ -90,7 +85,7 @@ public final class SimWorld<R> {
         this.network = new SimNetwork(this);
         this.codec = new CodecRoundTrip(seed, oracle);
         add(new StartupCheck(this));
-        this.handshakes = new HandshakeSimulation(this, members);
+        this.handshakes = new Handshakes(this);
         this.recoveryCheck = new CrashRecoveryCheck(this);
         this.bitRot = new BitRotInjector(choice("damage"), coverage);
         for (int i = 0; i < setup.members(); i++) {
@@ -290,7 +285,13 @@ public final class SimWorld<R> {
         return network;
     }
 
-    public HandshakeSimulation handshakes() {
+    /** Returns what a new process of {@code id} knows of the cluster. */
+    MembershipView newMembership(ServerId id) {
+        return new MembershipView(
+                id, members.all().stream().filter(peer -> !peer.equals(id)).toList());
+    }
+
+    public Handshakes handshakes() {
         return handshakes;
     }
 

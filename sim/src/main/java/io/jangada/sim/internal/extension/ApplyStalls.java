@@ -151,10 +151,7 @@ public final class ApplyStalls<R> implements Extension {
     }
 
     private void requireAfter(int timeouts, BooleanSupplier holds, String rule, String violation) {
-        boolean undisturbed =
-                world.faults().isEmpty()
-                        && !world.setup().changes()
-                        && world.hosts().stream().allMatch(host -> host.takesShortcuts);
+        boolean undisturbed = world.faults().isEmpty() && !world.setup().changes();
         after(
                 timeouts,
                 () -> {

@@ -61,7 +61,7 @@ final class ClusterVersionCheck implements Extension {
         this.committed = world.founders();
         this.running = new Release[world.hosts().size()];
         this.allowedUntil = new long[running.length];
-        Arrays.fill(running, Release.OLD);
+        Arrays.fill(running, Release.CURRENT_HELD);
         Arrays.fill(allowedUntil, Long.MIN_VALUE);
     }
 
@@ -77,7 +77,7 @@ final class ClusterVersionCheck implements Extension {
 
     @Override
     public void onCrash(SimHost<?> host) {
-        if (running[host.number] == Release.NEW) {
+        if (running[host.number] == Release.NEXT) {
             allowedUntil[host.number] = world.now();
         }
     }
@@ -103,7 +103,7 @@ final class ClusterVersionCheck implements Extension {
     private void checkAllows(SimHost<?> leader, ServerId member) {
         SimHost<?> host = world.host(member);
         long attemptStart = world.now() - ELECTION_TIMEOUTS_PER_ATTEMPT * world.electionTimeout();
-        boolean allows = host.isUp() && running[host.number] == Release.NEW;
+        boolean allows = host.isUp() && running[host.number] == Release.NEXT;
         boolean absent =
                 leader.bootGuard != null
                         && leader.bootGuard.founding().absentFounders().contains(member);
@@ -165,7 +165,7 @@ final class ClusterVersionCheck implements Extension {
     }
 
     private boolean hasAllowedLatest(int host) {
-        return running[host] == Release.NEW || allowedUntil[host] != Long.MIN_VALUE;
+        return running[host] == Release.NEXT || allowedUntil[host] != Long.MIN_VALUE;
     }
 
     private static int snapshotFormat(Payload chunk) {
@@ -174,7 +174,7 @@ final class ClusterVersionCheck implements Extension {
 
     void onHelloAccepted(SimHost<?> from, SimHost<?> to) {
         Member<?> callee = to.member();
-        if (running[from.number] == Release.OLD
+        if (running[from.number] == Release.CURRENT_HELD
                 && callee != null
                 && callee.status().lastApplied() >= raisedAt) {
             report("V2", "%s accepted the old release of %s after the raise", to.id, from.id);
@@ -189,7 +189,7 @@ final class ClusterVersionCheck implements Extension {
             return;
         }
         long applied = member.status().lastApplied();
-        if (applied >= raisedAt && running[host.number] == Release.OLD) {
+        if (applied >= raisedAt && running[host.number] == Release.CURRENT_HELD) {
             report(
                     "V2",
                     "the old release of %s applied entry %s, past the raise",

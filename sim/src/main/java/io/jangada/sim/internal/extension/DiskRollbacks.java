@@ -12,9 +12,9 @@ import io.jangada.node.storage.Recovery;
 import io.jangada.raft.Message;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.disk.SimDisk;
-import io.jangada.sim.internal.cluster.BootHandshakes;
 import io.jangada.sim.internal.cluster.DiskFaultModel;
 import io.jangada.sim.internal.cluster.Extension;
+import io.jangada.sim.internal.cluster.Handshakes;
 import io.jangada.sim.internal.cluster.SimHost;
 import io.jangada.sim.internal.cluster.SimWorld;
 import io.jangada.sim.world.Trouble;
@@ -59,13 +59,13 @@ public final class DiskRollbacks implements Extension {
 
     private final SimWorld<?> world;
     private final Choice choice;
-    private final BootHandshakes handshakes;
+    private final Handshakes handshakes;
     private @Nullable Victim victim;
     private @Nullable SecondCopy replaced;
 
     public DiskRollbacks(SimWorld<?> world) {
         this.world = world;
-        this.handshakes = world.find(BootHandshakes.class).orElseThrow();
+        this.handshakes = world.handshakes();
         this.choice = handshakes.injectFaults();
         handshakes.allowRefusalOf(this::awaitsReadmission);
     }

@@ -9,8 +9,8 @@ import io.jangada.raft.Members;
 import io.jangada.raft.Message;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.disk.SimDisk;
-import io.jangada.sim.internal.cluster.BootHandshakes;
 import io.jangada.sim.internal.cluster.Extension;
+import io.jangada.sim.internal.cluster.Handshakes;
 import io.jangada.sim.internal.cluster.SimHost;
 import io.jangada.sim.internal.cluster.SimWorld;
 
@@ -52,7 +52,7 @@ public final class FoundingAccidents implements Extension {
     public FoundingAccidents(SimWorld<?> world) {
         this.world = world;
         this.choice = world.choice("founding");
-        if (world.setup().voters() >= VOTERS_MIN && world.shipped) {
+        if (world.setup().voters() >= VOTERS_MIN) {
             founders.addAll(world.hosts().subList(0, world.setup().voters()));
             Collections.rotate(founders, choice.below(founders.size()));
             // Every host starts once. The late founder must answer no hello before begin stops it.
@@ -230,7 +230,7 @@ public final class FoundingAccidents implements Extension {
         }
     }
 
-    private BootHandshakes handshakes() {
-        return world.find(BootHandshakes.class).orElseThrow();
+    private Handshakes handshakes() {
+        return world.handshakes();
     }
 }

@@ -10,7 +10,6 @@ import io.jangada.raft.Standing;
 import io.jangada.raft.Status;
 import io.jangada.sim.internal.cluster.CoreStep;
 import io.jangada.sim.internal.cluster.Extension;
-import io.jangada.sim.internal.cluster.Release;
 import io.jangada.sim.internal.cluster.SimHost;
 import io.jangada.sim.internal.cluster.SimWorld;
 
@@ -27,8 +26,6 @@ public final class ProgressCheck implements Extension {
 
     /** What is known of one host. */
     private static final class Observed {
-        /** Whether it has ever run without these rules; its peers may still believe that. */
-        boolean exempt;
 
         /** The highest of all its processes, because a report may outlive its sender. */
         long appliedIndex;
@@ -58,7 +55,7 @@ public final class ProgressCheck implements Extension {
     @Override
     public void onStarted(SimHost<?> host, Member<?> member) {
         Observed seen = observed.get(host.number);
-        seen.exempt |= !host.takesShortcuts || host.release == Release.OLD;
+
         seen.commits.clear();
         seen.members = member.members();
         seen.stalledTicks = 0;
@@ -68,9 +65,7 @@ public final class ProgressCheck implements Extension {
     @Override
     public void onStep(SimHost<?> host, CoreStep step) {
         Observed seen = observed.get(host.number);
-        if (seen.exempt) {
-            return;
-        }
+
         Input input = step.input();
         Status status = step.raft().status();
         observe(host, seen, status, input);
@@ -136,9 +131,7 @@ public final class ProgressCheck implements Extension {
     private void requireApplied(String rule, SimHost<?> leader, String action, ServerId id) {
         ArrayDeque<Long> commits = observed.get(leader.number).commits;
         Observed target = observed.get((int) id.value() - 1);
-        if (!target.exempt
-                && commits.size() == COMMIT_SAMPLES
-                && target.appliedIndex < commits.getFirst()) {
+        if (commits.size() == COMMIT_SAMPLES && target.appliedIndex < commits.getFirst()) {
             world.report(
                     rule,
                     "%s %s %s, which had applied index %d when %d was long committed"
@@ -155,7 +148,6 @@ public final class ProgressCheck implements Extension {
     public void onSendAttempt(SimHost<?> from, Frame frame) {
         Observed seen = observed.get(from.number);
         if (frame.message() instanceof Message.PreVote
-                && !seen.exempt
                 && seen.behind
                 && seen.tickNanos - seen.leaderKnownAtNanos < 2 * timeoutNanos) {
             world.report(

@@ -48,12 +48,9 @@ public final class ReadinessCheck implements Extension, HealingGoal {
 
     @Override
     public void onStarted(SimHost<?> host, Member<?> member) {
-        lives.remove(host.number);
-        if (host.isShipped()) {
-            lives.put(
-                    host.number,
-                    new Life(world.oracle().committed(), choice.happens(ASKS_FOR_LOCAL_STATE)));
-        }
+        lives.put(
+                host.number,
+                new Life(world.oracle().committed(), choice.happens(ASKS_FOR_LOCAL_STATE)));
     }
 
     @Override

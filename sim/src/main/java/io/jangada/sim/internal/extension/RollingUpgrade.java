@@ -1,10 +1,6 @@
 package io.jangada.sim.internal.extension;
 
 import io.jangada.node.Frame;
-import io.jangada.node.Member;
-import io.jangada.node.VersionHandshake;
-import io.jangada.node.VersionSupport;
-import io.jangada.node.storage.Opening;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.cluster.Extension;
 import io.jangada.sim.internal.cluster.Release;
@@ -16,8 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * An operator who upgrades the hosts one by one during the fault phase, and the handshake in which
- * they advertise their versions. {@link ClusterVersionCheck} judges the outcome.
+ * An operator who upgrades the hosts one by one during the fault phase. {@link ClusterVersionCheck}
+ * judges the outcome.
  *
  * <p>All hosts start with the old release. Some get the new one with a hold first, and some go back
  * to the old one. In half of the runs, an upgraded host stops in order to go back just before the
@@ -38,9 +34,6 @@ public final class RollingUpgrade implements Extension {
     private final ClusterVersionCheck check;
     private final boolean stalled;
 
-    /** Whether the current process of one host has had its hello accepted by that of another. */
-    private final boolean[][] connected;
-
     /** A stalled upgrade has reached all hosts but one, and goes no further. */
     public RollingUpgrade(SimWorld<?> world, boolean stalled) {
         this.world = world;
@@ -48,12 +41,11 @@ public final class RollingUpgrade implements Extension {
         this.choice = world.choice("upgrade");
         this.check = new ClusterVersionCheck(world);
         world.add(check);
-        int hosts = world.hosts().size();
-        world.hosts().forEach(host -> host.release = stalled ? Release.NEW : Release.OLD);
+
+        world.hosts().forEach(host -> host.release = stalled ? Release.NEXT : Release.CURRENT_HELD);
         if (stalled) {
-            world.hosts().get(choice.below(world.setup().voters())).release = Release.OLD;
+            world.hosts().get(choice.below(world.setup().voters())).release = Release.CURRENT_HELD;
         }
-        this.connected = new boolean[hosts][hosts];
     }
 
     /** Schedules the operator's steps. */
@@ -70,7 +62,7 @@ public final class RollingUpgrade implements Extension {
             world.at(at, () -> execute(step));
             at += step.overlapsNext() ? choice.between(1, 6 * world.electionTimeout()) : interval;
         }
-        SimHost<?> late = world.hosts().get(choice.below(connected.length));
+        SimHost<?> late = world.hosts().get(choice.below(world.hosts().size()));
         world.at((long) (TOO_LATE_SHARE * length), () -> goBackTooLate(late));
     }
 
@@ -82,22 +74,25 @@ public final class RollingUpgrade implements Extension {
             SimHost<?> host = waiting.remove(choice.below(waiting.size()));
             boolean last = waiting.isEmpty();
             if (choice.happens(0.4)) {
-                steps.add(restart(host, last || choice.happens(0.5) ? Release.HELD : Release.NEW));
+                steps.add(
+                        restart(
+                                host,
+                                last || choice.happens(0.5) ? Release.NEXT_HELD : Release.NEXT));
                 if (choice.happens(0.6)) {
-                    steps.add(restart(host, Release.OLD));
+                    steps.add(restart(host, Release.CURRENT_HELD));
                 }
             }
             if (last && !upgraded.isEmpty() && choice.happens(0.5)) {
                 steps.add(
                         new Step(
                                 upgraded.getFirst(),
-                                Release.OLD,
+                                Release.CURRENT_HELD,
                                 10 * world.electionTimeout(),
                                 true));
-                steps.add(restart(host, Release.NEW));
-                steps.add(restart(upgraded.getFirst(), Release.NEW));
+                steps.add(restart(host, Release.NEXT));
+                steps.add(restart(upgraded.getFirst(), Release.NEXT));
             } else {
-                steps.add(restart(host, Release.NEW));
+                steps.add(restart(host, Release.NEXT));
             }
             upgraded.add(host);
         }
@@ -109,10 +104,10 @@ public final class RollingUpgrade implements Extension {
     }
 
     private void execute(Step step) {
-        if (step.release() != Release.NEW && check.isRaiseProposed()) {
+        if (step.release() != Release.NEXT && check.isRaiseProposed()) {
             return;
         }
-        if (step.release() == Release.OLD) {
+        if (step.release() == Release.CURRENT_HELD) {
             world.count("member went back to the old release");
         }
         install(step);
@@ -120,7 +115,7 @@ public final class RollingUpgrade implements Extension {
 
     private void goBackTooLate(SimHost<?> host) {
         if (check.isRaiseProposed()) {
-            install(restart(host, Release.OLD));
+            install(restart(host, Release.CURRENT_HELD));
         }
     }
 
@@ -131,22 +126,14 @@ public final class RollingUpgrade implements Extension {
     }
 
     @Override
-    public void onRecovered(SimHost<?> host, Opening.Recovered recovered) {
-        for (int other = 0; other < connected.length; other++) {
-            connected[host.number][other] = false;
-            connected[other][host.number] = false;
-        }
-    }
-
-    @Override
     public void onConnected(SimHost<?> from, SimHost<?> to) {
-        connect(from, to);
+        check.onHelloAccepted(from, to);
     }
 
     @Override
     public boolean onSend(SimHost<?> from, SimHost<?> to, Frame frame) {
         check.checkFormat(from, to.id, frame);
-        return connect(from, to);
+        return true;
     }
 
     /**
@@ -156,35 +143,13 @@ public final class RollingUpgrade implements Extension {
     @Override
     public boolean acceptStop(SimHost<?> host, String reason) {
         boolean tooOld =
-                host.release == Release.OLD
+                host.release == Release.CURRENT_HELD
                         && check.isRaiseProposed()
                         && reason.contains("too old");
         if (tooOld) {
             world.count("old release stopped at the raised version");
-            host.release = Release.NEW;
+            host.release = Release.NEXT;
         }
         return tooOld;
-    }
-
-    /** Sends the hello of {@code from} if that is due, and returns whether a frame may follow. */
-    private boolean connect(SimHost<?> from, SimHost<?> host) {
-        Member<?> caller = from.member();
-        Member<?> callee = host.member();
-        if (connected[from.number][host.number]) {
-            return true;
-        }
-        if (caller == null || callee == null || !world.network().isOpen(from.number, host.number)) {
-            return false;
-        }
-        VersionSupport support = caller.receiver().versionSupport();
-        int applied = caller.clusterVersion();
-        if (VersionHandshake.check(host.id, callee.receiver(), from.id, support, applied) != null) {
-            world.count("hello refused for its version");
-            return false;
-        }
-        check.onHelloAccepted(from, host);
-        callee.receiver().advertised(from.id, support);
-        connected[from.number][host.number] = true;
-        return true;
     }
 }

@@ -5,7 +5,7 @@ import io.jangada.node.boot.Ruling;
 import io.jangada.raft.Members;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.disk.SimDisk;
-import io.jangada.sim.internal.cluster.BootHandshakes;
+import io.jangada.sim.internal.cluster.Handshakes;
 import io.jangada.sim.internal.cluster.SimHost;
 import io.jangada.sim.internal.cluster.SimWorld;
 
@@ -17,10 +17,10 @@ import java.util.List;
  */
 final class SecondFoundings {
     private final SimWorld<?> world;
-    private final BootHandshakes handshakes;
+    private final Handshakes handshakes;
     private final Choice choice;
 
-    SecondFoundings(SimWorld<?> world, BootHandshakes handshakes) {
+    SecondFoundings(SimWorld<?> world, Handshakes handshakes) {
         this.world = world;
         this.handshakes = handshakes;
         this.choice = world.choice("second foundings");

@@ -155,9 +155,7 @@ final class ConsistencyHost implements CheckHost {
     private StoreImage snapshot(long index) {
         verdictCheck.onSnapshot(index, StoreContents.of(database), load.injector.hasStruck());
         alarmCheck.onRequestHashed(index);
-        if (!database.isDurable()) {
-            reporter.count(ConsistencyCase.HASHED_ON_HEAP);
-        }
+
         StoreImage snapshot = database.snapshot();
         hashing = true;
         pinnedChecks.add(index);
@@ -245,7 +243,7 @@ final class ConsistencyHost implements CheckHost {
             return false;
         }
         // The member would restore its own full snapshot, which may hold the same difference.
-        if (!database.isDurable()
+        if (!database.hasStoredState()
                 || process.files().stream().anyMatch(ConsistencyHost::isFullSnapshot)) {
             reporter.count(ConsistencyCase.REBUILD_POSTPONED);
             return false;

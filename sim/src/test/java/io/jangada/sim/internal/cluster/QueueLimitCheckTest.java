@@ -19,8 +19,7 @@ final class QueueLimitCheckTest {
     private static final ServerId SELF = new ServerId(1);
     private static final Config CONFIG =
             Config.of(SELF, Members.of(SELF, new ServerId(2)), Settings.of(100, 1000));
-    private static final QueueLimitCheck BOUNDS =
-            new QueueLimitCheck(CONFIG, Limits.DEFAULT, 2, false);
+    private static final QueueLimitCheck BOUNDS = new QueueLimitCheck(CONFIG, Limits.DEFAULT, 2);
 
     /**
      * Returns queue depths in which the component at position {@code changed} has {@code value},

@@ -466,7 +466,11 @@ public final class ModelDriver {
             // The most permissive response, so that the model needs no progress messages.
             var report =
                     new ProgressMessage.Report(
-                            request.term(), request.sequence(), Long.MAX_VALUE, false);
+                            request.term(),
+                            request.sequence(),
+                            Long.MAX_VALUE,
+                            false,
+                            ProgressMessage.Activity.UNKNOWN);
             followUps.add(new ProtocolInput.Received(to, new PeerMessage.Progress(report)));
         } else if (message instanceof Message.AppendEntries append
                 && isUnreadable(append.entries())) {

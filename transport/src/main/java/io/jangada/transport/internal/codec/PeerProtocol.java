@@ -17,8 +17,8 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class PeerProtocol {
     /**
-     * The version of the batch format, and of the hello until the cluster version rises; see {@code
-     * HelloVersions}. The cluster version, not this number, says which commands may be used.
+     * The version of the batch format and of the hello. The cluster version, not this number, says
+     * which commands may be used.
      */
     public static final int PROTOCOL_VERSION = 2;
 

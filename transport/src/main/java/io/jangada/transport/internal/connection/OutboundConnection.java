@@ -3,7 +3,10 @@ package io.jangada.transport.internal.connection;
 import io.grpc.Status;
 import io.jangada.node.Frame;
 import io.jangada.node.Transport.Receiver;
-import io.jangada.node.boot.Ruling;
+import io.jangada.node.internal.handshake.Handshake;
+import io.jangada.node.internal.handshake.HandshakeErrors;
+import io.jangada.node.internal.handshake.HelloRefusal;
+import io.jangada.node.internal.log.LogText;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Malformed;
 import io.jangada.raft.ServerId;
@@ -16,11 +19,9 @@ import io.jangada.transport.internal.codec.FrameBatch;
 import io.jangada.transport.internal.codec.Headers;
 import io.jangada.transport.internal.codec.PeerMessages;
 import io.jangada.transport.internal.codec.PeerProtocol;
-import io.jangada.transport.internal.handshake.BootExchange;
-import io.jangada.transport.internal.handshake.FoundingExchange;
-import io.jangada.transport.internal.handshake.HandshakeErrors;
 import io.jangada.transport.internal.handshake.HelloExchange;
 import io.jangada.transport.internal.handshake.RateLimitedLog;
+import io.jangada.transport.internal.handshake.RefusalTrailers;
 import io.jangada.transport.internal.socket.GrpcVersions;
 import io.jangada.transport.internal.socket.HostResolver;
 import io.jangada.transport.internal.socket.OutboundStream;
@@ -63,6 +64,7 @@ public final class OutboundConnection {
     private final ServerId peer;
     private final ConnectionType type;
     private final HelloExchange helloExchange;
+    private final Handshake handshake;
     private final Receiver receiver;
     private final PeerCounters counters;
     private final RateLimitedLog warnings;
@@ -110,6 +112,7 @@ public final class OutboundConnection {
         this.peer = peer;
         this.type = type;
         this.helloExchange = helloExchange;
+        this.handshake = helloExchange.handshake();
         this.receiver = receiver;
         this.counters = counters;
         this.warnings = warnings;
@@ -183,14 +186,6 @@ public final class OutboundConnection {
         }
     }
 
-    /**
-     * Whether the peer refused the last hello, as a peer does that does not know this connection
-     * type.
-     */
-    public boolean isRefused() {
-        return refused;
-    }
-
     /** Whether the peer has accepted the current stream. May be called on any thread. */
     public boolean isOpen() {
         return queue.isOpen();
@@ -225,7 +220,7 @@ public final class OutboundConnection {
      */
     public void reconnectEarly() {
         runOnHandshakeLoop(() -> {
-            boolean urgent = refused || !wasAccepted || helloExchange.founding().hasEmptyLog();
+            boolean urgent = refused || !wasAccepted || handshake.hasEmptyLog();
             if (urgent && attempt == null && reconnect != null && reconnect.cancel(false)) {
                 connect();
             }
@@ -280,7 +275,7 @@ public final class OutboundConnection {
         } catch (RuntimeException e) {
             LOG.log(Level.WARNING, "cannot connect to peer " + peer + " at " + address, e);
             if (type == ConnectionType.CONTROL) {
-                helloExchange.founding().onUnreachable(peer, 0);
+                handshake.onControlFailed(peer, null, false, 0);
             }
             schedule(this::connect, jittered(backoff(limits, consecutiveFailures++)));
             return;
@@ -298,7 +293,7 @@ public final class OutboundConnection {
     }
 
     private boolean isAfterFounderWait(long nanos) {
-        return nanos - createdNanos >= FoundingExchange.FOUNDER_WAIT.toNanos();
+        return nanos - createdNanos >= HelloExchange.FOUNDER_WAIT.toNanos();
     }
 
     private Headers hello() {
@@ -329,7 +324,7 @@ public final class OutboundConnection {
         }
         current.accepted = true;
         refused = false;
-        helloExchange.boots().onAccepted(peer);
+        handshake.onAccepted(peer);
         queue.setBudget(current.stream.budget());
         queue.open(); // before the peer counts as connected
         runOnSocketLoop(this::drain);
@@ -341,7 +336,7 @@ public final class OutboundConnection {
             if (!shared) {
                 measureRoundTrip(current);
             }
-            helloExchange.founding().onAccepted(peer);
+            handshake.onControlOpen(peer);
         }
     }
 
@@ -395,31 +390,20 @@ public final class OutboundConnection {
         if (mayHaveLostFrames) {
             receiver.lost(peer);
         }
-        if (type == ConnectionType.CONTROL) {
-            reportToFoundingGuard(current, status, trailers);
-        }
-        Ruling ruling = BootExchange.rulingOf(trailers);
-        if (ruling != null) {
-            helloExchange.onRuling(peer, current.address, ruling, receiver);
-        }
-        if (refused) {
-            String description = String.valueOf(status.getDescription());
-            boolean removed = trailers.get(HelloExchange.REMOVED_TRAILER) != null;
-            helloExchange.onRefused(peer, current.address, description, removed, receiver);
-        }
+        reportToHandshake(current, RefusalTrailers.decode(status, trailers));
     }
 
-    private void reportToFoundingGuard(Attempt ended, Status status, Headers trailers) {
-        String description = String.valueOf(status.getDescription());
-        if (ended.accepted || isAfterFounderWait(ended.startNanos)) {
-            awaitedByFounder = false;
+    private void reportToHandshake(Attempt ended, @Nullable HelloRefusal refusal) {
+        boolean credible = helloExchange.isCredible(peer, ended.address);
+        if (type == ConnectionType.CONTROL) {
+            if (ended.accepted || isAfterFounderWait(ended.startNanos)) {
+                awaitedByFounder = false;
+            }
+            handshake.onControlFailed(
+                    peer, refusal, credible, host.clock().now() - ended.startNanos);
         }
-        if (!refused) {
-            helloExchange.founding().onUnreachable(peer, host.clock().now() - ended.startNanos);
-        } else if (helloExchange.isCredible(peer, ended.address)) {
-            helloExchange.founding().onRefused(peer, description, trailers);
-        } else {
-            helloExchange.founding().onRefusedByUnlistedPeer(peer, description);
+        if (refusal != null && credible) {
+            handshake.onRefused(peer, refusal);
         }
     }
 
@@ -445,7 +429,7 @@ public final class OutboundConnection {
     public static String describeFailure(Status status, Address address) {
         return HostResolver.isUnknownHost(status)
                 ? HostResolver.describeUnknownHost(address)
-                : RateLimitedLog.sanitize(describe(status));
+                : LogText.sanitize(describe(status));
     }
 
     private void logFailure(Attempt current, Status status) {
@@ -453,7 +437,7 @@ public final class OutboundConnection {
             return; // A lost host ends thousands of streams, just before their elections.
         }
         String reason = describeFailure(status, current.address);
-        String where = helloExchange.wording().id(peer) + " at " + current + ", " + type + ": ";
+        String where = handshake.wording().id(peer) + " at " + current + ", " + type + ": ";
         if (isOutOfMemory(status.getCause())) {
             // gRPC has swallowed the error. Logging it as the cause makes a server stop.
             LOG.log(
@@ -469,7 +453,7 @@ public final class OutboundConnection {
                     reason,
                     "refused by peer "
                             + where
-                            + HandshakeErrors.forRefused(reason, helloExchange.wording()));
+                            + HandshakeErrors.forRefused(reason, handshake.wording()));
         } else if (current.accepted) {
             LOG.log(routineLevel(), "lost the connection to peer " + where + reason);
         } else if (isUntrustedCertificate(status)) {

@@ -3,8 +3,11 @@ package io.jangada.transport.internal.connection;
 import io.grpc.Status;
 import io.jangada.node.Frame;
 import io.jangada.node.Transport.Receiver;
-import io.jangada.node.boot.BootGuard;
 import io.jangada.node.boot.Ruling;
+import io.jangada.node.internal.handshake.HandshakeErrors;
+import io.jangada.node.internal.handshake.Hello;
+import io.jangada.node.internal.handshake.HelloRefusal;
+import io.jangada.node.internal.handshake.InboundConnection;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Malformed;
 import io.jangada.raft.Members;
@@ -18,11 +21,11 @@ import io.jangada.transport.internal.codec.FrameReader;
 import io.jangada.transport.internal.codec.Headers;
 import io.jangada.transport.internal.codec.PeerMessages;
 import io.jangada.transport.internal.codec.PeerProtocol;
-import io.jangada.transport.internal.handshake.BootExchange;
-import io.jangada.transport.internal.handshake.HandshakeErrors;
 import io.jangada.transport.internal.handshake.HelloExchange;
+import io.jangada.transport.internal.handshake.HelloHeader;
 import io.jangada.transport.internal.handshake.PeerDirectory;
 import io.jangada.transport.internal.handshake.RateLimitedLog;
+import io.jangada.transport.internal.handshake.RefusalTrailers;
 import io.jangada.transport.internal.socket.ChunkCounter;
 import io.jangada.transport.internal.socket.InboundStream;
 import io.jangada.transport.internal.socket.StreamHandler;
@@ -112,7 +115,7 @@ public final class PeerService {
             call.close(
                     Status.UNAVAILABLE.withDescription(
                             "the member does not know a configuration yet; try again"));
-        } else if (!peers.handshake().isSettled()) {
+        } else if (!peers.membership().isSettled()) {
             // The caller would conclude from an outdated answer that it is not a member.
             call.close(
                     Status.UNAVAILABLE.withDescription(
@@ -137,11 +140,12 @@ public final class PeerService {
     private StreamListener openAsk(InboundStream call, Headers headers) {
         if (!closed
                 && helloExchange.verify(headers, call.callerCertificate())
-                        instanceof HelloExchange.Accepted hello) {
+                        instanceof HelloExchange.Accepted(var header)) {
             onPeersChanged.run(); // the hello may have advertised new addresses
             call.trust(
                     /* onRaftLoop= */ false); // Behind a proxy, a connection may carry only RPCs.
-            return UnaryRequest.read(call, request -> handleAsk(call, hello.from(), request));
+            return UnaryRequest.read(
+                    call, request -> handleAsk(call, header.hello().from(), request));
         }
         return call.refuse(
                 Status.FAILED_PRECONDITION.withDescription("the caller is not a verified member"));
@@ -195,69 +199,59 @@ public final class PeerService {
             case HelloExchange.Refused refused -> refuse(call, refused);
             case HelloExchange.Accepted accepted -> {
                 onPeersChanged.run(); // the hello may have advertised new addresses
-                onMemberConnected.accept(accepted.from());
-                yield accept(call, accepted, null);
+                onMemberConnected.accept(accepted.header().hello().from());
+                yield accept(call, accepted.header(), null);
             }
             case HelloExchange.Provisional provisional -> {
+                Hello hello = provisional.header().hello();
                 if (!peers.recordUnverified(
-                        provisional.hello().from(),
-                        provisional.urls(),
-                        provisional.memberAtIndexPlusOne())) {
+                        hello.from(), provisional.urls(), hello.belongsAt() + 1)) {
                     yield refuse(
                             call,
-                            new HelloExchange.Refused(
+                            helloExchange.refuse(
                                     "the advertised peer URLs "
                                             + provisional.urls()
                                             + " are invalid, or the caller uses this member's id"));
                 }
                 onPeersChanged.run();
-                yield accept(call, provisional.hello(), provisional);
+                yield accept(call, provisional.header(), provisional);
             }
         };
     }
 
     private StreamListener refuse(InboundStream call, HelloExchange.Refused refused) {
-        Headers trailers = BootExchange.trailers(refused.ruling());
-        if (refused.ruling() instanceof Ruling.Deferred) {
+        HelloRefusal refusal = refused.refusal();
+        if (refusal.ruling() instanceof Ruling.Deferred) {
             streams.values().stream()
                     .filter(stream -> stream.key.from().equals(refused.from()))
                     .forEach(FrameStream::probe);
         }
-        if (refused.ruling() instanceof Ruling.Deferred
-                || refused.ruling() instanceof Ruling.Readmitted) {
-            // With this status the caller tries again soon.
-            call.close(Status.UNAVAILABLE.withDescription(refused.description()), trailers);
-            return StreamListener.NONE;
-        }
-        if (!helloExchange.isRoutine(refused.description())) {
+        if (!refusal.isTemporary() && !helloExchange.isRoutine(refusal.description())) {
             warnings.warn(
-                    refused.description(),
+                    refusal.description(),
                     "refused the peer at %s: %s"
                             .formatted(
                                     call.callerAddress(),
                                     HandshakeErrors.forRefuser(
-                                            refused.description(), helloExchange.wording())));
+                                            refusal.description(),
+                                            helloExchange.handshake().wording())));
         }
-        helloExchange.founding().addTo(trailers);
-        if (refused.removed()) {
-            trailers.put(HelloExchange.REMOVED_TRAILER, "yes");
-        }
-        call.close(Status.FAILED_PRECONDITION.withDescription(refused.description()), trailers);
+        call.close(RefusalTrailers.status(refusal), RefusalTrailers.encode(refusal));
         return StreamListener.NONE;
     }
 
     private StreamListener accept(
             InboundStream call,
-            HelloExchange.Accepted hello,
+            HelloHeader header,
             HelloExchange.@Nullable Provisional provisional) {
-        FrameStream stream = new FrameStream(call, hello, provisional);
-        call.trust(provisional == null && hello.type().carriesRaftMessages());
+        FrameStream stream = new FrameStream(call, header, provisional);
+        call.trust(provisional == null && header.type().carriesRaftMessages());
         call.accept();
-        if (hello.type().carriesRaftMessages()) {
+        if (header.type().carriesRaftMessages()) {
             stream.peerCounters.countInboundStream();
         }
         ChunkCounter chunks = call.chunks();
-        if (chunks != null && hello.type() == ConnectionType.APPEND) {
+        if (chunks != null && header.type() == ConnectionType.APPEND) {
             stream.peerCounters.countChunksOf(chunks);
         }
         FrameStream older = streams.put(stream.key, stream);
@@ -265,8 +259,8 @@ public final class PeerService {
             // The older stream is probably half-open, or the peer would not have reconnected.
             older.abort("a newer connection replaced this one");
         }
-        if (hello.type() == ConnectionType.CONTROL && provisional == null) {
-            receiver.advertised(hello.from(), hello.versions());
+        if (header.type() == ConnectionType.CONTROL && provisional == null) {
+            receiver.advertised(stream.hello.from(), stream.hello.versions());
         }
         call.resume();
         stream.endIfOutOfDate(); // the configuration may have changed since the hello
@@ -276,14 +270,14 @@ public final class PeerService {
     /** One accepted stream of frames from a peer. */
     private final class FrameStream implements StreamListener {
         private final InboundStream call;
-        private final HelloExchange.Accepted hello;
+        private final HelloHeader header;
+        private final Hello hello;
         private final StreamKey key;
 
         /** Set if the sender was accepted provisionally; null for a verified member. */
         private final HelloExchange.@Nullable Provisional provisional;
 
-        /** Null unless both members have a boot guard. */
-        private final BootGuard.@Nullable Connection guarded;
+        private final InboundConnection connection;
 
         private final PeerCounters peerCounters;
         // Guarded by this. Any thread may end the stream, which must deliver nothing afterwards.
@@ -292,21 +286,22 @@ public final class PeerService {
 
         FrameStream(
                 InboundStream call,
-                HelloExchange.Accepted hello,
+                HelloHeader header,
                 HelloExchange.@Nullable Provisional provisional) {
             this.call = call;
-            this.hello = hello;
-            this.key = new StreamKey(hello.from(), hello.type());
+            this.header = header;
+            this.hello = header.hello();
+            this.key = new StreamKey(hello.from(), header.type());
             this.provisional = provisional;
             this.peerCounters = counters.apply(hello.from());
-            this.guarded = helloExchange.boots().connect(hello.from(), hello.claim());
+            this.connection = helloExchange.handshake().connect(hello);
         }
 
         void endIfOutOfDate() {
             if (!peers.all().containsKey(hello.from())
-                    || helloExchange.isKnownRemoved(hello.from())) {
+                    || helloExchange.handshake().isKnownRemoved(hello.from())) {
                 abort("the caller is no longer a member");
-            } else if (isFenced()) {
+            } else if (connection.isFenced()) {
                 abort("the caller's member was re-admitted since its hello");
             } else if (provisional != null
                     && !provisional.configured().equals(peers.configuredAddresses(hello.from()))) {
@@ -316,17 +311,13 @@ public final class PeerService {
 
         /**
          * Sends an empty batch, to which a host that no longer has the connection responds with a
-         * reset. A peer of 0.6.0 reads only one message, so a second would hide the stream's end.
+         * reset.
          */
         synchronized void probe() {
             if (!ended && !probed) {
                 probed = true;
                 call.send(FrameBatch.of(helloExchange.self(), List.of()));
             }
-        }
-
-        private boolean isFenced() {
-            return guarded != null && guarded.isFenced();
         }
 
         @Override
@@ -346,17 +337,16 @@ public final class PeerService {
 
         /** Returns whether to read the next message. */
         private boolean onFrames(List<Frame> frames, int bytes) {
-            if (provisional != null || isFenced()) {
+            if (provisional != null || connection.isFenced()) {
                 endIfOutOfDate(); // the sender may only now have been removed or replaced
             }
-            // Read first: a peer that has not accepted this member cannot be a new partner yet.
-            boolean mutual = helloExchange.boots().isAcceptedBy(hello.from());
-            if (guarded != null && sharesFirstEntry(guarded, frames)) {
+            InboundConnection.Step step = connection.stepFor(frames);
+            if (step == InboundConnection.Step.RECORD_PARTNER) {
                 // The stream stays paused until the partner is durable.
-                offloader.execute(call, () -> recordPartner(guarded, frames, bytes));
+                offloader.execute(call, () -> recordPartner(frames, bytes));
                 return false;
             }
-            if (!deliver(frames, mutual)) {
+            if (!deliver(frames, step == InboundConnection.Step.DELIVER)) {
                 return false;
             }
             peerCounters.receivedBytes.add(bytes);
@@ -364,22 +354,13 @@ public final class PeerService {
             return true;
         }
 
-        private void recordPartner(BootGuard.Connection connection, List<Frame> frames, int bytes) {
+        private void recordPartner(List<Frame> frames, int bytes) {
             if (isOpen()) {
                 connection.recordPartner();
                 if (onFrames(frames, bytes)) {
                     call.resume();
                 }
             }
-        }
-
-        private static boolean sharesFirstEntry(BootGuard.Connection guarded, List<Frame> frames) {
-            for (int i = 0; i < frames.size(); i++) {
-                if (guarded.isFirstSharedEntry(frames.get(i).message())) {
-                    return true;
-                }
-            }
-            return false;
         }
 
         private synchronized boolean isOpen() {
@@ -390,9 +371,9 @@ public final class PeerService {
             if (!isOpen()) {
                 return false;
             }
-            if (hello.type() == ConnectionType.CONTROL) {
+            if (header.type() == ConnectionType.CONTROL) {
                 // Not set at the hello, when an older stream could still deliver responses.
-                peerCounters.electionTimeoutMillis = hello.electionTimeoutMillis();
+                peerCounters.electionTimeoutMillis = header.electionTimeoutMillis();
             }
             if (!mutual) {
                 peerCounters.refusedFrames.add(frames.size());
@@ -451,12 +432,10 @@ public final class PeerService {
                 }
                 ended = true;
             }
-            if (hello.type().carriesRaftMessages()) {
+            if (header.type().carriesRaftMessages()) {
                 peerCounters.activeIn.decrementAndGet();
             }
-            if (guarded != null) {
-                guarded.close();
-            }
+            connection.close();
             streams.remove(key, this);
             return true;
         }

@@ -1,6 +1,6 @@
 package io.jangada.transport.internal.handshake;
 
-import io.jangada.node.PeerHandshake;
+import io.jangada.node.internal.handshake.MembershipView;
 import io.jangada.raft.Malformed;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
@@ -46,7 +46,7 @@ public final class PeerDirectory {
     private final TransportSettings settings;
     private final RateLimitedLog warnings;
     private final LongSupplier clock;
-    private final PeerHandshake handshake;
+    private final MembershipView membership;
 
     /** The provisional peers, which no local configuration lists, oldest first. */
     private final LinkedHashMap<ServerId, ProvisionalPeer> provisional = new LinkedHashMap<>();
@@ -93,18 +93,18 @@ public final class PeerDirectory {
         this.warnings = warnings;
         this.clock = clock;
         this.lastLeaderNanos = clock.getAsLong();
-        this.handshake = new PeerHandshake(settings.self(), settings.peers().keySet());
+        this.membership = new MembershipView(settings.self(), settings.peers().keySet());
         this.view = new View(null, List.of(), settings.peers(), settings.peers());
     }
 
     /** The decisions on removal and identity; this class keeps its configurations up to date. */
-    public PeerHandshake handshake() {
-        return handshake;
+    public MembershipView membership() {
+        return membership;
     }
 
     /** See {@link io.jangada.node.Transport#members}. */
     public synchronized void updateMembers(Members committed, long index, Members latest) {
-        handshake.updateMembers(committed, index, latest);
+        membership.updateMembers(committed, index, latest);
         TreeMap<ServerId, List<Address>> peers = new TreeMap<>(settings.peers());
         peers.putAll(decodeAddresses(committed).sockets());
         Addresses latestAddresses = decodeAddresses(latest);
@@ -186,7 +186,7 @@ public final class PeerDirectory {
             lastLeaderNanos = clock.getAsLong();
         }
         leader = next;
-        handshake.updateLeader(next);
+        membership.updateLeader(next);
         dropUnverifiedAddresses();
     }
 
@@ -289,12 +289,7 @@ public final class PeerDirectory {
      * member that has no configuration yet cannot tell, whatever its commit index.
      */
     public boolean isRemoved(ServerId peer, long index) {
-        return handshake.isRemoved(peer, index);
-    }
-
-    /** A committed index at which this server was a member, or -1 if none is known. */
-    long memberAtIndex() {
-        return handshake.belongsAt();
+        return membership.isRemoved(peer, index);
     }
 
     /** This member's peer URLs in the configuration; empty if it lists none. */

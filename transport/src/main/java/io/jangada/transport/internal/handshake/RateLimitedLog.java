@@ -1,6 +1,7 @@
 package io.jangada.transport.internal.handshake;
 
 import io.jangada.node.internal.log.LogLimiter;
+import io.jangada.node.internal.log.LogText;
 
 import org.jspecify.annotations.Nullable;
 
@@ -10,18 +11,14 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
-import java.util.regex.Pattern;
 
 /**
  * Logs at most one warning per interval, by default a second, so that a flood of bad input does not
  * flood the log. It is thread-safe, because all connections share one instance.
  */
 public final class RateLimitedLog {
-
-    private static final int LINE_CHARACTERS_MAX = 1024;
     private static final Duration REPEAT_INTERVAL = Duration.ofSeconds(10);
     static final int CONDITIONS_MAX = 64;
-    private static final Pattern CONTROL = Pattern.compile("\\p{Cntrl}");
 
     private final Logger log;
     private final Level level;
@@ -70,7 +67,7 @@ public final class RateLimitedLog {
      * occurrence, and then every ten seconds.
      */
     public synchronized boolean tryReport(String condition) {
-        String key = sanitize(condition);
+        String key = LogText.sanitize(condition);
         LogLimiter repeats =
                 conditions.computeIfAbsent(key, any -> new LogLimiter(1, REPEAT_INTERVAL, clock));
         if (!repeats.tryAcquire()) {
@@ -108,18 +105,6 @@ public final class RateLimitedLog {
                 suppressedBefore == 0
                         ? ""
                         : " (" + suppressedBefore + " earlier warnings were suppressed)";
-        writer.execute(() -> log.log(level, prefix + sanitize(line) + tail));
-    }
-
-    /**
-     * Truncates untrusted text and replaces its control characters, so that it stays on one log
-     * line.
-     */
-    public static String sanitize(String line) {
-        String truncated =
-                line.length() > LINE_CHARACTERS_MAX
-                        ? line.substring(0, LINE_CHARACTERS_MAX) + "..."
-                        : line;
-        return CONTROL.matcher(truncated).replaceAll("?");
+        writer.execute(() -> log.log(level, prefix + LogText.sanitize(line) + tail));
     }
 }

@@ -25,8 +25,7 @@ final class DialedLinkEnd extends LinkEnd {
         super(context, link.budget);
         this.link = link;
         this.channel =
-                GrpcSockets.peerChannelBuilder(
-                                context.socketSettings, link.address, context.sockets, context.loop)
+                GrpcSockets.peerChannelBuilder(context.socketSettings, link.address, context.loop)
                         .maxInboundMessageSize(Packet.HEADER_BYTES + context.bodyBytesMax())
                         .build();
         this.call = channel.newCall(LinkProtocol.LINK, CallOptions.DEFAULT);

@@ -1,11 +1,11 @@
 package io.jangada.transport.internal.mux;
 
 import io.grpc.Status;
+import io.jangada.node.internal.log.LogText;
 import io.jangada.raft.Bytes;
 import io.jangada.transport.Address;
 import io.jangada.transport.internal.codec.ConnectionType;
 import io.jangada.transport.internal.codec.Headers;
-import io.jangada.transport.internal.handshake.RateLimitedLog;
 import io.jangada.transport.internal.socket.InboundStream;
 import io.jangada.transport.internal.socket.StreamHandler;
 import io.jangada.transport.internal.socket.UnaryCall;
@@ -53,7 +53,7 @@ final class HostRequests {
         if (response != null) {
             result.complete(response);
         } else {
-            String reason = RateLimitedLog.sanitize(String.valueOf(status.getDescription()));
+            String reason = LogText.sanitize(String.valueOf(status.getDescription()));
             result.completeExceptionally(new IOException(reason, status.asRuntimeException()));
         }
     }

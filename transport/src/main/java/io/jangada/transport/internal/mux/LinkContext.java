@@ -2,6 +2,7 @@ package io.jangada.transport.internal.mux;
 
 import io.grpc.Metadata;
 import io.grpc.Status;
+import io.jangada.node.internal.log.LogText;
 import io.jangada.raft.ServerId;
 import io.jangada.transport.TransportSettings;
 import io.jangada.transport.internal.codec.ConnectionType;
@@ -142,7 +143,7 @@ final class LinkContext {
     }
 
     void log(Level level, String line) {
-        runOffLoop(() -> LOG.log(level, RateLimitedLog.sanitize(line)));
+        runOffLoop(() -> LOG.log(level, LogText.sanitize(line)));
     }
 
     /** Logs what a group's code threw, and returns the status that ends only its call. */

@@ -1,12 +1,12 @@
 package io.jangada.transport.internal.mux;
 
 import io.grpc.Metadata;
+import io.jangada.node.internal.log.LogText;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Malformed;
 import io.jangada.transport.internal.codec.ConnectionType;
 import io.jangada.transport.internal.codec.ProtoReader;
 import io.jangada.transport.internal.codec.ProtoWriter;
-import io.jangada.transport.internal.handshake.RateLimitedLog;
 
 /** The header with which each end of a link introduces itself. */
 record LinkHello(int version, String cluster, ConnectionType type, int electionTimeoutMillis) {
@@ -41,7 +41,7 @@ record LinkHello(int version, String cluster, ConnectionType type, int electionT
         }
         if (!in.string(2).equals(cluster)) {
             throw new Malformed(
-                    RateLimitedLog.sanitize(
+                    LogText.sanitize(
                             "the hosts belong to different clusters, '%s' and '%s'; check the address and the cluster's name"
                                     .formatted(cluster, in.string(2))));
         }

@@ -11,7 +11,6 @@ import io.grpc.netty.shaded.io.netty.util.concurrent.EventExecutorGroup;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Check;
 import io.jangada.transport.Address;
-import io.jangada.transport.PeerSockets;
 import io.jangada.transport.PeerTls;
 import io.jangada.transport.TransportLimits;
 import io.jangada.transport.internal.socket.GrpcVersions;
@@ -87,7 +86,8 @@ public final class SharedSockets implements AutoCloseable {
         handshakeThreads =
                 new DefaultEventExecutorGroup(
                         HANDSHAKE_THREADS,
-                        new DefaultThreadFactory(PeerSockets.THREAD_NAME + "-handshake", true));
+                        new DefaultThreadFactory(
+                                TransportSockets.THREAD_NAME + "-handshake", true));
         handshakeThreads.forEach(handshakeLoops::add);
         watchdog = new HeartbeatWatchdog(context::queueOnLoop, this::sendHeartbeats);
         var unusedCheck =

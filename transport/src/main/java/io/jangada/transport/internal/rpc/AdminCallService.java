@@ -6,9 +6,9 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
+import io.jangada.node.internal.log.LogText;
 import io.jangada.raft.Bytes;
 import io.jangada.transport.internal.codec.BytesMarshaller;
-import io.jangada.transport.internal.handshake.RateLimitedLog;
 import io.jangada.transport.internal.socket.GrpcServer;
 
 import org.jspecify.annotations.Nullable;
@@ -145,7 +145,7 @@ public final class AdminCallService {
                 }
                 status =
                         status.withDescription(
-                                RateLimitedLog.sanitize(
+                                LogText.sanitize(
                                         Objects.requireNonNullElse(
                                                 failure.getMessage(), failure.toString())));
             } finally {

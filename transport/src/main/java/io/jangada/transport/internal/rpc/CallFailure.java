@@ -1,8 +1,8 @@
 package io.jangada.transport.internal.rpc;
 
 import io.grpc.Status;
+import io.jangada.node.internal.log.LogText;
 import io.jangada.transport.Address;
-import io.jangada.transport.internal.handshake.RateLimitedLog;
 import io.jangada.transport.internal.socket.HostResolver;
 
 import java.io.IOException;
@@ -19,7 +19,7 @@ public final class CallFailure extends IOException {
     private final boolean unconnected;
 
     CallFailure(Address address, Status status, boolean refused) {
-        super(RateLimitedLog.sanitize(address + ": " + describe(address, status)));
+        super(LogText.sanitize(address + ": " + describe(address, status)));
         this.code = status.getCode();
         this.unconnected =
                 status.getCause() instanceof ConnectException

@@ -9,7 +9,6 @@ import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import io.grpc.netty.shaded.io.netty.handler.ssl.ClientAuth;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
 import io.jangada.transport.Address;
-import io.jangada.transport.PeerSockets;
 import io.jangada.transport.PeerTls;
 
 import org.jspecify.annotations.Nullable;
@@ -28,7 +27,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class ClientSockets implements AutoCloseable {
     /** {@link GrpcLogThrottle} recognises the prefix. */
-    private static final String THREAD_NAME = PeerSockets.THREAD_NAME + "-client";
+    private static final String THREAD_NAME = TransportSockets.THREAD_NAME + "-client";
 
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
@@ -79,7 +78,7 @@ public final class ClientSockets implements AutoCloseable {
                                                 loop),
                                         tls))
                         .withOption(ChannelOption.SO_REUSEADDR, true)
-                        .flowControlWindow(PeerSockets.WINDOW_BYTES)
+                        .flowControlWindow(TransportSockets.WINDOW_BYTES)
                         .maxConcurrentCallsPerConnection(CALLS_PER_CONNECTION_MAX)
                         .maxInboundMessageSize(messageBytesMax)
                         .maxInboundMetadataSize(HEADER_BYTES_MAX)

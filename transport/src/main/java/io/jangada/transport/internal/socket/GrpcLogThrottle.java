@@ -1,8 +1,7 @@
 package io.jangada.transport.internal.socket;
 
 import io.jangada.node.internal.log.LogLimiter;
-import io.jangada.transport.PeerSockets;
-import io.jangada.transport.internal.handshake.RateLimitedLog;
+import io.jangada.node.internal.log.LogText;
 
 import java.time.Duration;
 import java.util.List;
@@ -44,7 +43,7 @@ public final class GrpcLogThrottle {
 
     /** The application's own gRPC servers share the loggers, and their lines pass unchanged. */
     private static boolean isPeerThread() {
-        return Thread.currentThread().getName().startsWith(PeerSockets.THREAD_NAME);
+        return Thread.currentThread().getName().startsWith(TransportSockets.THREAD_NAME);
     }
 
     public static boolean tryPass(LogRecord line) {
@@ -54,7 +53,7 @@ public final class GrpcLogThrottle {
         Throwable thrown = line.getThrown();
         if (thrown != null) {
             String reason = Objects.requireNonNullElse(thrown.getMessage(), "connection error");
-            line.setMessage(line.getMessage() + ": " + RateLimitedLog.sanitize(reason));
+            line.setMessage(line.getMessage() + ": " + LogText.sanitize(reason));
             line.setThrown(null);
         }
         return true;

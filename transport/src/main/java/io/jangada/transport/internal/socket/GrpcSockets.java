@@ -5,7 +5,6 @@ import io.grpc.DecompressorRegistry;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.ServerBuilder;
 import io.jangada.transport.Address;
-import io.jangada.transport.PeerSockets;
 import io.jangada.transport.PeerTls;
 import io.jangada.transport.TransportSettings;
 import io.jangada.transport.internal.codec.PeerProtocol;
@@ -20,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 
-/** Adds the settings that hold for all {@link PeerSockets} to their gRPC servers and channels. */
+/** The timeouts and limits of peer connections, and the settings of gRPC that apply them. */
 public final class GrpcSockets {
     /** The idle time before a keep-alive ping. gRPC raises anything lower to this. */
     public static final long PING_SECONDS = 10;
@@ -34,22 +33,19 @@ public final class GrpcSockets {
     private GrpcSockets() {}
 
     static PeerConnection connect(
-            TransportSettings settings,
-            Address address,
-            PeerSockets sockets,
-            ScheduledExecutorService loop) {
+            TransportSettings settings, Address address, ScheduledExecutorService loop) {
         return new GrpcConnection(
-                peerChannelBuilder(settings, address, sockets, loop).build(),
+                peerChannelBuilder(settings, address, loop).build(),
                 PeerProtocol.messageBytesMax(settings.limits()));
     }
 
     static PeerConnection connectToSeed(
-            Address address, @Nullable PeerTls tls, Duration connectTimeout, PeerSockets sockets) {
-        ScheduledExecutorService loop = sockets.nextEventLoop();
+            Address address,
+            @Nullable PeerTls tls,
+            Duration connectTimeout,
+            ScheduledExecutorService loop) {
         return new GrpcConnection(
-                channelBuilder(address, tls, connectTimeout, sockets, loop)
-                        .directExecutor()
-                        .build(),
+                channelBuilder(address, tls, connectTimeout, loop).directExecutor().build(),
                 SEED_RESPONSE_BYTES_MAX);
     }
 
@@ -73,7 +69,8 @@ public final class GrpcSockets {
         return address.tls() ? tls : null;
     }
 
-    public static ServerBuilder<?> serverBuilder(TransportSettings settings, PeerSockets sockets) {
+    public static ServerBuilder<?> serverBuilder(
+            TransportSettings settings, ShadedPeerSockets sockets) {
         return harden(ChunkCounter.install(sockets.newServerBuilder(settings)))
                 .maxInboundMessageSize(PeerProtocol.messageBytesMax(settings.limits()));
     }
@@ -96,12 +93,8 @@ public final class GrpcSockets {
      * Configures a channel that runs on {@code loop}, so that all its work happens on one thread.
      */
     public static ManagedChannelBuilder<?> peerChannelBuilder(
-            TransportSettings settings,
-            Address address,
-            PeerSockets sockets,
-            ScheduledExecutorService loop) {
-        return channelBuilder(
-                        address, settings.tls(), settings.limits().connectTimeout(), sockets, loop)
+            TransportSettings settings, Address address, ScheduledExecutorService loop) {
+        return channelBuilder(address, settings.tls(), settings.limits().connectTimeout(), loop)
                 .directExecutor()
 
                 // Retries would buffer copies of sent messages outside the transport's limits.
@@ -116,11 +109,10 @@ public final class GrpcSockets {
             Address address,
             @Nullable PeerTls tls,
             Duration connectTimeout,
-            PeerSockets sockets,
             ScheduledExecutorService loop) {
 
         ManagedChannelBuilder<?> builder =
-                sockets.newChannelBuilder(
+                ShadedPeerSockets.channelBuilder(
                         address, HostResolver.TARGET, tlsFor(address, tls), connectTimeout, loop);
         if (address.socketPath() == null) {
             builder.nameResolverFactory(HostResolver.factory(address));

@@ -2,6 +2,7 @@ package io.jangada.transport.internal.socket;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.jangada.node.internal.log.LogText;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Malformed;
 import io.jangada.transport.Address;
@@ -10,7 +11,6 @@ import io.jangada.transport.PeerTls;
 import io.jangada.transport.internal.codec.Headers;
 import io.jangada.transport.internal.codec.PeerMessages;
 import io.jangada.transport.internal.codec.PeerProtocol;
-import io.jangada.transport.internal.handshake.RateLimitedLog;
 
 import org.jspecify.annotations.Nullable;
 
@@ -77,7 +77,7 @@ public final class SeedCalls implements AutoCloseable {
                     HostResolver.isUnknownHost(status)
                             ? "UNAVAILABLE: " + HostResolver.describeUnknownHost(seed)
                             : String.valueOf(cause.getMessage());
-            throw new IOException(RateLimitedLog.sanitize(reason), cause);
+            throw new IOException(LogText.sanitize(reason), cause);
         } catch (Malformed malformed) {
             throw new IOException(
                     "the member's response is malformed: " + malformed.what(), malformed);

@@ -34,7 +34,6 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslProvider;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import io.jangada.transport.Address;
-import io.jangada.transport.PeerSockets;
 import io.jangada.transport.PeerTls;
 import io.jangada.transport.TransportSettings;
 
@@ -58,7 +57,7 @@ import javax.net.ssl.SSLException;
  * The default sockets, on the Netty inside grpc-netty-shaded. gRPC cannot move a connection to
  * another event loop once its hello has told its type, so the Raft thread reads all inbound ones.
  */
-public final class ShadedPeerSockets implements PeerSockets, TransportSockets {
+public final class ShadedPeerSockets implements TransportSockets {
     /**
      * NIO is the fallback. It wakes its selector twice for each external wake-up, which doubles the
      * iterations of an idle event loop.
@@ -119,13 +118,13 @@ public final class ShadedPeerSockets implements PeerSockets, TransportSockets {
     @Override
     public PeerConnection connect(
             TransportSettings settings, Address address, ScheduledExecutorService loop) {
-        return GrpcSockets.connect(settings, address, this, loop);
+        return GrpcSockets.connect(settings, address, loop);
     }
 
     @Override
     public PeerConnection connectToSeed(
             Address address, @Nullable PeerTls tls, Duration connectTimeout) {
-        return GrpcSockets.connectToSeed(address, tls, connectTimeout, this);
+        return GrpcSockets.connectToSeed(address, tls, connectTimeout, nextEventLoop());
     }
 
     static Executor directCallExecutor(ServerCall<?, ?> call, Metadata headers) {
@@ -137,8 +136,7 @@ public final class ShadedPeerSockets implements PeerSockets, TransportSockets {
         return ((EventLoop) loop).inEventLoop();
     }
 
-    @Override
-    public ServerBuilder<?> newServerBuilder(TransportSettings settings) {
+    ServerBuilder<?> newServerBuilder(TransportSettings settings) {
         Address first = settings.listen().getFirst();
         NettyServerBuilder builder = NettyServerBuilder.forAddress(bindAddress(first));
         settings.listen().stream()
@@ -200,16 +198,6 @@ public final class ShadedPeerSockets implements PeerSockets, TransportSockets {
                                 new ShadedIoPacer.Installer(),
                                 new ShadedAcceptPacer(worker));
         return listener;
-    }
-
-    @Override
-    public ManagedChannelBuilder<?> newChannelBuilder(
-            Address address,
-            String target,
-            @Nullable PeerTls tls,
-            Duration connectTimeout,
-            ScheduledExecutorService loop) {
-        return channelBuilder(address, target, tls, connectTimeout, loop);
     }
 
     static ManagedChannelBuilder<?> channelBuilder(

@@ -1,9 +1,9 @@
 package io.jangada.transport.internal.socket;
 
 import io.jangada.transport.Address;
-import io.jangada.transport.PeerSockets;
 import io.jangada.transport.PeerTls;
 import io.jangada.transport.TransportSettings;
+import io.jangada.transport.internal.codec.ConnectionType;
 
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +19,28 @@ import java.util.random.RandomGenerator;
  * GrpcSockets}, and run all listeners on their event loops. Thread-safe.
  */
 public interface TransportSockets {
-    String RAFT_THREAD_NAME = PeerSockets.THREAD_NAME + "-raft";
+    /** The prefix of the event loops' thread names. They must be daemon threads. */
+    String THREAD_NAME = "jangada-peer";
+
+    String RAFT_THREAD_NAME = THREAD_NAME + "-raft";
+
+    /**
+     * The number of event loops: one for the control and append connections, one for snapshots, and
+     * one for handshakes, which may wait for the disk.
+     */
+    int EVENT_LOOP_COUNT = ConnectionType.values().length;
+
+    /** The most concurrent calls on an inbound connection. */
+    int CALLS_PER_CONNECTION_MAX = ConnectionType.values().length;
+
+    /** The HTTP/2 flow control window in both directions. It is fixed, not tuned with pings. */
+    int WINDOW_BYTES = 4 << 20;
+
+    /**
+     * How long a TLS session may be resumed. Resumption skips certificate validation, so a revoked
+     * certificate keeps working for this long.
+     */
+    long TLS_SESSION_SECONDS = 1;
 
     /**
      * The event loop of the control and append connections. A host runs its driver there too, so

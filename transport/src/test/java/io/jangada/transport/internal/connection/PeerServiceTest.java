@@ -48,7 +48,7 @@ class PeerServiceTest {
     private final TestTransport b = new TestTransport(TestTransport.settings(2, 1, 1, 1));
     private final PeerDirectory peers =
             new PeerDirectory(b.settings, TestTransport.WARNINGS, System::nanoTime);
-    private final HelloExchange helloExchange = new HelloExchange(b.settings, peers, b, null);
+    private final HelloExchange helloExchange = new HelloExchange(b.settings, peers, b, b, null);
     private final PeerCounters counters = new PeerCounters(System::nanoTime, _ -> {});
     private final Queue<Runnable> handshakeTasks = new ArrayDeque<>();
     private final PeerService service = newService(helloExchange);
@@ -102,7 +102,10 @@ class PeerServiceTest {
     @Test
     void deferredHellosProbeAStreamOnlyOnce(@TempDir Path directory) throws IOException {
         BootGuard guard = TestTransport.boot(b.settings, directory.resolve("b"));
-        PeerService guarded = newService(new HelloExchange(b.settings, peers, b, guard));
+        PeerService guarded =
+                newService(
+                        new HelloExchange(
+                                b.settings, peers, b, TestTransport.guarded(b, guard), null));
         Call open = new Call();
         guarded.openFrames(open, helloOfNewBoot(directory.resolve("a")));
         assertThat(open.sentMessages).isZero();
@@ -122,7 +125,13 @@ class PeerServiceTest {
         guard.onAcceptedBy(TestTransport.id(1));
         Call call = new Call();
         StreamListener stream =
-                newService(new HelloExchange(b.settings, peers, b, guard))
+                newService(
+                                new HelloExchange(
+                                        b.settings,
+                                        peers,
+                                        b,
+                                        TestTransport.guarded(b, guard),
+                                        null))
                         .openFrames(call, helloOfNewBoot(directory.resolve("a")));
         Bytes entry = Bytes.owned(FrameReaderTest.batch(TestTransport.append(1, 1)));
 
@@ -214,7 +223,12 @@ class PeerServiceTest {
     private Headers helloOfNewBoot(Path directory) throws IOException {
         TransportSettings a = TestTransport.settings(1, 1, 2, 1);
         PeerDirectory known = new PeerDirectory(a, TestTransport.WARNINGS, System::nanoTime);
-        return new HelloExchange(a, known, b, TestTransport.boot(a, directory))
+        return new HelloExchange(
+                        a,
+                        known,
+                        b,
+                        TestTransport.guarded(b, TestTransport.boot(a, directory)),
+                        null)
                 .helloHeaders(TestTransport.id(2), ConnectionType.CONTROL, 1000);
     }
 
@@ -262,7 +276,7 @@ class PeerServiceTest {
                         System::nanoTime);
         later.updateMembers(configuration(1, 2), 9, configuration(1, 2));
         HelloExchange strangerHellos =
-                new HelloExchange(TestTransport.settings(1, 1, 2, 1), later, b, null);
+                new HelloExchange(TestTransport.settings(1, 1, 2, 1), later, b, b, null);
         StreamListener stranger =
                 service.openFrames(
                         new Call(),

@@ -2,19 +2,15 @@ package io.jangada.transport.internal.handshake;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.node.PeerHandshake;
 import io.jangada.node.internal.advice.ServerWording;
-import io.jangada.raft.Bytes;
-import io.jangada.transport.Address;
+import io.jangada.node.internal.handshake.HandshakeErrors;
+import io.jangada.node.internal.handshake.HelloRefusal;
 import io.jangada.transport.TestTransport;
-import io.jangada.transport.internal.codec.Headers;
 import io.jangada.transport.internal.codec.PeerProtocol;
 import io.jangada.transport.internal.wire.Hello;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-
-import java.util.List;
 
 /** Member 2 refuses hellos; the tests check what both sides log. */
 class HandshakeErrorsTest {
@@ -35,13 +31,16 @@ class HandshakeErrorsTest {
                 .setTo(2)
                 .setIncarnation(0x11)
                 .setInitialCluster(TestTransport.INITIAL)
-                .setLane(1);
+                .setLane(1)
+                .setLowestClusterVersion(1)
+                .setHighestClusterVersion(3)
+                .setAllowedClusterVersion(1)
+                .setClusterVersion(1);
     }
 
     private String refusal(Hello.Builder hello) {
-        Headers headers = new Headers();
-        headers.put(HelloExchange.HELLO_HEADER, Bytes.owned(hello.build().toByteArray()));
-        return ((HelloExchange.Refused) helloExchange.verify(headers, null)).description();
+        return TestTransport.refusalOf(
+                helloExchange.verify(TestTransport.headersOf(hello.build().toByteArray()), null));
     }
 
     @Test
@@ -82,22 +81,18 @@ class HandshakeErrorsTest {
     }
 
     @Test
-    void removalCarriesItsIndexUnlessAnOlderVersionReportsIt() {
-        assertThat(HandshakeErrors.removedAt(HandshakeErrors.removed(TestTransport.id(1), 57)))
-                .isEqualTo(57);
-        assertThat(HandshakeErrors.removedAt("member 1 was removed from the cluster"))
-                .isEqualTo(PeerHandshake.NO_INDEX);
-    }
-
-    @Test
-    void removalReportedByOneOlderVersionDoesNotReachTheMember() {
-        List<Address> peer = refuser.settings.peers().firstEntry().getValue();
-        String old = "member 2 was removed from the cluster";
-        helloExchange.onRefused(TestTransport.id(1), peer.getFirst(), old, true, refuser);
+    void removalReachesTheMemberOnlyWithTheIndexThatProvesIt() {
+        String removed = "member 2 was removed from the cluster";
+        helloExchange
+                .handshake()
+                .onRefused(TestTransport.id(1), new HelloRefusal(removed, null, true, true));
         assertThat(refuser.removed).isEmpty();
 
-        String proven = HandshakeErrors.removed(TestTransport.id(2), 5);
-        helloExchange.onRefused(TestTransport.id(1), peer.getFirst(), proven, true, refuser);
+        helloExchange
+                .handshake()
+                .onRefused(
+                        TestTransport.id(1),
+                        new HelloRefusal(removed + " (as of committed index 5)", null, true, true));
         assertThat(refuser.removed).containsExactly(TestTransport.id(1));
     }
 }

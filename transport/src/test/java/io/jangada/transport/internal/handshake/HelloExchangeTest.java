@@ -2,8 +2,6 @@ package io.jangada.transport.internal.handshake;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.node.VersionSupport;
-import io.jangada.raft.Bytes;
 import io.jangada.testing.Fuzz;
 import io.jangada.transport.TestTransport;
 import io.jangada.transport.internal.codec.ConnectionType;
@@ -12,6 +10,8 @@ import io.jangada.transport.internal.wire.Hello;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+
+import java.util.List;
 
 /** Tests which hellos a member accepts, and how it describes a refusal. */
 class HelloExchangeTest {
@@ -26,18 +26,20 @@ class HelloExchangeTest {
                 .setTo(2)
                 .setIncarnation(0x11)
                 .setInitialCluster("a=1,b=2")
-                .setLane(1);
+                .setLane(1)
+                .setLowestClusterVersion(1)
+                .setHighestClusterVersion(3)
+                .setAllowedClusterVersion(1)
+                .setClusterVersion(1);
     }
 
     private HelloExchange.Verdict verify(byte[] bytes) {
-        Headers headers = new Headers();
-        headers.put(HelloExchange.HELLO_HEADER, Bytes.owned(bytes));
-        return helloExchange.verify(headers, null);
+        return helloExchange.verify(TestTransport.headersOf(bytes), null);
     }
 
     private void assertRefused(Hello.Builder hello, String description) {
-        assertThat(verify(hello.build().toByteArray()))
-                .isEqualTo(new HelloExchange.Refused(description));
+        assertThat(TestTransport.refusalOf(verify(hello.build().toByteArray())))
+                .isEqualTo(description);
     }
 
     @Test
@@ -49,24 +51,20 @@ class HelloExchangeTest {
                                 null))
                 .isEqualTo(
                         new HelloExchange.Accepted(
-                                TestTransport.id(1),
-                                ConnectionType.APPEND,
-                                150,
-                                VersionSupport.UNADVERTISED,
-                                null));
+                                new HelloHeader(
+                                        other.handshake().hello(TestTransport.id(2)),
+                                        ConnectionType.APPEND,
+                                        List.of(),
+                                        150)));
         assertThat(b.known(TestTransport.id(1))).isEqualTo(0x11);
     }
 
     @Test
     void missingElectionTimeoutReadsAsZero() {
         assertThat(verify(good().build().toByteArray()))
-                .isEqualTo(
-                        new HelloExchange.Accepted(
-                                TestTransport.id(1),
-                                ConnectionType.CONTROL,
-                                0,
-                                VersionSupport.UNADVERTISED,
-                                null));
+                .isInstanceOfSatisfying(
+                        HelloExchange.Accepted.class,
+                        accepted -> assertThat(accepted.header().electionTimeoutMillis()).isZero());
     }
 
     @Test
@@ -83,8 +81,7 @@ class HelloExchangeTest {
         assertRefused(good().setTo(3), "member id differs: this member is 2, the peer looks for 3");
         assertRefused(
                 good().setFrom(9), "member id is unknown: this member knows 1, the peer says 9");
-        assertRefused(
-                good().setFrom(0), "member id is unknown: this member knows 1, the peer says 0");
+        assertRefused(good().setFrom(0), "the hello has no member id");
         assertRefused(good().setIncarnation(0), "the hello has no incarnation");
         assertRefused(good().setLane(7), "connection type 7 is unknown");
         assertThat(b.incarnations).isEmpty();
@@ -101,10 +98,10 @@ class HelloExchangeTest {
 
     @Test
     void refusesMissingAndUnparsableHello() {
-        assertThat(helloExchange.verify(new Headers(), null))
-                .isEqualTo(new HelloExchange.Refused("the call has no hello header"));
-        assertThat(verify(new byte[] {-1, -1, -1}))
-                .isEqualTo(new HelloExchange.Refused("the hello header cannot be parsed"));
+        assertThat(TestTransport.refusalOf(helloExchange.verify(new Headers(), null)))
+                .isEqualTo("the call has no hello header");
+        assertThat(TestTransport.refusalOf(verify(new byte[] {-1, -1, -1})))
+                .isEqualTo("the hello header cannot be parsed");
     }
 
     /** This also exercises the URLs that an unknown server advertises. */
@@ -119,23 +116,22 @@ class HelloExchangeTest {
         Fuzz fuzz = new Fuzz();
         while (fuzz.nextRound()) {
             switch (verify(fuzz.mutate(stranger, 0))) {
-                case HelloExchange.Provisional(
-                                HelloExchange.Accepted hello,
-                                var urls,
-                                long memberAtIndexPlusOne,
-                                var configured) -> {
+                case HelloExchange.Provisional(var header, var urls, var configured) -> {
                     assertThat(configured).isEmpty();
                     provisional +=
-                            peers.recordUnverified(hello.from(), urls, memberAtIndexPlusOne)
+                            peers.recordUnverified(
+                                            header.hello().from(),
+                                            urls,
+                                            header.hello().belongsAt() + 1)
                                     ? 1
                                     : 0;
                 }
-                case HelloExchange.Refused(String description, boolean removed, _, _) -> {
-                    assertThat(description).hasSizeLessThan(1000);
-                    assertThat(removed).isFalse();
+                case HelloExchange.Refused(var refusal, _) -> {
+                    assertThat(refusal.description()).hasSizeLessThan(1000);
+                    assertThat(refusal.removed()).isFalse();
                 }
-                case HelloExchange.Accepted hello ->
-                        assertThat(hello.from()).isEqualTo(TestTransport.id(1));
+                case HelloExchange.Accepted(var header) ->
+                        assertThat(header.hello().from()).isEqualTo(TestTransport.id(1));
             }
         }
         assertThat(provisional).isPositive();

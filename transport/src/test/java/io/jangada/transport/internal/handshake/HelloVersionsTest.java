@@ -8,7 +8,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 
 import io.jangada.node.VersionSupport;
 import io.jangada.node.internal.advice.ServerWording;
-import io.jangada.raft.Bytes;
+import io.jangada.node.internal.handshake.HandshakeErrors;
 import io.jangada.testing.FreePorts;
 import io.jangada.transport.TestTransport;
 import io.jangada.transport.internal.codec.ConnectionType;
@@ -26,7 +26,7 @@ import java.util.concurrent.TimeUnit;
 
 /** The cluster versions in the handshake between member 1, the caller, and member 2. */
 class HelloVersionsTest {
-    private static final VersionSupport NEW = VersionSupport.of("0.5.0", 2);
+    private static final VersionSupport NEW = VersionSupport.of("0.7.0", 2);
 
     private final TestTransport caller;
     private final TestTransport callee;
@@ -43,11 +43,9 @@ class HelloVersionsTest {
     }
 
     @BeforeEach
-    void attach() {
+    void allowVersion2() {
         caller.versions = NEW;
         callee.versions = NEW;
-        callerHellos.attach(caller);
-        calleeHellos.attach(callee);
     }
 
     @AfterEach
@@ -58,8 +56,7 @@ class HelloVersionsTest {
 
     private Hello.Builder hello() throws InvalidProtocolBufferException {
         Headers headers = callerHellos.helloHeaders(id(2), ConnectionType.CONTROL, 0);
-        return Hello.parseFrom(
-                Objects.requireNonNull(headers.get(HelloExchange.HELLO_HEADER)).toArray())
+        return Hello.parseFrom(Objects.requireNonNull(headers.get(TestTransport.HELLO)).toArray())
                 .toBuilder();
     }
 
@@ -72,14 +69,12 @@ class HelloVersionsTest {
     }
 
     private HelloExchange.Verdict verify(Hello.Builder hello) {
-        Headers headers = new Headers();
-        headers.put(HelloExchange.HELLO_HEADER, Bytes.owned(hello.build().toByteArray()));
-        return calleeHellos.verify(headers, null);
+        return calleeHellos.verify(TestTransport.headersOf(hello.build().toByteArray()), null);
     }
 
     @Test
     void advertisesOverSockets() throws InterruptedException {
-        caller.versions = VersionSupport.of("0.5.1", 1);
+        caller.versions = VersionSupport.of("0.7.1", 1);
         caller.start();
         callee.start();
         assertThat(callee.advertised.poll(20, TimeUnit.SECONDS)).isEqualTo(caller.versions);
@@ -87,35 +82,33 @@ class HelloVersionsTest {
     }
 
     @Test
-    void changesProtocolVersionOnlyWhenClusterVersionHasRisen() throws IOException {
-        assertThat(hello().getProtocolVersion()).isEqualTo(2);
-        caller.clusterVersion = 2;
-        assertThat(hello().getProtocolVersion()).isEqualTo(3);
-        assertThat(verify(hello())).isInstanceOf(HelloExchange.Accepted.class);
+    void acceptsBothProtocolVersionsOfThePreviousRelease() throws IOException {
+        assertThat(verify(hello().setProtocolVersion(2)))
+                .isInstanceOf(HelloExchange.Accepted.class);
+        assertThat(verify(hello().setProtocolVersion(3)))
+                .isInstanceOf(HelloExchange.Accepted.class);
     }
 
     @Test
-    void acceptsRelease040UntilClusterVersionHasRisen() throws IOException {
-        assertThat(verify(helloOfRelease040()))
-                .isEqualTo(
-                        new HelloExchange.Accepted(
-                                id(1),
-                                ConnectionType.CONTROL,
-                                0,
-                                VersionSupport.UNADVERTISED,
-                                null));
-        callee.clusterVersion = 2;
+    void tellsAnOlderReleaseThanThePreviousOneWhichToGoThrough() throws IOException {
+        String advice =
+                " is older than 0.7.0; upgrade all members to 0.7.0 first, or stop them all and"
+                    + " start them with the new release";
+        assertThat(TestTransport.refusalOf(verify(helloOfRelease040())))
+                .isEqualTo("member 1 is too old: its release" + advice);
+
         String reason =
-                "member 1 is too old: the cluster is at version 2, but release 0.4.0 supports only"
-                        + " cluster version 1; start it with a newer release";
-        assertThat(verify(helloOfRelease040())).isEqualTo(new HelloExchange.Refused(reason));
-        assertThat(HandshakeErrors.forRefused(reason, ServerWording.INSTANCE)).startsWith(reason);
+                TestTransport.refusalOf(
+                        verify(hello().setRelease("0.6.0").setHighestClusterVersion(2)));
+        assertThat(reason).isEqualTo("member 1 is too old: its release 0.6.0" + advice);
+        assertThat(HandshakeErrors.forRefuser(reason, ServerWording.INSTANCE)).startsWith(reason);
         assertThat(callee.unsupported).isEmpty();
+        assertThat(callee.incarnations).isEmpty();
     }
 
     @Test
     void acceptsHeldMemberAfterClusterVersionHasRisen() throws IOException {
-        caller.versions = VersionSupport.of("0.5.0", 1);
+        caller.versions = VersionSupport.of("0.7.0", 1);
         callee.clusterVersion = 2;
         assertThat(verify(hello())).isInstanceOf(HelloExchange.Accepted.class);
     }
@@ -123,13 +116,12 @@ class HelloVersionsTest {
     @Test
     void refusesMemberThatIsTooNew() throws IOException {
         caller.versions = new VersionSupport("0.9.0", 2, 4, 4);
-        assertThat(verify(hello()))
+        assertThat(TestTransport.refusalOf(verify(hello())))
                 .isEqualTo(
-                        new HelloExchange.Refused(
-                                "member 1 is too new: the cluster is at version 1, but release"
-                                    + " 0.9.0 supports cluster versions 2 to 4; start it with a"
-                                    + " release that supports cluster version 1 until the cluster"
-                                    + " version has risen"));
+                        "member 1 is too new: the cluster is at version 1, but release"
+                                + " 0.9.0 supports cluster versions 2 to 4; start it with a"
+                                + " release that supports cluster version 1 until the cluster"
+                                + " version has risen");
         callee.clusterVersion = 2;
         assertThat(verify(hello())).isInstanceOf(HelloExchange.Accepted.class);
     }
@@ -142,9 +134,9 @@ class HelloVersionsTest {
                 .isInstanceOf(HelloExchange.Refused.class);
         assertThat(callee.unsupported).as("after the hello of an unknown server").isEmpty();
         String reason =
-                "member 2 is too old: the cluster is at version 4, but release 0.5.0 supports"
+                "member 2 is too old: the cluster is at version 4, but release 0.7.0 supports"
                         + " cluster versions 1 to 3; start it with a newer release";
-        assertThat(verify(hello())).isEqualTo(new HelloExchange.Refused(reason));
+        assertThat(TestTransport.refusalOf(verify(hello()))).isEqualTo(reason);
         assertThat(callee.unsupported).containsExactly(reason);
     }
 
@@ -152,17 +144,16 @@ class HelloVersionsTest {
     void refusesInvalidVersions() throws IOException {
         for (Hello.Builder hello :
                 List.of(
-                        hello().setRelease("0.5.0\nERROR"),
+                        hello().setRelease("0.7.0\nERROR"),
                         hello().setRelease("x".repeat(65)),
                         hello().setAllowedClusterVersion(4),
                         hello().setLowestClusterVersion(0),
                         hello().setHighestClusterVersion(-1),
                         hello().setClusterVersion(4))) {
-            assertThat(verify(hello))
+            assertThat(TestTransport.refusalOf(verify(hello)))
                     .isEqualTo(
-                            new HelloExchange.Refused(
-                                    "the hello has an invalid release name or invalid cluster"
-                                            + " versions"));
+                            "the hello has an invalid release name or invalid cluster"
+                                    + " versions");
         }
         assertThat(callee.unsupported).isEmpty();
     }

@@ -53,7 +53,7 @@ class PeerDirectoryTest {
         assertMemberAt(2, TestTransport.loopback(22));
         peers.updateMembers(Members.NONE, 7, Members.NONE);
         assertMemberAt(2, TestTransport.loopback(22));
-        assertThat(peers.memberAtIndex()).isEqualTo(-1);
+        assertThat(peers.membership().belongsAt()).isEqualTo(-1);
         peers.updateMembers(Members.NONE, 7, at(100, 1, 3));
         assertThat(peers.configuredIds()).containsExactly(TestTransport.id(3));
     }
@@ -67,7 +67,7 @@ class PeerDirectoryTest {
         assertThat(peers.all()).containsEntry(TestTransport.id(3), List.of(port(203), port(103)));
         assertMemberAt(4, port(204));
         assertThat(peers.ownUrls()).containsExactly("http://h:201");
-        assertThat(peers.memberAtIndex()).isEqualTo(7);
+        assertThat(peers.membership().belongsAt()).isEqualTo(7);
     }
 
     @Test

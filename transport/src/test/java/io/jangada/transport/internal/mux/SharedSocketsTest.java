@@ -25,7 +25,7 @@ import io.jangada.transport.TransportSettings;
 import io.jangada.transport.internal.codec.Headers;
 import io.jangada.transport.internal.codec.PeerProtocol;
 import io.jangada.transport.internal.codec.StreamMessage;
-import io.jangada.transport.internal.handshake.FoundingExchange;
+import io.jangada.transport.internal.handshake.HelloExchange;
 import io.jangada.transport.internal.mux.TestHost.Replica;
 import io.jangada.transport.internal.socket.InboundStream;
 import io.jangada.transport.internal.socket.OutboundStream;
@@ -201,7 +201,7 @@ final class SharedSocketsTest {
                 assertSeedCallFails(a, peer, "UNAVAILABLE");
                 assertThat(guard.founding().mayFound()).isFalse();
 
-                a.clock.addAndGet(2 * FoundingExchange.FOUNDER_WAIT.toNanos());
+                a.clock.addAndGet(2 * HelloExchange.FOUNDER_WAIT.toNanos());
                 Await.until(() -> {
                     b.onLoop(b.sockets::tick);
                     a.onLoop(a.sockets::tick);

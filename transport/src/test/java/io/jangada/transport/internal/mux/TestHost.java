@@ -8,12 +8,12 @@ import io.jangada.raft.Check;
 import io.jangada.raft.ServerId;
 import io.jangada.testing.Await;
 import io.jangada.transport.Address;
-import io.jangada.transport.GrpcTransport;
 import io.jangada.transport.Incarnations;
 import io.jangada.transport.PeerTls;
 import io.jangada.transport.TestTransport;
 import io.jangada.transport.Traffic;
 import io.jangada.transport.TransportSettings;
+import io.jangada.transport.internal.connection.PeerTransport;
 import io.jangada.transport.internal.socket.TransportHost;
 
 import org.jspecify.annotations.Nullable;
@@ -74,8 +74,8 @@ final class TestHost implements AutoCloseable {
     }
 
     Replica replica(long group, TransportSettings member, @Nullable BootGuard guard) {
-        replicas.add(new Replica(group, member, guard));
-        replicas.getLast().transport.start(replicas.getLast());
+        replicas.add(new Replica(group, member));
+        replicas.getLast().transport.start(TestTransport.guarded(replicas.getLast(), guard));
         return replicas.getLast();
     }
 
@@ -113,22 +113,24 @@ final class TestHost implements AutoCloseable {
     }
 
     final class Replica implements Transport.Receiver, Incarnations {
-        final GrpcTransport transport;
+        final PeerTransport transport;
         final ServerId peer;
         final List<Frame> inbox = new CopyOnWriteArrayList<>();
         final AtomicInteger lost = new AtomicInteger();
         final AtomicInteger hellos = new AtomicInteger();
         volatile boolean throwing;
 
-        Replica(long group, TransportSettings member, @Nullable BootGuard guard) {
+        Replica(long group, TransportSettings member) {
             peer = member.peers().firstKey();
             transport =
-                    new TransportHost(
+                    new PeerTransport(
+                            new TransportHost(
                                     sockets.forGroup(group),
                                     clock::get,
                                     TestHost.this::schedule,
-                                    null)
-                            .newTransport(member, this, guard);
+                                    null),
+                            member,
+                            this);
         }
 
         Traffic traffic() {

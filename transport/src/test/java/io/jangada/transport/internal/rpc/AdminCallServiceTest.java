@@ -11,9 +11,9 @@ import io.jangada.raft.Bytes;
 import io.jangada.testing.Await;
 import io.jangada.testing.FreePorts;
 import io.jangada.transport.Address;
-import io.jangada.transport.PeerSockets;
 import io.jangada.transport.internal.socket.ClientSockets;
 import io.jangada.transport.internal.socket.ShadedPeerSockets;
+import io.jangada.transport.internal.socket.TransportSockets;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -43,7 +43,7 @@ final class AdminCallServiceTest {
                 throws IOException {
             running.incrementAndGet();
             try {
-                for (int sent = 0; sent < 3 * PeerSockets.WINDOW_BYTES; sent += PIECE_BYTES) {
+                for (int sent = 0; sent < 3 * TransportSockets.WINDOW_BYTES; sent += PIECE_BYTES) {
                     sentBytes.addAndGet(PIECE_BYTES);
                     responses.accept(Bytes.owned(new byte[PIECE_BYTES]));
                 }
@@ -76,7 +76,7 @@ final class AdminCallServiceTest {
                     .isThrownBy(() -> ninth.call(Bytes.EMPTY, _ -> {}))
                     .withMessageContaining("8 administrative commands are running");
             assertThat(handler.sentBytes.get())
-                    .isLessThan(2L * AdminCallService.CALLS_MAX * PeerSockets.WINDOW_BYTES);
+                    .isLessThan(2L * AdminCallService.CALLS_MAX * TransportSockets.WINDOW_BYTES);
             channel.shutdownNow();
             Await.until(() -> handler.running.get() == 0);
         }

@@ -27,7 +27,7 @@ export function selfOf(state) {
 export function leaderOf(state) {
   const terms = state.members.map((member) => BigInt(member.report?.term ?? 0));
   const leader = state.members.find(({ report }) => report?.role === 'LEADER' && terms.every((term) => term <= BigInt(report.term)));
-  // A leader of release 0.4.0 sends no report.
+  // The leader's report may be late.
   return leader ?? state.members.find((member) => !member.report && member.id === selfOf(state).report.leader);
 }
 
@@ -54,15 +54,6 @@ export function roleOf(state, member) {
 }
 
 /**
- * A member of release 0.4.0 cannot report, so its silence means nothing unless the leader misses it too.
- * @param {ClusterState} state
- * @param {Member} member
- */
-function isHealthUnknown(state, member) {
-  return !member.report && member.release === '0.4.0' && progressOf(state, member)?.responsive !== false;
-}
-
-/**
  * Whether the member of this view refuses the other one. If that one reports, only a clone of it was refused.
  * @param {Member} member
  */
@@ -80,7 +71,6 @@ export function healthOf(state, member) {
   const progress = progressOf(state, member);
   if (isRefusedHere(member)) return { tone: 'danger', text: 'Refused' };
   if (!report && !member.name) return { tone: 'warning', text: 'Not started' };
-  if (isHealthUnknown(state, member)) return { tone: 'warning', text: 'Unknown' };
   if (!report) return progress?.responsive ? { tone: 'warning', text: 'No report' } : { tone: 'danger', text: 'Unreachable' };
   if (report.notReady?.cause === 'REFUSED') return { tone: 'danger', text: 'Refused' };
   if (report.notReady?.stage) return { tone: 'danger', text: `Stalled: ${report.notReady.stage}` };
@@ -103,10 +93,9 @@ export function clusterHealth(state) {
   const voters = state.members.filter((member) => member.voter);
   const silent = voters.filter((member) => !member.report && !progressOf(state, member)?.responsive);
   const responding = voters.length - silent.length;
-  const unknown = silent.filter((member) => isHealthUnknown(state, member)).length;
-  const detail = `${responding} of ${voters.length} voters respond${unknown > 0 ? `, ${unknown} unknown (release 0.4.0)` : ''}`;
-  if (!leaderOf(state)) return { tone: 'danger', text: (responding + unknown) * 2 > voters.length ? 'No leader' : 'No quorum', detail };
+  const detail = `${responding} of ${voters.length} voters respond`;
+  if (!leaderOf(state)) return { tone: 'danger', text: responding * 2 > voters.length ? 'No leader' : 'No quorum', detail };
   const doubtful = state.members.filter((member) => healthOf(state, member).tone !== 'good');
   if (doubtful.length === 0) return { tone: 'good', text: 'Healthy', detail };
-  return { tone: 'warning', text: doubtful.every((member) => isHealthUnknown(state, member)) ? 'Partly unknown' : 'Degraded', detail };
+  return { tone: 'warning', text: 'Degraded', detail };
 }

@@ -188,6 +188,19 @@ public record BootState(
         return withPeers(next, partners);
     }
 
+    /**
+     * Adds the unknown peers, as far as there is room. No history contradicts a boot of epoch 0.
+     */
+    public BootState withImported(Map<ServerId, Long> incarnations) {
+        SequencedMap<ServerId, PeerBoot> next = new LinkedHashMap<>(peers);
+        incarnations.forEach((peer, incarnation) -> {
+            if (next.size() < PEERS_MAX) {
+                next.putIfAbsent(peer, new PeerBoot(0, incarnation, new Boot(0, 0)));
+            }
+        });
+        return withPeers(next, partners);
+    }
+
     public BootState withPartner(ServerId peer) {
         SortedSet<ServerId> next = new TreeSet<>(partners);
         next.add(peer);

@@ -1,0 +1,112 @@
+package io.jangada.node.internal.handshake;
+
+import io.jangada.node.boot.BootClaim;
+import io.jangada.node.boot.BootGuard;
+import io.jangada.node.boot.FoundingGuard;
+import io.jangada.node.internal.advice.Advice;
+import io.jangada.raft.ServerId;
+
+import java.util.Collection;
+
+/**
+ * Passes the outcomes of hellos to the {@link FoundingGuard}, and logs its refusal and any sign of
+ * a second history. Thread-safe.
+ */
+final class FoundingReports {
+    private final BootGuard guard;
+    private final FoundingGuard founding;
+    private final HandshakeLog log;
+    private volatile boolean refusalLogged;
+
+    FoundingReports(BootGuard guard, HandshakeLog log) {
+        this.guard = guard;
+        this.founding = guard.founding();
+        this.log = log;
+    }
+
+    void begin(Collection<ServerId> peers, long waitNanos) {
+        founding.begin(peers, waitNanos);
+        if (!guard.hasEmptyLog() || peers.isEmpty()) {
+            logRefusal(); // No re-admission can be waiting for this directory.
+        }
+    }
+
+    /** Takes a hello that was meant for another cluster or member. */
+    void onMisdirectedHello(Hello hello, String callerAddress) {
+        BootClaim claim = hello.claim();
+        boolean showsData =
+                claim == null ? hello.belongsAt() > 0 : !claim.emptyLog() && !claim.refused();
+        if (founding.isSoleFounder() && showsData) {
+            founding.onCalledByOtherCluster(hello.from());
+            logRefusal();
+            logTwoHistories(hello.from(), callerAddress);
+        }
+    }
+
+    void onUnreachable(ServerId peer, long attemptNanos) {
+        founding.onUnreachable(peer, attemptNanos);
+        logStoredRefusal();
+    }
+
+    void onRefused(ServerId peer, HelloRefusal refusal) {
+        boolean otherDirectory = HandshakeErrors.isOtherIncarnation(refusal.description());
+        boolean otherCluster = HandshakeErrors.isOtherCluster(refusal.description());
+        if (otherDirectory) {
+            founding.onKnownWithOtherDirectory(peer);
+        } else if (otherCluster) {
+            founding.onOtherCluster(peer, refusal.hasData());
+        } else if (refusal.removed()) {
+            founding.onRemoved(peer);
+        } else {
+            founding.onRefused(peer, refusal.hasData());
+        }
+        if (otherDirectory || otherCluster || refusal.removed()) {
+            logRefusal();
+        } else {
+            logStoredRefusal();
+        }
+        if (refusal.hasData()
+                && (otherDirectory
+                        || otherCluster
+                        || HandshakeErrors.isOtherHistory(refusal.description()))) {
+            onOtherHistory(peer);
+        }
+    }
+
+    /** Takes a refusal from an address that this member's configuration does not list. */
+    void onRefusedByUnlistedPeer(ServerId peer, HelloRefusal refusal) {
+        if (HandshakeErrors.isOtherIncarnation(refusal.description())) {
+            founding.onKnownByUnlistedPeer(peer);
+            logRefusal();
+            onOtherHistory(peer);
+        }
+    }
+
+    /** Reports that the data of {@code peer} does not stem from this member's. */
+    void onOtherHistory(ServerId peer) {
+        if (!guard.hasEmptyLog()) {
+            logTwoHistories(peer, log.addressOf(peer));
+        }
+    }
+
+    /** The member may have been re-admitted since an earlier start, so the peers answer first. */
+    private void logStoredRefusal() {
+        if (!refusalLogged && founding.hasWaited()) {
+            logRefusal();
+        }
+    }
+
+    private void logRefusal() {
+        String reason = founding.describe();
+        if (reason != null && founding.isRefused()) {
+            refusalLogged = true;
+            log.lastingError(reason);
+        }
+    }
+
+    private void logTwoHistories(ServerId peer, String address) {
+        log.lastingError(
+                new Advice(guard.wording())
+                        .twoHistories(guard.wording().id(peer) + " at " + address));
+    }
+}

@@ -1,0 +1,60 @@
+package io.jangada.node.internal.handshake;
+
+import io.jangada.node.ClusterVersion;
+import io.jangada.node.Transport.Receiver;
+import io.jangada.node.VersionSupport;
+import io.jangada.node.internal.advice.Wording;
+import io.jangada.raft.ServerId;
+
+import org.jspecify.annotations.Nullable;
+
+/** Refuses a member that is too old or too new for the cluster. */
+final class VersionRules {
+    /** The highest cluster version of 0.7.0, the oldest release that may be a peer. */
+    private static final int OLDEST_PEER_VERSION = 3;
+
+    private VersionRules() {}
+
+    /**
+     * Returns null to accept the caller, or else the reason, which reads the same in the logs of
+     * both members. If the hello proves that this member is too old, the member stops.
+     *
+     * @param verified if false, the caller's cluster version does not count
+     */
+    static @Nullable String check(
+            ServerId self, Receiver member, Wording wording, Hello hello, boolean verified) {
+        VersionSupport theirs = hello.versions();
+        if (theirs.highest() < OLDEST_PEER_VERSION) {
+            return HandshakeErrors.beforeOldestPeer(hello.from(), theirs.release());
+        }
+        // Either side may still be replaying its log, and the version never falls.
+        int applied = verified ? hello.clusterVersion() : ClusterVersion.INITIAL;
+        int clusterVersion = Math.max(member.clusterVersion(), applied);
+        VersionSupport own = member.versionSupport();
+        if (clusterVersion > own.highest()) {
+            member.versionUnsupported(tooOld(wording.id(self), own, clusterVersion));
+            return tooOld(self.toString(), own, clusterVersion);
+        }
+        if (clusterVersion > theirs.highest()) {
+            return tooOld(hello.from().toString(), theirs, clusterVersion);
+        }
+        if (clusterVersion < theirs.lowest()) {
+            return mismatch(hello.from().toString(), "too new", theirs, clusterVersion)
+                    + "; start it with a release that supports cluster version "
+                    + clusterVersion
+                    + " until the cluster version has risen";
+        }
+        return null;
+    }
+
+    private static String tooOld(String member, VersionSupport support, int clusterVersion) {
+        return mismatch(member, "too old", support, clusterVersion)
+                + "; start it with a newer release";
+    }
+
+    private static String mismatch(
+            String member, String fault, VersionSupport support, int clusterVersion) {
+        return "member %s is %s: the cluster is at version %s, but %s"
+                .formatted(member, fault, Integer.toString(clusterVersion), support.describe());
+    }
+}

@@ -1,0 +1,52 @@
+package io.jangada.node.support;
+
+import io.jangada.node.Config;
+import io.jangada.node.NodeRuntime;
+import io.jangada.node.StateMachine;
+import io.jangada.node.Stop;
+import io.jangada.node.Transport;
+import io.jangada.node.VersionSupport;
+import io.jangada.node.boot.BootGuard;
+import io.jangada.node.internal.thread.PartScheduler;
+import io.jangada.node.storage.Opening;
+import io.jangada.raft.ServerId;
+
+import java.io.IOException;
+import java.util.function.Function;
+
+/** Starts members on storage that a test has opened itself. */
+public final class TestNodes {
+    private TestNodes() {}
+
+    public static <R> NodeRuntime<R> start(
+            Config config,
+            Opening.Recovered storage,
+            StateMachine<R> machine,
+            Transport transport,
+            PartScheduler scheduler,
+            Stop stop)
+            throws IOException {
+        return start(config, storage, machine, transport, scheduler, stop, _ -> "");
+    }
+
+    public static <R> NodeRuntime<R> start(
+            Config config,
+            Opening.Recovered storage,
+            StateMachine<R> machine,
+            Transport transport,
+            PartScheduler scheduler,
+            Stop stop,
+            Function<ServerId, String> names)
+            throws IOException {
+        return NodeRuntime.start(
+                config,
+                storage,
+                BootGuard.open(storage, scheduler.newChance(), scheduler),
+                machine,
+                transport,
+                scheduler,
+                stop,
+                names,
+                VersionSupport.DEFAULT);
+    }
+}

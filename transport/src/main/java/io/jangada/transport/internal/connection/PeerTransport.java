@@ -1,0 +1,375 @@
+package io.jangada.transport.internal.connection;
+
+import io.jangada.node.Frame;
+import io.jangada.node.Transport;
+import io.jangada.raft.Bytes;
+import io.jangada.raft.Check;
+import io.jangada.raft.Members;
+import io.jangada.raft.ServerId;
+import io.jangada.transport.Address;
+import io.jangada.transport.Answerer;
+import io.jangada.transport.Incarnations;
+import io.jangada.transport.Traffic;
+import io.jangada.transport.TransportSettings;
+import io.jangada.transport.internal.codec.ConnectionType;
+import io.jangada.transport.internal.handshake.HelloExchange;
+import io.jangada.transport.internal.handshake.PeerDirectory;
+import io.jangada.transport.internal.handshake.RateLimitedLog;
+import io.jangada.transport.internal.socket.GrpcVersions;
+import io.jangada.transport.internal.socket.SocketHandle;
+import io.jangada.transport.internal.socket.TransportHost;
+import io.jangada.transport.internal.socket.TransportSockets;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
+import java.util.stream.Stream;
+
+/**
+ * The {@link Transport} that connects members over gRPC, with three connections to each peer and
+ * three from each peer. It is thread-safe.
+ */
+public final class PeerTransport implements Transport {
+    private static final long CLOSE_TIMEOUT_SECONDS = 2;
+
+    private final TransportSettings settings;
+    private final Incarnations incarnations;
+    private final RateLimitedLog warnings;
+    private final PeerDirectory peers;
+    private final ConcurrentSkipListMap<ServerId, PeerCounters> counters =
+            new ConcurrentSkipListMap<>();
+
+    /** Guards changes to the set of connections. */
+    private final Object connectionsLock = new Object();
+
+    private final TransportHost host;
+    private final TransportSockets sockets;
+    private final TransportLoops loops;
+    // In the order of the connection types. Written once by start, read by every sender.
+    private volatile List<ConnectionGroup> groups = List.of();
+    private @Nullable PeerService service;
+    private volatile Answerer requestHandler = (member, bytes, callback) -> callback.accept(null);
+    private volatile ObjLongConsumer<ServerId> roundTripListener = (member, value) -> {};
+    private boolean closing;
+    private @Nullable SocketHandle server;
+
+    /**
+     * Creates a transport, which opens no socket until {@link #start}, and shuts the host's sockets
+     * down when it closes.
+     */
+    public PeerTransport(
+            TransportHost host, TransportSettings settings, Incarnations incarnations) {
+        this.host = host;
+        this.sockets = host.sockets();
+        this.loops = TransportLoops.of(sockets);
+        this.warnings =
+                new RateLimitedLog(
+                        System.getLogger("io.jangada.transport.GrpcTransport"),
+                        loops::runOffRaftLoop,
+                        sockets.logPrefix());
+        this.incarnations = incarnations;
+        this.settings = settings;
+        this.peers = new PeerDirectory(settings, warnings, host.clock()::now);
+    }
+
+    @Override
+    public ScheduledExecutorService eventLoop() {
+        return loops.raft();
+    }
+
+    /**
+     * Starts listening and connects to every peer.
+     *
+     * @throws UncheckedIOException if a listen address cannot be bound; the message names it
+     * @throws IllegalStateException if the transport was already started, or if the application's
+     *     gRPC libraries are too old or do not fit together
+     */
+    @Override
+    public synchronized void start(Receiver receiver) {
+        Check.that(server == null, "the transport was already started");
+        HelloExchange helloExchange =
+                new HelloExchange(settings, peers, incarnations, receiver, host.clusterToken());
+        helloExchange
+                .handshake()
+                .awaitFounders(peers.configuredIds(), HelloExchange.FOUNDER_WAIT.toNanos());
+        PeerService inbound =
+                new PeerService(
+                        settings.limits(),
+                        helloExchange,
+                        receiver,
+                        peers,
+                        this::updateConnections,
+                        this::reconnectEarly,
+                        this::counters,
+                        warnings,
+                        (from, request, callback) -> requestHandler.answer(from, request, callback),
+                        loops::queueOnHandshakeLoop);
+        server = listen(inbound);
+        List<ConnectionGroup> all =
+                Stream.of(ConnectionType.values())
+                        .map(type -> newGroup(type, helloExchange, receiver))
+                        .toList();
+        synchronized (connectionsLock) {
+            service = inbound;
+            groups = all;
+        }
+        updateConnections();
+    }
+
+    private SocketHandle listen(PeerService inbound) {
+        try {
+            // This connection never connects. It shows here, and not later on an event loop,
+            // whether gRPC's client side links.
+            Address own = settings.listen().getFirst();
+            sockets.connect(settings, own, loops.handshake()).close();
+            return sockets.listen(settings, inbound.handlers());
+        } catch (IOException failure) {
+            throw new UncheckedIOException(
+                    "cannot listen for peers on " + settings.listen(), failure);
+        } catch (LinkageError failure) {
+            throw GrpcVersions.incompatible(failure);
+        }
+    }
+
+    private ConnectionGroup newGroup(
+            ConnectionType type, HelloExchange helloExchange, Receiver receiver) {
+        return new ConnectionGroup(
+                peer ->
+                        new OutboundConnection(
+                                settings,
+                                peer,
+                                type,
+                                helloExchange,
+                                receiver,
+                                counters(peer),
+                                warnings,
+                                host,
+                                loops),
+                loops.socketLoop(type));
+    }
+
+    /**
+     * A peer that calls this member is running and knows it, for example after a restart or a join.
+     */
+    private void reconnectEarly(ServerId peer) {
+        connections(peer).forEach(OutboundConnection::reconnectEarly);
+    }
+
+    private Stream<OutboundConnection> connections(ServerId peer) {
+        return groups.stream().map(group -> group.get(peer)).filter(Objects::nonNull);
+    }
+
+    private PeerCounters counters(ServerId peer) {
+        return counters.computeIfAbsent(
+                peer,
+                ignored ->
+                        new PeerCounters(
+                                host.clock(), nanos -> roundTripListener.accept(peer, nanos)));
+    }
+
+    @Override
+    public void members(Members committed, long index, Members latest) {
+        peers.updateMembers(committed, index, latest);
+        updateConnections();
+    }
+
+    @Override
+    public void committed(long index, boolean settled) {
+        peers.membership().updateCommitted(index, settled);
+    }
+
+    /**
+     * Declares that the log entry at {@code index}, which added this member, is committed. Peers
+     * can then report this member's removal even if it restarts with neither a snapshot nor a later
+     * configuration. May be called on any thread.
+     */
+    public void markAddedAt(long index) {
+        peers.membership().markAddedAt(index);
+    }
+
+    /** Returns the hosts of all members in the known configurations. Any thread may call it. */
+    public List<String> memberHosts() {
+        return peers.memberHosts();
+    }
+
+    @Override
+    public boolean hasAddress(ServerId member, Members next) {
+        return peers.hasAddress(member, next);
+    }
+
+    @Override
+    public void leader(@Nullable ServerId leader) {
+        peers.updateLeader(leader);
+        updateConnections();
+    }
+
+    /** Connects to every current peer, and closes the connections to and from all other servers. */
+    private void updateConnections() {
+        synchronized (connectionsLock) {
+            if (closing) {
+                return;
+            }
+            SortedMap<ServerId, List<Address>> all = peers.all();
+            groups.forEach(group -> group.updatePeers(all));
+            if (service != null) {
+                service.endOutdatedStreams();
+            }
+            counters.keySet().retainAll(all.keySet());
+        }
+    }
+
+    @Override
+    public boolean detectsSilentPeers() {
+        return sockets.detectsSilentPeers();
+    }
+
+    @Override
+    public boolean isUnreachable(ServerId peer) {
+        OutboundConnection control = connection(ConnectionType.CONTROL, peer);
+        return control == null || !control.isOpen();
+    }
+
+    @Override
+    public boolean send(ServerId to, Frame frame) {
+        ConnectionGroup group = group(ConnectionType.of(frame.message()));
+        return group != null && group.send(to, frame);
+    }
+
+    /**
+     * Sets the handler for requests that other members send with {@link #ask}. Until it is set,
+     * those requests get no response.
+     */
+    public void setRequestHandler(Answerer handler) {
+        requestHandler = handler;
+    }
+
+    /**
+     * Sets the listener for round-trip times. It is called on a transport thread, about every five
+     * seconds for each connected peer, with the peer and the time in nanoseconds.
+     */
+    public void setRoundTripListener(ObjLongConsumer<ServerId> listener) {
+        roundTripListener = listener;
+    }
+
+    /**
+     * Sends an RPC to another member, outside the Raft protocol. It does not block.
+     *
+     * @param callback called exactly once, on a transport thread or the calling one, with the
+     *     response; with null if the peer is not connected, has no response, or does not respond
+     *     within {@code timeout}
+     */
+    public void ask(
+            ServerId to, Bytes request, Duration timeout, Consumer<@Nullable Bytes> callback) {
+        OutboundConnection connection = connection(ConnectionType.CONTROL, to);
+        if (connection == null) {
+            callback.accept(null);
+        } else {
+            connection.ask(request, timeout.toNanos(), callback);
+        }
+    }
+
+    @Override
+    public void flush() {
+        List<ConnectionGroup> all = groups;
+        for (int i = 0; i < all.size(); i++) {
+            all.get(i).flush();
+        }
+    }
+
+    @SuppressWarnings("EnumOrdinal") // The list is built from the same enum.
+    private @Nullable ConnectionGroup group(ConnectionType type) {
+        List<ConnectionGroup> all = groups;
+        return all.isEmpty() ? null : all.get(type.ordinal());
+    }
+
+    private @Nullable OutboundConnection connection(ConnectionType type, ServerId to) {
+        ConnectionGroup group = group(type);
+        return group == null ? null : group.get(to);
+    }
+
+    @Override
+    public long electionTimeoutMillis(ServerId peer) {
+        PeerCounters peerCounters = counters.get(peer);
+        return peerCounters == null ? Long.MAX_VALUE : peerCounters.electionTimeoutMillis;
+    }
+
+    @Override
+    public long receivedChunks(ServerId peer) {
+        PeerCounters peerCounters = counters.get(peer);
+        return peerCounters == null ? 0 : peerCounters.receivedChunks();
+    }
+
+    /** Returns the traffic statistics of each peer, ordered by id. */
+    public List<Traffic> traffic() {
+        return peers.all().keySet().stream().map(peer -> counters(peer).toTraffic(peer)).toList();
+    }
+
+    /** Returns the bytes queued in memory for {@code peer}, over all three connections. */
+    public long waitingBytes(ServerId peer) {
+        return connections(peer).mapToLong(OutboundConnection::queuedBytes).sum();
+    }
+
+    @Override
+    public synchronized void close() {
+        synchronized (connectionsLock) {
+            if (closing) {
+                return;
+            }
+            closing = true;
+            if (service != null) {
+                service.close();
+            }
+        }
+        groups.forEach(ConnectionGroup::close);
+        // The handshake loop closes the channels, for which their own loops must still run.
+        boolean closedInTime =
+                groups.isEmpty()
+                        || loops.awaitHandshakeLoop(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        if (server != null) {
+            server.close();
+        }
+        if (sockets.isInEventLoop(loops.raft())) {
+            // The ports are free. The connections end only after the caller has returned to its
+            // loop.
+            Thread.ofPlatform()
+                    .name(TransportSockets.THREAD_NAME + "-close")
+                    .daemon()
+                    .start(() -> finishClosing(closedInTime));
+        } else {
+            finishClosing(closedInTime);
+        }
+    }
+
+    private void finishClosing(boolean closedInTime) {
+        boolean terminated = awaitServerAndChannels() && closedInTime;
+        terminated &= sockets.shutdown(Duration.ofSeconds(CLOSE_TIMEOUT_SECONDS));
+        if (!terminated) {
+            warnings.warn(
+                    "the peer connections did not close within " + CLOSE_TIMEOUT_SECONDS + " s");
+        }
+    }
+
+    private boolean awaitServerAndChannels() {
+        long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(CLOSE_TIMEOUT_SECONDS);
+        try {
+            boolean ended = server == null || server.awaitClosed(deadlineNanos - System.nanoTime());
+            for (ConnectionGroup group : groups) {
+                ended &= group.awaitClosed(deadlineNanos);
+            }
+            return ended;
+        } catch (InterruptedException ignored) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+}
