@@ -13,8 +13,6 @@
   <description>The deterministic simulator, with a testkit for the state machines of applications.</description>
   <properties>
     <maven.compiler.release>21</maven.compiler.release>
-    <!-- The simulator's own workloads and checks. Applications use the other packages. -->
-    <undocumented.packages>*.history,*.load,*.model,*.script,*.load.*,*.internal,*.internal.*</undocumented.packages>
     <!-- Tests run two seeds at a time, each with the disks of up to seven members in memory, and have used 0.8 GiB. -->
     <test.heap>2g</test.heap>
   </properties>

@@ -15,5 +15,4 @@ module io.jangada.client {
     requires jdk.unsupported;
 
     exports io.jangada.client;
-    exports io.jangada.client.retry;
 }

@@ -11,28 +11,41 @@ module io.jangada.node {
     exports io.jangada.node.internal.advice to
             io.jangada.embedded,
             io.jangada.transport;
+    exports io.jangada.node.internal.boot to
+            io.jangada.embedded,
+            io.jangada.transport;
     exports io.jangada.node.internal.budget to
             io.jangada.embedded,
             io.jangada.transport;
-    exports io.jangada.node.internal.protocol.placement to
-            io.jangada.embedded;
-    exports io.jangada.node.internal.disk to
-            io.jangada.embedded;
-    exports io.jangada.node.internal.offline to
-            io.jangada.embedded;
-    exports io.jangada.node.internal.thread to
-            io.jangada.embedded;
-    exports io.jangada.node.internal.sharedlog to
-            io.jangada.embedded;
     exports io.jangada.node.internal.codec to
             io.jangada.embedded,
+            io.jangada.transport;
+    exports io.jangada.node.internal.disk to
+            io.jangada.embedded;
+    exports io.jangada.node.internal.handshake to
             io.jangada.transport;
     exports io.jangada.node.internal.log to
             io.jangada.embedded,
             io.jangada.transport;
+    exports io.jangada.node.internal.member to
+            io.jangada.embedded;
+    exports io.jangada.node.internal.offline to
+            io.jangada.embedded;
     exports io.jangada.node.internal.os to
-            io.jangada.rocksdb,
+            io.jangada.rocksdb;
+    exports io.jangada.node.internal.protocol.placement to
+            io.jangada.embedded;
+    exports io.jangada.node.internal.runtime to
+            io.jangada.database,
+            io.jangada.embedded,
             io.jangada.transport;
+    exports io.jangada.node.internal.sharedlog to
+            io.jangada.embedded;
+    exports io.jangada.node.internal.storage to
+            io.jangada.embedded,
+            io.jangada.transport;
+    exports io.jangada.node.internal.thread to
+            io.jangada.embedded;
     exports io.jangada.node.internal.wire to
             io.jangada.transport;
 }

@@ -1,10 +1,10 @@
-/** RocksDB as the storage engine of the key-value store. */
+/**
+ * RocksDB as the storage engine of the key-value store. It is a part of the server, and has no API.
+ */
 @SuppressWarnings("requires-automatic")
 module io.jangada.rocksdb {
     requires transitive io.jangada.kv;
     requires io.jangada.node;
     requires rocksdbjni;
     requires static org.jspecify;
-
-    exports io.jangada.rocksdb;
 }

@@ -13,9 +13,11 @@ module io.jangada.transport {
     requires jdk.unsupported;
 
     exports io.jangada.transport;
-    exports io.jangada.transport.internal.mux to
-            io.jangada.embedded;
     exports io.jangada.transport.internal.codec to
+            io.jangada.embedded;
+    exports io.jangada.transport.internal.connection to
+            io.jangada.embedded;
+    exports io.jangada.transport.internal.mux to
             io.jangada.embedded;
     exports io.jangada.transport.internal.rpc to
             io.jangada.embedded;

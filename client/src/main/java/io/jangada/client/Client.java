@@ -9,7 +9,7 @@ import io.jangada.api.etcdserverpb.AuthenticateResponse;
 import io.jangada.api.etcdserverpb.KVGrpc;
 import io.jangada.client.internal.ClientTlsConfig;
 import io.jangada.client.internal.Endpoint;
-import io.jangada.client.retry.Endpoints;
+import io.jangada.client.internal.retry.Endpoints;
 
 import org.jspecify.annotations.Nullable;
 
@@ -35,11 +35,10 @@ import java.util.function.LongConsumer;
  * }
  * }</pre>
  *
- * <p>Calls are spread over the endpoints round-robin. A failed call is retried on another endpoint
- * by the rules of {@link io.jangada.client.retry}: reads are retried freely. Against Jangada so are
- * writes, in a {@linkplain Builder#sessions session} that applies each once; against etcd they are
- * retried only when it is certain that they had no effect. Each call, with its retries, ends within
- * the client's timeout, 5 s by default.
+ * <p>Calls are spread over the endpoints round-robin. A failed call is retried on another endpoint:
+ * reads are retried freely. Against Jangada so are writes, in a {@linkplain Builder#sessions
+ * session} that applies each once; against etcd they are retried only when it is certain that they
+ * had no effect. Each call, with its retries, ends within the client's timeout, 5 s by default.
  *
  * <p>Each method blocks until it has a result, or throws a {@link CallException}; {@link #async}
  * offers the same calls as futures. String keys and values are encoded as UTF-8. A client is

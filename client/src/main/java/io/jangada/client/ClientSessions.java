@@ -18,11 +18,11 @@ import io.jangada.api.jangadapb.SessionCloseRequest;
 import io.jangada.api.jangadapb.SessionGrpc;
 import io.jangada.api.jangadapb.SessionOpenRequest;
 import io.jangada.api.jangadapb.SessionOpenResponse;
-import io.jangada.client.retry.Failure;
-import io.jangada.client.retry.Retry;
-import io.jangada.client.retry.SessionPool;
-import io.jangada.client.retry.SessionWrite;
-import io.jangada.client.retry.SessionWrite.Step;
+import io.jangada.client.internal.retry.Failure;
+import io.jangada.client.internal.retry.Retry;
+import io.jangada.client.internal.retry.SessionPool;
+import io.jangada.client.internal.retry.SessionWrite;
+import io.jangada.client.internal.retry.SessionWrite.Step;
 
 import org.jspecify.annotations.Nullable;
 

@@ -3,7 +3,7 @@ package io.jangada.client;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.jangada.client.internal.Endpoint;
-import io.jangada.client.retry.Endpoints;
+import io.jangada.client.internal.retry.Endpoints;
 
 import org.jspecify.annotations.Nullable;
 

@@ -2,8 +2,8 @@ package io.jangada.client;
 
 import io.grpc.Status;
 import io.jangada.api.internal.SessionMetadata;
-import io.jangada.client.retry.Decision.Outcome;
-import io.jangada.client.retry.Failure;
+import io.jangada.client.internal.retry.Decision.Outcome;
+import io.jangada.client.internal.retry.Failure;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,9 +1,9 @@
 package io.jangada.client;
 
 import io.grpc.MethodDescriptor;
-import io.jangada.client.retry.Decision;
-import io.jangada.client.retry.Failure;
-import io.jangada.client.retry.Retry;
+import io.jangada.client.internal.retry.Decision;
+import io.jangada.client.internal.retry.Failure;
+import io.jangada.client.internal.retry.Retry;
 
 import org.jspecify.annotations.Nullable;
 

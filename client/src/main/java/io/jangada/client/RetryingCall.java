@@ -16,11 +16,11 @@ import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
 import io.jangada.api.internal.SessionMetadata;
 import io.jangada.client.ClientSessions.Preparation;
-import io.jangada.client.retry.Decision;
-import io.jangada.client.retry.Decision.Outcome;
-import io.jangada.client.retry.Failure;
-import io.jangada.client.retry.Retry;
-import io.jangada.client.retry.SessionWrite;
+import io.jangada.client.internal.retry.Decision;
+import io.jangada.client.internal.retry.Decision.Outcome;
+import io.jangada.client.internal.retry.Failure;
+import io.jangada.client.internal.retry.Retry;
+import io.jangada.client.internal.retry.SessionWrite;
 
 import org.jspecify.annotations.Nullable;
 

@@ -13,7 +13,7 @@ import io.jangada.api.etcdserverpb.MaintenanceGrpc;
 import io.jangada.api.etcdserverpb.SnapshotRequest;
 import io.jangada.api.etcdserverpb.SnapshotResponse;
 import io.jangada.api.internal.BackupMetadata;
-import io.jangada.client.retry.Decision.Outcome;
+import io.jangada.client.internal.retry.Decision.Outcome;
 
 import org.jspecify.annotations.Nullable;
 

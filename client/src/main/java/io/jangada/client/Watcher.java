@@ -6,10 +6,10 @@ import io.grpc.Status;
 import io.jangada.api.etcdserverpb.WatchGrpc;
 import io.jangada.api.etcdserverpb.WatchRequest;
 import io.jangada.api.etcdserverpb.WatchResponse;
-import io.jangada.client.retry.Decision;
-import io.jangada.client.retry.Decision.Outcome;
-import io.jangada.client.retry.Failure;
-import io.jangada.client.retry.Retry;
+import io.jangada.client.internal.retry.Decision;
+import io.jangada.client.internal.retry.Decision.Outcome;
+import io.jangada.client.internal.retry.Failure;
+import io.jangada.client.internal.retry.Retry;
 
 import org.jspecify.annotations.Nullable;
 

@@ -6,8 +6,7 @@
  * Result}, {@link KeyValue}, {@link MemberStatus} and {@link Members} hold responses. A failed call
  * throws a {@link CallException}, whose subclass says whether it may have taken effect. {@link
  * Watcher}, {@link KeepAlive}, {@link Lock}, {@link Lead} and {@link Observer} are long-lived
- * handles that must be closed. {@link io.jangada.client.retry} decides when and where a call is
- * retried.
+ * handles that must be closed.
  *
  * <p>{@code Main} starts the command line, which is in {@code io.jangada.client.cli} and its
  * sub-packages. Neither they nor {@code io.jangada.client.internal} are part of the API.

@@ -18,12 +18,12 @@ import io.jangada.api.etcdserverpb.MaintenanceGrpc;
 import io.jangada.api.etcdserverpb.StatusRequest;
 import io.jangada.api.etcdserverpb.StatusResponse;
 import io.jangada.client.cli.text.CommandConsole;
-import io.jangada.client.retry.Decision.Outcome;
-import io.jangada.client.retry.Failure;
+import io.jangada.client.internal.retry.Decision.Outcome;
+import io.jangada.client.internal.retry.Failure;
 import io.jangada.client.testing.FakeServer;
 import io.jangada.testing.FreePorts;
-import io.jangada.tls.Authority;
 import io.jangada.tls.Identity;
+import io.jangada.tls.internal.Authority;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

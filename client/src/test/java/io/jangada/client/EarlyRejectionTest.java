@@ -16,10 +16,10 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.jangada.client.ClientSessions.Preparation;
 import io.jangada.client.internal.Endpoint;
-import io.jangada.client.retry.Endpoints;
-import io.jangada.client.retry.Retry;
-import io.jangada.client.retry.SessionWrite;
-import io.jangada.client.retry.SessionWrite.Step;
+import io.jangada.client.internal.retry.Endpoints;
+import io.jangada.client.internal.retry.Retry;
+import io.jangada.client.internal.retry.SessionWrite;
+import io.jangada.client.internal.retry.SessionWrite.Step;
 
 import org.junit.jupiter.api.Test;
 

@@ -3,8 +3,8 @@ package io.jangada.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
-import io.jangada.client.retry.Decision.Outcome;
-import io.jangada.client.retry.Failure;
+import io.jangada.client.internal.retry.Decision.Outcome;
+import io.jangada.client.internal.retry.Failure;
 
 import org.junit.jupiter.api.Test;
 

@@ -1,8 +1,8 @@
 package io.jangada.embedded;
 
-import io.jangada.node.NodeRuntime;
 import io.jangada.node.Readiness;
-import io.jangada.node.boot.BootGuard;
+import io.jangada.node.internal.boot.BootGuard;
+import io.jangada.node.internal.member.NodeRuntime;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Status;
 

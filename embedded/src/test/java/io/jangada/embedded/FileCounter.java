@@ -5,7 +5,7 @@ import io.jangada.node.Image;
 import io.jangada.node.Loader;
 import io.jangada.node.RaftCodec;
 import io.jangada.node.TypedStateMachine;
-import io.jangada.node.storage.DurableText;
+import io.jangada.node.internal.storage.DurableText;
 import io.jangada.raft.Bytes;
 
 import java.io.IOException;

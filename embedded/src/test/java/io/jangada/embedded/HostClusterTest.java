@@ -7,7 +7,7 @@ import io.jangada.embedded.internal.LibraryDirectory;
 import io.jangada.embedded.internal.group.GroupCoordinator;
 import io.jangada.raft.Bytes;
 import io.jangada.testing.Await;
-import io.jangada.tls.Authority;
+import io.jangada.tls.internal.Authority;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.raft.Bytes;
 import io.jangada.testing.Await;
-import io.jangada.tls.Authority;
+import io.jangada.tls.internal.Authority;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -9,7 +9,7 @@ import io.jangada.embedded.internal.group.HostRequest;
 import io.jangada.embedded.internal.group.HostRequest.Step;
 import io.jangada.embedded.internal.group.RawRequests;
 import io.jangada.testing.FreePorts;
-import io.jangada.tls.Authority;
+import io.jangada.tls.internal.Authority;
 
 import org.junit.jupiter.api.Test;
 

@@ -7,12 +7,12 @@ import io.jangada.embedded.internal.LibraryDirectory;
 import io.jangada.embedded.internal.LibraryRecords;
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.host.DataDirectory;
+import io.jangada.node.internal.storage.NewCluster;
+import io.jangada.node.internal.storage.Opening;
+import io.jangada.node.internal.storage.Recovery;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.FileDisk;
 import io.jangada.node.storage.Limits;
-import io.jangada.node.storage.NewCluster;
-import io.jangada.node.storage.Opening;
-import io.jangada.node.storage.Recovery;
 import io.jangada.testing.Await;
 
 import org.junit.jupiter.api.Tag;

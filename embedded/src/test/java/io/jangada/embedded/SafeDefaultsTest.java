@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.jangada.testing.Await;
-import io.jangada.tls.Authority;
 import io.jangada.tls.Demands;
 import io.jangada.tls.Identity;
 import io.jangada.tls.Names;
 import io.jangada.tls.Trust;
+import io.jangada.tls.internal.Authority;
 import io.jangada.transport.PeerTls;
 
 import org.junit.jupiter.api.Tag;

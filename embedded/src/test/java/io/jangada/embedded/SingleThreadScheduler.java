@@ -1,7 +1,7 @@
 package io.jangada.embedded;
 
 import io.jangada.embedded.internal.host.HostEnvironment;
-import io.jangada.node.Part;
+import io.jangada.node.internal.runtime.Part;
 import io.jangada.node.internal.thread.PartRunner;
 import io.jangada.node.internal.thread.PartScheduler;
 import io.jangada.node.internal.thread.WakeSignal;

@@ -1,9 +1,9 @@
 package io.jangada.kubernetes;
 
 import io.jangada.node.ChangeOutcome;
-import io.jangada.node.Clock;
 import io.jangada.node.FollowerStatus;
-import io.jangada.node.Part;
+import io.jangada.node.internal.runtime.Clock;
+import io.jangada.node.internal.runtime.Part;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Status;

@@ -1,9 +1,9 @@
 package io.jangada.node;
 
-import io.jangada.raft.Check;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Settings;
+import io.jangada.raft.internal.Check;
 
 import java.util.function.ToIntFunction;
 

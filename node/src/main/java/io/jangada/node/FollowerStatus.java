@@ -1,30 +1,45 @@
 package io.jangada.node;
 
-import io.jangada.node.internal.progress.FollowerTracker;
-import io.jangada.raft.PeerStatus;
 import io.jangada.raft.ServerId;
 
 import java.util.OptionalLong;
 
 /** The leader's view of one other member at one moment; see {@link Node#followers}. Immutable. */
 public final class FollowerStatus {
-    private final PeerStatus peer;
+    private final ServerId id;
+    private final long matchIndex;
+    private final boolean responsive;
     private final long lag;
     private final boolean voter;
     private final long appliedIndex;
     private final long commitIndex;
 
-    FollowerStatus(FollowerTracker.Follower follower, FollowerTracker.View view) {
-        this.peer = follower.log();
-        this.lag = view.lastLogIndex() - peer.matchIndex();
-        this.voter = view.members().isVoter(peer.peer());
-        this.appliedIndex = follower.appliedIndex();
-        this.commitIndex = view.commitIndex();
+    /**
+     * The leader creates these; an application only reads them.
+     *
+     * @param appliedIndex negative if the follower has not reported it
+     * @param commitIndex the leader's
+     */
+    public FollowerStatus(
+            ServerId id,
+            long matchIndex,
+            long lag,
+            boolean responsive,
+            boolean voter,
+            long appliedIndex,
+            long commitIndex) {
+        this.id = id;
+        this.matchIndex = matchIndex;
+        this.lag = lag;
+        this.responsive = responsive;
+        this.voter = voter;
+        this.appliedIndex = appliedIndex;
+        this.commitIndex = commitIndex;
     }
 
     /** Returns the follower's member id. */
     public ServerId id() {
-        return peer.peer();
+        return id;
     }
 
     /**
@@ -32,7 +47,7 @@ public final class FollowerStatus {
      * is 0 until the follower has acknowledged an entry or a snapshot to this leader.
      */
     public long matchIndex() {
-        return peer.matchIndex();
+        return matchIndex;
     }
 
     /** Returns the number of entries in the leader's log after {@link #matchIndex}. */
@@ -61,7 +76,7 @@ public final class FollowerStatus {
      * assumes that for its first election timeout.
      */
     public boolean isResponsive() {
-        return peer.heard();
+        return responsive;
     }
 
     /** Returns true for a voter and false for a learner. */

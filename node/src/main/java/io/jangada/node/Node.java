@@ -1,5 +1,6 @@
 package io.jangada.node;
 
+import io.jangada.node.internal.member.NodeRuntime;
 import io.jangada.node.session.RequestId;
 import io.jangada.node.session.RequestTracker;
 import io.jangada.node.session.SessionError;

@@ -147,12 +147,17 @@ public final class RaftCodec<T> implements ResultCodec<T> {
                 value -> isNew.test(value) ? version : versionOfValue.applyAsInt(value));
     }
 
-    int version() {
+    /** Returns the highest version given to {@link #withVersion}, or 1. */
+    public int version() {
         return version;
     }
 
-    /** Decodes a command, and returns the version that it needs. */
-    int versionOf(Bytes command) {
+    /**
+     * Returns the lowest version of this codec that can decode {@code command}.
+     *
+     * @throws IllegalArgumentException if this codec cannot decode it
+     */
+    public int versionOf(Bytes command) {
         T value = decode(command);
         try {
             return versionOfValue.applyAsInt(value);

@@ -3,18 +3,18 @@ package io.jangada.node;
 import io.jangada.node.boot.LogPosition;
 import io.jangada.node.internal.apply.NodeState;
 import io.jangada.node.internal.apply.SnapshotEnvelope;
+import io.jangada.node.internal.storage.Journal;
+import io.jangada.node.internal.storage.Manifest;
+import io.jangada.node.internal.storage.Opening;
+import io.jangada.node.internal.storage.Recovery;
+import io.jangada.node.internal.storage.Snapshots;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Identity;
-import io.jangada.node.storage.Journal;
 import io.jangada.node.storage.Limits;
-import io.jangada.node.storage.Manifest;
-import io.jangada.node.storage.Opening;
-import io.jangada.node.storage.Recovery;
-import io.jangada.node.storage.Snapshots;
 import io.jangada.raft.Bytes;
-import io.jangada.raft.Codec;
-import io.jangada.raft.HardState;
 import io.jangada.raft.Members;
+import io.jangada.raft.internal.Codec;
+import io.jangada.raft.internal.HardState;
 
 import java.io.IOException;
 

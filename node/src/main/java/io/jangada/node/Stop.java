@@ -1,5 +1,7 @@
 package io.jangada.node;
 
+import io.jangada.node.internal.offline.StorageReader;
+
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -6,18 +6,18 @@ import io.jangada.node.internal.recorder.FlightRecorder;
 import io.jangada.node.internal.recorder.OutputHash;
 import io.jangada.node.support.HeapDisk;
 import io.jangada.raft.Bytes;
-import io.jangada.raft.Codec;
 import io.jangada.raft.Entries;
-import io.jangada.raft.HardState;
-import io.jangada.raft.Input;
 import io.jangada.raft.Members;
-import io.jangada.raft.Output;
-import io.jangada.raft.Probes;
-import io.jangada.raft.Raft;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Settings;
 import io.jangada.raft.Sizes;
-import io.jangada.raft.Start;
+import io.jangada.raft.internal.Codec;
+import io.jangada.raft.internal.HardState;
+import io.jangada.raft.internal.Input;
+import io.jangada.raft.internal.Output;
+import io.jangada.raft.internal.Probes;
+import io.jangada.raft.internal.Raft;
+import io.jangada.raft.internal.Start;
 
 import org.junit.jupiter.api.Test;
 

@@ -5,25 +5,29 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.management.ThreadMXBean;
 
+import io.jangada.node.internal.observe.Observer;
 import io.jangada.node.internal.recorder.FlightRecorder;
 import io.jangada.node.internal.recorder.FlightRecorderFormat;
+import io.jangada.node.internal.recorder.Recording;
+import io.jangada.node.internal.recorder.Replay;
+import io.jangada.node.internal.runtime.Part;
 import io.jangada.node.support.HeapDisk;
 import io.jangada.node.support.VirtualCluster;
 import io.jangada.node.support.VirtualCluster.VirtualMember;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Entries;
-import io.jangada.raft.HardState;
-import io.jangada.raft.Input;
 import io.jangada.raft.Members;
 import io.jangada.raft.Message;
-import io.jangada.raft.Output;
-import io.jangada.raft.Probes;
-import io.jangada.raft.Raft;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Settings;
 import io.jangada.raft.Sizes;
 import io.jangada.raft.Standing;
-import io.jangada.raft.Start;
+import io.jangada.raft.internal.HardState;
+import io.jangada.raft.internal.Input;
+import io.jangada.raft.internal.Output;
+import io.jangada.raft.internal.Probes;
+import io.jangada.raft.internal.Raft;
+import io.jangada.raft.internal.Start;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -3,11 +3,11 @@ package io.jangada.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.node.internal.storage.Opening;
+import io.jangada.node.internal.storage.Recovery;
 import io.jangada.node.storage.FileDisk;
 import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Limits;
-import io.jangada.node.storage.Opening;
-import io.jangada.node.storage.Recovery;
 import io.jangada.node.support.TestNodes;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Members;

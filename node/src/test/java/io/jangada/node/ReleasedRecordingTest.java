@@ -2,8 +2,10 @@ package io.jangada.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.node.internal.recorder.Recording;
+import io.jangada.node.internal.recorder.Replay;
 import io.jangada.raft.Bytes;
-import io.jangada.raft.Output;
+import io.jangada.raft.internal.Output;
 
 import org.junit.jupiter.api.Test;
 

@@ -1,5 +1,7 @@
 package io.jangada.raft;
 
+import io.jangada.raft.internal.Check;
+
 import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
@@ -152,7 +154,7 @@ public final class Bytes implements Comparable<Bytes> {
         return hash(array, offset, size);
     }
 
-    static int hash(byte[] array, int offset, int size) {
+    private static int hash(byte[] array, int offset, int size) {
         int hash = 1;
         for (int i = offset; i < offset + size; i++) {
             hash = 31 * hash + array[i];

@@ -1,5 +1,8 @@
 package io.jangada.raft;
 
+import io.jangada.raft.internal.Check;
+import io.jangada.raft.internal.Codec;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.Arrays;
@@ -18,7 +21,7 @@ import java.util.TreeMap;
  * range; the factory methods throw {@link IllegalStateException} otherwise.
  */
 public final class Entries {
-    static final long[] NO_TERMS = {};
+    private static final long[] NO_TERMS = {};
 
     private final long first;
     private final long[] terms;
@@ -66,7 +69,7 @@ public final class Entries {
     }
 
     /** Does not copy {@code terms}: the caller must never modify the array again. */
-    static Entries owned(long first, long[] terms, Sizes sizes) {
+    public static Entries owned(long first, long[] terms, Sizes sizes) {
         return new Entries(first, terms, sizes, Collections.emptySortedMap());
     }
 

@@ -1,5 +1,7 @@
 package io.jangada.raft;
 
+import io.jangada.raft.internal.Check;
+
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedSet;
@@ -124,24 +126,5 @@ public record Members(
         TreeSet<ServerId> rest = new TreeSet<>(set);
         rest.remove(server);
         return rest;
-    }
-
-    /**
-     * Returns the configuration to append in order to reach {@code next}. If at most one voter is
-     * added or removed, every old majority overlaps every new one, so that is {@code next} itself
-     * (Raft thesis §4.1). Otherwise it is the joint configuration of both (Raft thesis §4.3).
-     */
-    Members stepToward(Members next) {
-        long changes =
-                voters.stream().filter(server -> !next.voters.contains(server)).count()
-                        + next.voters.stream().filter(server -> !voters.contains(server)).count();
-        return changes <= 1
-                ? next
-                : new Members(next.voters, voters, next.learners, next.joining, next.addresses);
-    }
-
-    /** Returns the configuration that follows this joint one. */
-    Members leaveJoint() {
-        return new Members(voters, none(), learners, joining, addresses);
     }
 }

@@ -1,5 +1,7 @@
 package io.jangada.raft;
 
+import io.jangada.raft.internal.Output;
+
 /**
  * The reason why the core rejected a proposal, a read, a leadership transfer or a membership
  * change. A request rejected by {@link Output.Refuse} had no effect. The order of the constants is

@@ -1,5 +1,7 @@
 package io.jangada.raft;
 
+import io.jangada.raft.internal.Check;
+
 /**
  * The identity of a server, independent of its address. Ids are ordered as unsigned numbers only to
  * make iteration deterministic; the protocol never breaks a tie by id.

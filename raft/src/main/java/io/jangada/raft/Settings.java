@@ -1,5 +1,7 @@
 package io.jangada.raft;
 
+import io.jangada.raft.internal.Check;
+
 /**
  * The timeouts and limits of the Raft core. All values must be positive; the constructor throws
  * {@link IllegalStateException} otherwise.

@@ -30,7 +30,7 @@ public final class Sizes {
     }
 
     /** Does not copy {@code sizes}: the caller must never modify the array again. */
-    static Sizes owned(int[] sizes) {
+    public static Sizes owned(int[] sizes) {
         return new Sizes(sizes);
     }
 

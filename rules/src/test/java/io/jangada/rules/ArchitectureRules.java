@@ -1,6 +1,7 @@
 package io.jangada.rules;
 
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.simpleName;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -148,6 +149,14 @@ final class ArchitectureRules {
                     "java.util.concurrent.StructuredTaskScope",
                     "java.util.concurrent.ThreadPoolExecutor");
 
+    /** The internal packages that wire other internal packages, as a facade does. */
+    private static final String[] WIRING = {
+        "io.jangada.node.internal.member",
+        "io.jangada.node.internal.storage",
+        "io.jangada.node.internal.boot",
+        "io.jangada.sim.internal.world"
+    };
+
     private ArchitectureRules() {}
 
     static ArchRule pure() {
@@ -253,7 +262,8 @@ final class ArchitectureRules {
                 .should()
                 .beFreeOfCycles()
                 .ignoreDependency(
-                        DescribedPredicate.not(resideInAPackage("..internal..")),
+                        DescribedPredicate.not(resideInAPackage("..internal.."))
+                                .or(resideInAnyPackage(WIRING)),
                         resideInAPackage("io.jangada.*.internal.."))
                 .ignoreDependency(simpleName("Main"), resideInAPackage("io.jangada.client.cli.."))
                 .allowEmptyShould(true);
@@ -267,22 +277,6 @@ final class ArchitectureRules {
         return classes()
                 .that(DescribedPredicate.describe("are exported", ArchitectureRules::isExported))
                 .should(new NoInternalTypeInSignatures())
-                .allowEmptyShould(true);
-    }
-
-    /** Outside the package {@code fenced}, only the top-level classes {@code gates} may use it. */
-    static ArchRule onlyUsedThrough(String fenced, Set<String> gates) {
-        return classes()
-                .that(
-                        DescribedPredicate.<JavaClass>describe(
-                                "are outside " + fenced,
-                                type ->
-                                        !type.getPackageName().equals(fenced)
-                                                && !gates.contains(
-                                                        outermost(type).getSimpleName())))
-                .should(
-                        new ForbiddenDependency(
-                                "is fenced off", type -> type.getPackageName().equals(fenced)))
                 .allowEmptyShould(true);
     }
 

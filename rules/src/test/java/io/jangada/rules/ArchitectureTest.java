@@ -124,7 +124,7 @@ final class ArchitectureTest {
                                 .filter(access ->
                                         access.getTargetOwner()
                                                 .getName()
-                                                .equals("io.jangada.raft.Raft"))
+                                                .equals("io.jangada.raft.internal.Raft"))
                                 .filter(access ->
                                         access.getName().matches("step|repair|restoreCommitIndex"))
                                 .map(access -> access.getOriginOwner().getSimpleName()))
@@ -151,7 +151,7 @@ final class ArchitectureTest {
     @Test
     void clientRetryPolicyIsPure() {
         DescribedPredicate<JavaClass> retry =
-                JavaClass.Predicates.resideInAPackage("io.jangada.client.retry");
+                JavaClass.Predicates.resideInAPackage("io.jangada.client.internal.retry");
         JavaClasses policy = ProjectModule.CLIENT.classes().that(retry);
         ArchitectureRules.pureWithLocks().check(policy);
         ArchitectureRules.noThirdPartyDependencies().check(policy);
@@ -164,18 +164,8 @@ final class ArchitectureTest {
     @Test
     void simulatedRunDependsOnlyOnItsSeed() {
         DescribedPredicate<JavaClass> run =
-                JavaClass.Predicates.resideInAnyPackage(
-                        Stream.of(
-                                        "chance",
-                                        "check",
-                                        "disk",
-                                        "internal",
-                                        "load",
-                                        "model",
-                                        "seed",
-                                        "world")
-                                .map(name -> "io.jangada.sim." + name + "..")
-                                .toArray(String[]::new));
+                JavaClass.Predicates.resideOutsideOfPackages(
+                        "..testkit..", "..history..", "..script..", "..wal..", "..trace..");
         JavaClasses classes = ProjectModule.SIM.classes().that(run);
         assertThat(classes).hasSizeGreaterThan(50);
         ArchitectureRules.simulated().check(classes);
@@ -269,34 +259,6 @@ final class ArchitectureTest {
     }
 
     @Test
-    void clusterVersion1IsKnownOnlyWhereTheStoreIsChosen() {
-        JavaClasses all = ProjectModule.everything();
-        ArchitectureRules.onlyUsedThrough(
-                        "io.jangada.kv.internal.heap", Set.of("Store", "Assembly"))
-                .check(all);
-        ArchitectureRules.onlyUsedThrough(
-                        "io.jangada.database.internal.legacy", Set.of("DurableDatabase"))
-                .check(all);
-        ArchitectureRules.onlyUsedThrough(
-                        "io.jangada.server.legacy",
-                        Set.of(
-                                "StoreSelector",
-                                "StoreDirectory",
-                                "MemberHeap",
-                                "MemberState",
-                                "RestoreReport"))
-                .check(all);
-    }
-
-    @Test
-    void detectsUseOfFencedPackage() {
-        String fenced = Two.class.getPackageName();
-        assertReported(
-                ArchitectureRules.onlyUsedThrough(fenced, Set.of()), One.class, "fenced off");
-        assertClean(ArchitectureRules.onlyUsedThrough(fenced, Set.of("One")), One.class);
-    }
-
-    @Test
     void packagesHaveNoCycles() {
         ArchitectureRules.noCycles().check(ProjectModule.everything());
         assertReported(
@@ -304,7 +266,7 @@ final class ArchitectureTest {
     }
 
     @ParameterizedTest
-    @FieldSource("io.jangada.rules.ProjectModule#LIBRARIES")
+    @FieldSource("io.jangada.rules.ProjectModule#WITH_API")
     void apiMentionsNoInternalTypes(String module) {
         ArchitectureRules.noInternalTypesInApi().check(named(module).classes());
     }

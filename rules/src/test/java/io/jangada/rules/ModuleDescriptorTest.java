@@ -3,6 +3,7 @@ package io.jangada.rules;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 import java.lang.module.ModuleDescriptor;
@@ -13,17 +14,18 @@ import java.util.stream.Stream;
 
 /** Each library module exports all of its API and none of its internals. */
 final class ModuleDescriptorTest {
-    /** Spring Boot's jars are no modules, so the starter has no descriptor either. */
+    /**
+     * Spring Boot's jars are no modules, so the starter has no descriptor, and {@code sim} has none
+     * either.
+     */
     static Stream<String> modules() {
-        return ProjectModule.LIBRARIES.stream().filter(module -> !module.equals("spring"));
+        return ProjectModule.WITH_API.stream().filter(module -> !module.matches("spring|sim"));
     }
 
     @ParameterizedTest
     @MethodSource("modules")
     void exportsExactlyTheApiPackages(String module) {
-        Path classes = ProjectModule.root().resolve(module).resolve("target/classes");
-        ModuleDescriptor descriptor =
-                ModuleFinder.of(classes).find("io.jangada." + module).orElseThrow().descriptor();
+        ModuleDescriptor descriptor = descriptorOf(module);
         List<String> api =
                 descriptor.packages().stream()
                         .filter(ArchitectureRules.INTERNAL_PACKAGE.asPredicate().negate())
@@ -34,5 +36,16 @@ final class ModuleDescriptorTest {
                 .extracting(ModuleDescriptor.Exports::source)
                 .isNotEmpty()
                 .containsExactlyInAnyOrderElementsOf(api);
+    }
+
+    @ParameterizedTest
+    @FieldSource("io.jangada.rules.ProjectModule#WITHOUT_API")
+    void partOfTheServerExportsOnlyToOtherParts(String module) {
+        assertThat(descriptorOf(module).exports()).allMatch(ModuleDescriptor.Exports::isQualified);
+    }
+
+    private static ModuleDescriptor descriptorOf(String module) {
+        Path classes = ProjectModule.root().resolve(module).resolve("target/classes");
+        return ModuleFinder.of(classes).find("io.jangada." + module).orElseThrow().descriptor();
     }
 }

@@ -45,12 +45,10 @@ enum ProjectModule {
     static final Set<ProjectModule> WITHOUT_DEPENDENCIES = EnumSet.of(RAFT, KV, NODE, DATABASE);
 
     /** The published modules that separate their API from their internal packages. */
-    static final List<String> LIBRARIES =
+    static final List<String> WITH_API =
             List.of(
                     "raft",
                     "node",
-                    "kv",
-                    "database",
                     "transport",
                     "tls",
                     "api",
@@ -58,7 +56,10 @@ enum ProjectModule {
                     "embedded",
                     "micrometer",
                     "spring",
-                    "rocksdb");
+                    "sim");
+
+    /** The published parts of the server, which export nothing to applications. */
+    static final List<String> WITHOUT_API = List.of("kv", "database", "rocksdb");
 
     private Set<ProjectModule> directDependencies() {
         return switch (this) {

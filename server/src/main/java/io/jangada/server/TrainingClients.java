@@ -13,7 +13,7 @@ import io.jangada.api.etcdserverpb.KVGrpc;
 import io.jangada.api.etcdserverpb.MemberAddRequest;
 import io.jangada.api.etcdserverpb.MemberListRequest;
 import io.jangada.api.etcdserverpb.RangeRequest;
-import io.jangada.tls.Authority;
+import io.jangada.tls.internal.Authority;
 import io.netty.util.internal.logging.InternalLoggerFactory;
 import io.netty.util.internal.logging.JdkLoggerFactory;
 

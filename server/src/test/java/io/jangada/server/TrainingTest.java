@@ -2,9 +2,9 @@ package io.jangada.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.node.internal.storage.Inspection;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.FileDisk;
-import io.jangada.node.storage.Inspection;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

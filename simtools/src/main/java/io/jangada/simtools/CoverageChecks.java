@@ -2,12 +2,12 @@ package io.jangada.simtools;
 
 import static io.jangada.simtools.Main.print;
 
-import io.jangada.sim.load.ConsistencyCase;
-import io.jangada.sim.load.database.DatabaseLoad;
+import io.jangada.sim.internal.load.ConsistencyCase;
+import io.jangada.sim.internal.load.database.DatabaseLoad;
+import io.jangada.sim.internal.seed.WorkloadKind;
+import io.jangada.sim.internal.world.DurableCase;
+import io.jangada.sim.internal.world.HostCase;
 import io.jangada.sim.seed.Family;
-import io.jangada.sim.seed.WorkloadKind;
-import io.jangada.sim.world.DurableCase;
-import io.jangada.sim.world.HostCase;
 
 import java.util.List;
 import java.util.stream.Stream;

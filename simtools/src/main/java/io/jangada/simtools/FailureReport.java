@@ -1,21 +1,22 @@
 package io.jangada.simtools;
 
 import io.jangada.sim.check.Violation;
-import io.jangada.sim.history.Wgl;
-import io.jangada.sim.load.KeyValueLoad;
-import io.jangada.sim.script.FailureTrace;
-import io.jangada.sim.script.FailureTraceRecorder;
-import io.jangada.sim.script.ScriptRecorder;
-import io.jangada.sim.script.ScriptRun;
-import io.jangada.sim.script.ViolationReport;
-import io.jangada.sim.seed.Draw;
-import io.jangada.sim.seed.RunPlan;
-import io.jangada.sim.seed.Scene;
-import io.jangada.sim.seed.SceneShrinker;
-import io.jangada.sim.seed.SeedRunner;
-import io.jangada.sim.seed.SeedSelection;
-import io.jangada.sim.seed.WorkloadKind;
-import io.jangada.sim.world.Trouble;
+import io.jangada.sim.internal.history.Wgl;
+import io.jangada.sim.internal.load.KeyValueLoad;
+import io.jangada.sim.internal.script.FailureTrace;
+import io.jangada.sim.internal.script.FailureTraceRecorder;
+import io.jangada.sim.internal.script.ScriptRecorder;
+import io.jangada.sim.internal.script.ScriptRun;
+import io.jangada.sim.internal.script.ViolationReport;
+import io.jangada.sim.internal.seed.RunPlan;
+import io.jangada.sim.internal.seed.Scene;
+import io.jangada.sim.internal.seed.SceneGenerator;
+import io.jangada.sim.internal.seed.SceneShrinker;
+import io.jangada.sim.internal.seed.SeedRunner;
+import io.jangada.sim.internal.seed.SeedSelection;
+import io.jangada.sim.internal.seed.WorkloadKind;
+import io.jangada.sim.internal.world.ConfiguredWorld;
+import io.jangada.sim.internal.world.Trouble;
 import io.jangada.sim.world.World;
 
 import java.util.ArrayList;
@@ -36,7 +37,7 @@ public final class FailureReport {
      */
     public static List<String> of(String selection, long seed) {
         SeedSelection chosen = SeedSelection.parse(selection);
-        Scene scene = Draw.scene(chosen.family(), seed, SeedRunner.FAULT_PHASE_NANOS);
+        Scene scene = SceneGenerator.scene(chosen.family(), seed, SeedRunner.FAULT_PHASE_NANOS);
         RunPlan plan = chosen.plans(seed).getFirst();
         World.Run run = plan.world(scene).run();
         return run.violation() == null
@@ -80,7 +81,7 @@ public final class FailureReport {
                 new ScriptRecorder(minimal.setup().members(), minimal.setup().core());
         KeyValueLoad clients = new KeyValueLoad(minimal.load());
         boolean hasHistory = plan.workload() == WorkloadKind.KEY_VALUE;
-        World<?> world = hasHistory ? plan.world(minimal, clients) : plan.world(minimal);
+        ConfiguredWorld<?> world = hasHistory ? plan.world(minimal, clients) : plan.world(minimal);
         Violation again = world.withWitness(recording).run().violation();
         lines.add(String.valueOf(again));
         if (hasHistory) {

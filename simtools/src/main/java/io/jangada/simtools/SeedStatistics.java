@@ -2,9 +2,10 @@ package io.jangada.simtools;
 
 import com.google.gson.annotations.SerializedName;
 
-import io.jangada.sim.load.database.DatabaseLoad;
+import io.jangada.sim.internal.load.database.DatabaseLoad;
+import io.jangada.sim.internal.world.ConfiguredWorld;
+import io.jangada.sim.internal.world.HostCase;
 import io.jangada.sim.world.Distinct;
-import io.jangada.sim.world.HostCase;
 import io.jangada.sim.world.World;
 
 import java.util.ArrayList;
@@ -118,7 +119,7 @@ final class SeedStatistics {
 
     /** Returns the number of runs whose linearizability check reached no verdict. */
     int undecided() {
-        return seeds.getOrDefault(World.UNDECIDED, 0);
+        return seeds.getOrDefault(ConfiguredWorld.UNDECIDED, 0);
     }
 
     /** Returns the coverage probes that no run reached. */

@@ -8,17 +8,18 @@ import static java.util.Objects.requireNonNullElse;
 import com.google.gson.Gson;
 
 import io.jangada.sim.check.Violation;
-import io.jangada.sim.script.FailureTrace;
-import io.jangada.sim.seed.Draw;
+import io.jangada.sim.internal.script.FailureTrace;
+import io.jangada.sim.internal.seed.RunPlan;
+import io.jangada.sim.internal.seed.SavedSeed;
+import io.jangada.sim.internal.seed.Scene;
+import io.jangada.sim.internal.seed.SceneGenerator;
+import io.jangada.sim.internal.seed.SeedRunner;
+import io.jangada.sim.internal.seed.SeedSelection;
+import io.jangada.sim.internal.seed.WorkloadKind;
+import io.jangada.sim.internal.world.ConfiguredWorld;
+import io.jangada.sim.internal.world.MinimumActivity;
+import io.jangada.sim.internal.world.Variant;
 import io.jangada.sim.seed.Family;
-import io.jangada.sim.seed.RunPlan;
-import io.jangada.sim.seed.SavedSeed;
-import io.jangada.sim.seed.Scene;
-import io.jangada.sim.seed.SeedRunner;
-import io.jangada.sim.seed.SeedSelection;
-import io.jangada.sim.seed.WorkloadKind;
-import io.jangada.sim.world.MinimumActivity;
-import io.jangada.sim.world.Variant;
 import io.jangada.sim.world.World;
 import io.jangada.simtools.backup.BackupRun;
 import io.jangada.simtools.backup.BackupSimulation;
@@ -344,7 +345,7 @@ final class SimCommand implements Callable<Integer> {
     }
 
     private int runOne(SeedSelection chosen, long number) {
-        Scene scene = Draw.scene(chosen.family(), number, lengthNanos());
+        Scene scene = SceneGenerator.scene(chosen.family(), number, lengthNanos());
         for (RunPlan plan : chosen.plans(number)) {
             int exit = runOne(scene, plan);
             if (exit != 0) {
@@ -355,7 +356,7 @@ final class SimCommand implements Callable<Integer> {
     }
 
     private int runOne(Scene scene, RunPlan plan) {
-        World<?> world = plan.world(scene);
+        ConfiguredWorld<?> world = plan.world(scene);
         if (trace) {
             print("running " + plan.options());
             world.withTrace(Main::print);
@@ -373,7 +374,7 @@ final class SimCommand implements Callable<Integer> {
                                 run.leaders(),
                                 run.acknowledged(),
                                 run.trace()));
-        if (run.coverage().of(World.UNDECIDED) > 0) {
+        if (run.coverage().of(ConfiguredWorld.UNDECIDED) > 0) {
             return Main.fail(
                     "no invariant was violated, but the linearizability check of the client history"
                             + " was undecided");
@@ -485,7 +486,7 @@ final class SimCommand implements Callable<Integer> {
 
     private SeedResult run(SeedSelection chosen, long number) {
         long started = System.nanoTime();
-        Scene scene = Draw.scene(chosen.family(), number, lengthNanos());
+        Scene scene = SceneGenerator.scene(chosen.family(), number, lengthNanos());
         List<RunPlan> plans = chosen.plansInSeries(number);
         List<World.Run> runs = new ArrayList<>();
         runs.add(plans.getFirst().world(scene).run());
@@ -522,7 +523,7 @@ final class SimCommand implements Callable<Integer> {
                                 family,
                                 scene.seed(),
                                 longer ? " --long" : "",
-                                Draw.WORLDS,
+                                SceneGenerator.WORLDS,
                                 plan.options()));
         List<FailureTrace> traces = new ArrayList<>();
         FailureReport.lines(scene, plan, run.nanos(), violation, traces::add).forEach(Main::print);

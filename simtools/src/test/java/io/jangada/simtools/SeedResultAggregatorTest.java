@@ -3,9 +3,9 @@ package io.jangada.simtools;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.jangada.sim.seed.Draw;
+import io.jangada.sim.internal.seed.Scene;
+import io.jangada.sim.internal.seed.SceneGenerator;
 import io.jangada.sim.seed.Family;
-import io.jangada.sim.seed.Scene;
 
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -36,7 +36,7 @@ final class SeedResultAggregatorTest {
     @BeforeAll
     static void run() {
         for (long seed = 3; seed < 9; seed++) {
-            Scene scene = Draw.scene(Family.CRASH, seed, SHORT);
+            Scene scene = SceneGenerator.scene(Family.CRASH, seed, SHORT);
             done.add(new SimCommand.SeedResult(scene, List.of(scene.world().run()), 1_000 * seed));
         }
     }

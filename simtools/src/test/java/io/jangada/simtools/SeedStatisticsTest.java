@@ -2,8 +2,9 @@ package io.jangada.simtools;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.sim.internal.seed.SeedRunner;
+import io.jangada.sim.internal.world.ConfiguredWorld;
 import io.jangada.sim.seed.Family;
-import io.jangada.sim.seed.SeedRunner;
 import io.jangada.sim.world.Coverage;
 import io.jangada.sim.world.World;
 
@@ -64,7 +65,7 @@ final class SeedStatisticsTest {
         for (int seed = 0; seed < runs; seed++) {
             Coverage coverage = new Coverage();
             if (seed < count) {
-                coverage.count(World.UNDECIDED);
+                coverage.count(ConfiguredWorld.UNDECIDED);
             }
             statistics.add(new World.Run(seed, null, 1, 1, 1, 1, 1, 1, coverage), 1);
         }

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.jangada.sim.load.database.DatabaseLoad;
+import io.jangada.sim.internal.load.database.DatabaseLoad;
+import io.jangada.sim.internal.seed.WorkloadKind;
 import io.jangada.sim.seed.Family;
-import io.jangada.sim.seed.WorkloadKind;
 import io.jangada.sim.world.Coverage;
 import io.jangada.sim.world.World;
 

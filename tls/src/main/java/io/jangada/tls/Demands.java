@@ -1,5 +1,7 @@
 package io.jangada.tls;
 
+import io.jangada.tls.internal.Purpose;
+
 import org.jspecify.annotations.Nullable;
 
 import java.security.cert.CertificateParsingException;

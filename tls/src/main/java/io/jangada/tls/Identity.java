@@ -1,14 +1,18 @@
 package io.jangada.tls;
 
+import io.jangada.tls.internal.Algorithms;
+import io.jangada.tls.internal.ChainVerifier;
+import io.jangada.tls.internal.Pem;
+import io.jangada.tls.internal.RefusedCertificateException;
+import io.jangada.tls.internal.ReloadingValue;
+
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.security.Principal;
 import java.security.PrivateKey;
-import java.security.Signature;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
 import java.util.List;
@@ -63,8 +67,8 @@ public final class Identity extends X509ExtendedKeyManager {
             throw certificate.error("cannot be used: the certificate " + defect);
         }
         PrivateKey privateKey = key.read(Pem::key);
-        if (!keyMatches(chain.getFirst(), privateKey)) {
-            if (chain.stream().skip(1).anyMatch(each -> keyMatches(each, privateKey))) {
+        if (!Algorithms.keyMatches(chain.getFirst(), privateKey)) {
+            if (chain.stream().skip(1).anyMatch(each -> Algorithms.keyMatches(each, privateKey))) {
                 throw certificate.error(
                         "is in the wrong order: the certificate for "
                                 + key.path()
@@ -76,31 +80,6 @@ public final class Identity extends X509ExtendedKeyManager {
                 chain.getFirst().getSerialNumber().toString(16) + "-" + System.nanoTime(),
                 chain,
                 privateKey);
-    }
-
-    /** Whether the certificate's public key verifies a signature made with {@code key}. */
-    static boolean keyMatches(X509Certificate certificate, PrivateKey key) {
-        byte[] text = {1, 2, 3};
-        try {
-            Signature signature = Signature.getInstance(signatureAlgorithm(key));
-            signature.initSign(key);
-            signature.update(text);
-            byte[] signed = signature.sign();
-            signature.initVerify(certificate.getPublicKey());
-            signature.update(text);
-            return signature.verify(signed);
-        } catch (GeneralSecurityException mismatch) {
-            return false;
-        }
-    }
-
-    /** The name of the signature algorithm to use with {@code key}. */
-    static String signatureAlgorithm(PrivateKey key) {
-        return switch (key.getAlgorithm()) {
-            case "RSA" -> "SHA256withRSA";
-            case "EC", "ECDSA" -> "SHA256withECDSA";
-            default -> key.getAlgorithm();
-        };
     }
 
     /** Returns the current certificate, reloaded if the files have changed. */

@@ -111,7 +111,7 @@ public final class Names {
     }
 
     /** Strips the brackets and the zone of an IPv6 address: a certificate holds neither. */
-    static String bareAddress(String host) {
+    public static String bareAddress(String host) {
         return host.contains(":") ? host.replaceAll("^\\[|(%.*|\\])$", "") : host;
     }
 

@@ -6,13 +6,11 @@ import java.nio.file.Path;
 /**
  * A file of certificates, keys or revocation lists, and the setting that names it.
  *
- * <p>Internal to Jangada: public only for its other modules.
- *
  * @param setting begins every error about the file, such as {@code --key-file}; may be empty
  */
 public record TlsFile(String setting, Path path) {
     @FunctionalInterface
-    interface Reader<T> {
+    public interface Reader<T> {
         T read(Path file) throws IOException;
     }
 
@@ -20,7 +18,8 @@ public record TlsFile(String setting, Path path) {
         return new TlsFile("", path);
     }
 
-    <T> T read(Reader<T> reader) throws IOException {
+    /** Runs {@code reader} on the file, and names the setting in its error. */
+    public <T> T read(Reader<T> reader) throws IOException {
         try {
             return reader.read(path);
         } catch (IOException unusable) {
@@ -29,7 +28,7 @@ public record TlsFile(String setting, Path path) {
     }
 
     /** Returns an error whose message continues the file's name with {@code problem}. */
-    IOException error(String problem) {
+    public IOException error(String problem) {
         return new IOException(this + " " + problem);
     }
 

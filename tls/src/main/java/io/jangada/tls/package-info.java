@@ -1,7 +1,6 @@
 /**
- * TLS certificates from PEM files: a key manager ({@link io.jangada.tls.Identity}), a trust manager
- * ({@link io.jangada.tls.Trust}) and a small certificate authority ({@link
- * io.jangada.tls.Authority}).
+ * TLS certificates from PEM files: a key manager ({@link io.jangada.tls.Identity}) and a trust
+ * manager ({@link io.jangada.tls.Trust}).
  *
  * <p>The key manager and the trust manager reload their files when those change, so certificates
  * can be rotated without a restart. They implement the JDK's standard interfaces and open no

@@ -2,6 +2,8 @@ package io.jangada.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.tls.internal.Pem;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

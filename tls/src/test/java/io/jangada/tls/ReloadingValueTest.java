@@ -3,6 +3,7 @@ package io.jangada.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.testing.Await;
+import io.jangada.tls.internal.ReloadingValue;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -1,5 +1,8 @@
 package io.jangada.tls;
 
+import io.jangada.tls.internal.Algorithms;
+import io.jangada.tls.internal.Authority;
+
 import org.bouncycastle.asn1.ASN1Encodable;
 import org.bouncycastle.asn1.ASN1ObjectIdentifier;
 import org.bouncycastle.asn1.x500.X500Name;
@@ -149,7 +152,7 @@ final class TestCertificate {
             return new JcaContentSignerBuilder(edwards.getParams().getName()).build(key);
         }
         return new JcaContentSignerBuilder(
-                        signature == null ? Identity.signatureAlgorithm(key) : signature)
+                        signature == null ? Algorithms.signatureAlgorithm(key) : signature)
                 .build(key);
     }
 

@@ -13,6 +13,7 @@ import io.jangada.tls.Names;
 import io.jangada.tls.Tls;
 import io.jangada.tls.Trust;
 import io.jangada.transport.internal.connection.PeerTransport;
+import io.jangada.transport.internal.socket.Joining;
 import io.jangada.transport.internal.socket.ShadedPeerSockets;
 import io.jangada.transport.internal.socket.TransportHost;
 

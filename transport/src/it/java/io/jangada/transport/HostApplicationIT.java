@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.testing.FreePorts;
 import io.jangada.testing.Tools;
-import io.jangada.tls.Authority;
+import io.jangada.tls.internal.Authority;
 import io.jangada.transport.internal.socket.GrpcVersions;
 
 import org.junit.jupiter.api.BeforeAll;

@@ -1,6 +1,6 @@
 package io.jangada.transport;
 
-import io.jangada.node.boot.Readmissions;
+import io.jangada.node.internal.boot.Readmissions;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Malformed;
 import io.jangada.raft.Members;

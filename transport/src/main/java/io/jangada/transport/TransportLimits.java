@@ -1,6 +1,6 @@
 package io.jangada.transport;
 
-import io.jangada.raft.Check;
+import io.jangada.raft.internal.Check;
 import io.jangada.transport.internal.codec.PeerProtocol;
 
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package io.jangada.transport;
 
 import io.jangada.node.storage.Identity;
-import io.jangada.raft.Check;
 import io.jangada.raft.ServerId;
+import io.jangada.raft.internal.Check;
 import io.jangada.transport.internal.codec.PeerProtocol;
 
 import org.jspecify.annotations.Nullable;

@@ -4,8 +4,7 @@
  * <p>Create a {@link io.jangada.transport.GrpcTransport} from {@link
  * io.jangada.transport.TransportSettings} and an {@link io.jangada.transport.IncarnationFile}, and
  * pass it to the member as its {@link io.jangada.node.Transport}. {@link
- * io.jangada.transport.PeerTls} adds TLS, and {@link io.jangada.transport.Joining} lets a new
- * server learn about a running cluster.
+ * io.jangada.transport.PeerTls} adds TLS.
  *
  * <p>Each member opens three connections to every peer, for control messages, appends and snapshot
  * chunks. Each carries a one-way stream of frames, and responses travel on the peer's own streams.

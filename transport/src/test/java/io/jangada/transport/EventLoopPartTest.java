@@ -2,7 +2,7 @@ package io.jangada.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.node.Part;
+import io.jangada.node.internal.runtime.Part;
 import io.jangada.node.internal.thread.EventLoopPart;
 import io.jangada.node.internal.thread.PartRunner;
 import io.jangada.node.internal.thread.Placement;

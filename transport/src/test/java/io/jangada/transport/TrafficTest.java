@@ -2,6 +2,8 @@ package io.jangada.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.transport.internal.connection.Traffic;
+
 import org.junit.jupiter.api.Test;
 
 /** Tests when a peer counts as connected. */

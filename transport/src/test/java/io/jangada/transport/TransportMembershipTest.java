@@ -8,7 +8,9 @@ import io.jangada.raft.ServerId;
 import io.jangada.testing.Await;
 import io.jangada.testing.FreePorts;
 import io.jangada.transport.internal.codec.ConnectionType;
+import io.jangada.transport.internal.connection.Traffic;
 import io.jangada.transport.internal.handshake.PeerDirectory;
+import io.jangada.transport.internal.socket.Joining;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

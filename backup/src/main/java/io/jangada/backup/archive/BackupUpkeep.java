@@ -1,7 +1,7 @@
 package io.jangada.backup.archive;
 
 import io.jangada.backup.archive.BackupFailures.Task;
-import io.jangada.node.Part;
+import io.jangada.node.internal.runtime.Part;
 import io.jangada.transport.internal.text.ExceptionMessages;
 
 import org.jspecify.annotations.Nullable;

@@ -3,8 +3,8 @@ package io.jangada.backup.archive;
 import io.jangada.backup.archive.BackupFailures.Task;
 import io.jangada.backup.archive.TimelineSelector.Continuation;
 import io.jangada.backup.archive.TimelineWriter.Uploaded;
-import io.jangada.node.Clock;
-import io.jangada.node.Part;
+import io.jangada.node.internal.runtime.Clock;
+import io.jangada.node.internal.runtime.Part;
 import io.jangada.transport.internal.text.ExceptionMessages;
 
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package io.jangada.backup.archive;
 
-import io.jangada.node.Part;
 import io.jangada.node.ReadOutcome;
+import io.jangada.node.internal.runtime.Part;
 
 import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;

@@ -1,7 +1,7 @@
 package io.jangada.backup.archive;
 
-import io.jangada.node.Clock;
-import io.jangada.node.Part;
+import io.jangada.node.internal.runtime.Clock;
+import io.jangada.node.internal.runtime.Part;
 
 import org.jspecify.annotations.Nullable;
 

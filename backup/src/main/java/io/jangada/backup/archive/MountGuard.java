@@ -1,6 +1,6 @@
 package io.jangada.backup.archive;
 
-import io.jangada.node.storage.DurableText;
+import io.jangada.node.internal.storage.DurableText;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.jangada.backup.archive;
 
-import io.jangada.node.Clock;
+import io.jangada.node.internal.runtime.Clock;
 
 import java.io.IOException;
 import java.time.Duration;

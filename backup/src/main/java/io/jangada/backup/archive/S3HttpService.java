@@ -2,8 +2,8 @@ package io.jangada.backup.archive;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.jangada.tls.Pem;
 import io.jangada.tls.Trust;
+import io.jangada.tls.internal.Pem;
 import io.jangada.transport.internal.text.ExceptionMessages;
 
 import org.jspecify.annotations.Nullable;

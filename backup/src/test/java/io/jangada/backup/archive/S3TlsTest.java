@@ -13,8 +13,8 @@ import io.jangada.testing.backup.AwsSettings;
 import io.jangada.testing.tls.TestCertificates;
 import io.jangada.tls.Demands;
 import io.jangada.tls.Identity;
-import io.jangada.tls.Pem;
 import io.jangada.tls.Trust;
+import io.jangada.tls.internal.Pem;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -1,17 +1,17 @@
 package io.jangada.bench.micro;
 
+import io.jangada.node.internal.storage.Journal;
+import io.jangada.node.internal.storage.Lane;
+import io.jangada.node.internal.storage.Opening;
+import io.jangada.node.internal.storage.Recovery;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Identity;
-import io.jangada.node.storage.Journal;
-import io.jangada.node.storage.Lane;
 import io.jangada.node.storage.Limits;
-import io.jangada.node.storage.Opening;
 import io.jangada.node.storage.Payload;
-import io.jangada.node.storage.Recovery;
 import io.jangada.raft.Entries;
-import io.jangada.raft.HardState;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Sizes;
+import io.jangada.raft.internal.HardState;
 
 import java.io.IOException;
 import java.util.List;

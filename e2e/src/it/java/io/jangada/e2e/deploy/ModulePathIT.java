@@ -53,7 +53,7 @@ final class ModulePathIT {
 
             import module java.base;
             import io.jangada.raft.ServerId;
-            import io.jangada.tls.Authority;
+            import io.jangada.tls.internal.Authority;
             import io.jangada.transport.Addresses;
 
             class Application {

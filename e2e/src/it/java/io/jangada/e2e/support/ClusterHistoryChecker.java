@@ -8,13 +8,13 @@ import io.jangada.client.KeyValue;
 import io.jangada.client.Operation;
 import io.jangada.client.Range;
 import io.jangada.client.Result;
-import io.jangada.sim.history.ClientHistory;
-import io.jangada.sim.history.CommittedRevision;
-import io.jangada.sim.history.KeyChange;
-import io.jangada.sim.history.Request;
-import io.jangada.sim.history.Response;
-import io.jangada.sim.history.RevisionOrderChecker;
-import io.jangada.sim.history.Wgl;
+import io.jangada.sim.internal.history.ClientHistory;
+import io.jangada.sim.internal.history.CommittedRevision;
+import io.jangada.sim.internal.history.KeyChange;
+import io.jangada.sim.internal.history.Request;
+import io.jangada.sim.internal.history.Response;
+import io.jangada.sim.internal.history.RevisionOrderChecker;
+import io.jangada.sim.internal.history.Wgl;
 import io.jangada.testing.Await;
 
 import java.util.ArrayList;
@@ -80,7 +80,7 @@ public final class ClusterHistoryChecker {
                         .isEqualTo(commits.subList((int) (from - firstRevision()), commits.size()));
             }
         }
-        for (io.jangada.sim.history.ClientOperation operation : history.operations()) {
+        for (io.jangada.sim.internal.history.ClientOperation operation : history.operations()) {
             Response response = operation.response();
             if (response != null
                     && response.revision() >= from
@@ -128,15 +128,15 @@ public final class ClusterHistoryChecker {
         Map<List<KeyChange>, Long> revisionByChanges = new HashMap<>();
         commits.forEach(commit -> revisionByChanges.put(commit.changes(), commit.revision()));
         NavigableMap<Long, Long> firstSeen = firstSeen(history);
-        List<io.jangada.sim.history.ClientOperation> resolved = new ArrayList<>();
-        for (io.jangada.sim.history.ClientOperation each : history.operations()) {
+        List<io.jangada.sim.internal.history.ClientOperation> resolved = new ArrayList<>();
+        for (io.jangada.sim.internal.history.ClientOperation each : history.operations()) {
             Long revision = revisionByChanges.get(each.request().changes());
             if (each.response() != null) {
                 resolved.add(each);
             } else if (revision != null) {
                 Map.Entry<Long, Long> sighting = firstSeen.ceilingEntry(revision);
                 resolved.add(
-                        io.jangada.sim.history.ClientOperation.answered(
+                        io.jangada.sim.internal.history.ClientOperation.answered(
                                 each.client(),
                                 each.request(),
                                 each.invoked(),
@@ -152,7 +152,9 @@ public final class ClusterHistoryChecker {
         NavigableMap<Long, Long> firstSeen = new TreeMap<>();
         history.operations().stream()
                 .filter(each -> each.response() != null)
-                .sorted(Comparator.comparingLong(io.jangada.sim.history.ClientOperation::returned))
+                .sorted(
+                        Comparator.comparingLong(
+                                io.jangada.sim.internal.history.ClientOperation::returned))
                 .forEach(each -> {
                     Response response = each.response();
                     long revision = response == null ? 0 : response.revision();

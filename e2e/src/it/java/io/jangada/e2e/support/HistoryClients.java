@@ -5,11 +5,11 @@ import io.jangada.client.Client;
 import io.jangada.client.KeyValue;
 import io.jangada.client.Range;
 import io.jangada.client.Result;
-import io.jangada.sim.history.ClientHistory;
-import io.jangada.sim.history.ClientOperation;
-import io.jangada.sim.history.Read;
-import io.jangada.sim.history.Request;
-import io.jangada.sim.history.Response;
+import io.jangada.sim.internal.history.ClientHistory;
+import io.jangada.sim.internal.history.ClientOperation;
+import io.jangada.sim.internal.history.Read;
+import io.jangada.sim.internal.history.Request;
+import io.jangada.sim.internal.history.Response;
 import io.jangada.testing.Await;
 
 import java.time.Duration;

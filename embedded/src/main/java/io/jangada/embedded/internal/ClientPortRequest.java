@@ -2,7 +2,7 @@ package io.jangada.embedded.internal;
 
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
-import io.jangada.transport.Answerer;
+import io.jangada.transport.internal.connection.Answerer;
 
 import org.jspecify.annotations.Nullable;
 

@@ -3,9 +3,9 @@ package io.jangada.embedded.internal;
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.host.DataDirectory;
 import io.jangada.node.internal.advice.Wording;
-import io.jangada.node.storage.BootFile;
+import io.jangada.node.internal.storage.BootFile;
+import io.jangada.node.internal.storage.DurableText;
 import io.jangada.node.storage.Disk;
-import io.jangada.node.storage.DurableText;
 import io.jangada.node.storage.FileDisk;
 
 import org.jspecify.annotations.Nullable;

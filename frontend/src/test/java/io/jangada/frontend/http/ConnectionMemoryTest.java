@@ -14,7 +14,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.frontend.memory.MemoryAccount;
 import io.jangada.frontend.memory.MemoryKind;
 import io.jangada.frontend.memory.Reservation;
-import io.jangada.tls.Authority;
+import io.jangada.tls.internal.Authority;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Flags;

@@ -3,9 +3,9 @@ package io.jangada.frontend.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.frontend.tls.TlsFiles.Kind;
-import io.jangada.tls.Authority;
 import io.jangada.tls.Tls;
 import io.jangada.tls.Trust;
+import io.jangada.tls.internal.Authority;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.OpenSslContextOption;

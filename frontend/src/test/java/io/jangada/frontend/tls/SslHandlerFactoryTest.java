@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.frontend.tls.TlsFiles.Kind;
 import io.jangada.testing.frontend.OnBothTlsProviders;
-import io.jangada.tls.Authority;
 import io.jangada.tls.Tls;
 import io.jangada.tls.Trust;
+import io.jangada.tls.internal.Authority;
 import io.jangada.transport.internal.text.ExceptionMessages;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;

@@ -2,8 +2,11 @@ package io.jangada.node.storage;
 
 import io.jangada.node.internal.disk.DirectReader;
 import io.jangada.node.internal.disk.DirectoryEntries;
+import io.jangada.node.internal.disk.DirectoryLocks;
 import io.jangada.node.internal.disk.DiskErrors;
+import io.jangada.node.internal.disk.FilePermissions;
 import io.jangada.node.internal.disk.UninterruptibleFile;
+import io.jangada.node.internal.storage.DurableText;
 
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +23,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -34,7 +36,6 @@ import java.util.concurrent.ConcurrentHashMap;
  * <p>On POSIX file systems, the files and the directory are accessible only to their owner.
  */
 public final class FileDisk implements Disk {
-    static final String LOCK = "lock";
 
     /** Linux caches a larger write in larger folios, and each fsync walks all blocks of a folio. */
     private static final int ZERO_BUFFER_BYTES = 64 << 10;
@@ -60,13 +61,6 @@ public final class FileDisk implements Disk {
      */
     private final Map<String, UninterruptibleFile> channels = new ConcurrentHashMap<>();
 
-    /**
-     * The directories that this process has locked, with their owners. The operating system
-     * releases a process's lock as soon as it closes any descriptor of the file, so this process
-     * must never open a lock file a second time. Shared by all threads.
-     */
-    private static final Map<Path, String> HELD_LOCKS = new ConcurrentHashMap<>();
-
     private @Nullable HeldLock lock;
 
     /**
@@ -85,7 +79,8 @@ public final class FileDisk implements Disk {
         Path absolute = directory.toAbsolutePath().normalize();
         create(absolute);
         // Use the real path, so that one directory cannot be locked twice under two names.
-        return new FileDisk(absolute.toRealPath(), ownerOnly(absolute, "rw-------"));
+        return new FileDisk(
+                absolute.toRealPath(), FilePermissions.ownerOnly(absolute, "rw-------"));
     }
 
     /**
@@ -103,7 +98,7 @@ public final class FileDisk implements Disk {
         }
         create(parent);
         try {
-            Files.createDirectory(directory, ownerOnly(parent, "rwx------"));
+            Files.createDirectory(directory, FilePermissions.ownerOnly(parent, "rwx------"));
         } catch (FileAlreadyExistsException exists) {
             // Another member that is starting may have created a shared parent.
             if (!Files.isDirectory(directory)) {
@@ -127,16 +122,6 @@ public final class FileDisk implements Disk {
                 && Files.getFileStore(parent).equals(Files.getFileStore(directory))) {
             DurableText.force(parent);
         }
-    }
-
-    static FileAttribute<?>[] ownerOnly(Path existing, String permissions) throws IOException {
-        FileStore store = Files.getFileStore(existing);
-        if (!store.supportsFileAttributeView("posix")) {
-            return new FileAttribute<?>[0];
-        }
-        return new FileAttribute<?>[] {
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions))
-        };
     }
 
     @Override
@@ -251,14 +236,9 @@ public final class FileDisk implements Disk {
         closeChannel(file);
     }
 
-    /** The owner in this process of the lock on {@code directory} (a real path), or null. */
-    static @Nullable String lockOwner(Path directory) {
-        return HELD_LOCKS.get(directory);
-    }
-
     @Override
     public void lock(String owner) throws IOException {
-        String holder = HELD_LOCKS.putIfAbsent(directory, owner);
+        String holder = DirectoryLocks.claim(directory, owner);
         if (holder != null) {
             throw new InUse(directory + " is in use by " + holder);
         }
@@ -266,13 +246,13 @@ public final class FileDisk implements Disk {
             lock = acquireLock(owner);
         } finally {
             if (lock == null) {
-                HELD_LOCKS.remove(directory);
+                DirectoryLocks.release(directory);
             }
         }
     }
 
     private HeldLock acquireLock(String owner) throws IOException {
-        Path file = directory.resolve(LOCK);
+        Path file = directory.resolve(DirectoryLocks.FILE);
         UninterruptibleFile channel =
                 UninterruptibleFile.open(
                         file,
@@ -292,7 +272,7 @@ public final class FileDisk implements Disk {
             taken = new HeldLock(channel, fileKey(file), text.flip());
             return taken;
         } catch (OverlappingFileLockException reading) {
-            // HELD_LOCKS does not list the shared lock of a ReadOnlyDisk.
+            // DirectoryLocks does not list the shared lock of a ReadOnlyDisk.
             throw new InUse(directory + " is in use by this process");
         } finally {
             if (taken == null) {
@@ -319,7 +299,7 @@ public final class FileDisk implements Disk {
         if (count != held.owner.limit() || !found.flip().equals(held.owner.slice())) {
             throw new InUse(directory + ": the lock file now names another owner");
         }
-        if (!Objects.equals(fileKey(directory.resolve(LOCK)), held.fileKey)) {
+        if (!Objects.equals(fileKey(directory.resolve(DirectoryLocks.FILE)), held.fileKey)) {
             throw new InUse(directory + ": the lock file was replaced");
         }
     }
@@ -360,7 +340,7 @@ public final class FileDisk implements Disk {
         if (held != null) {
             lock = null;
             held.channel.close();
-            HELD_LOCKS.remove(directory);
+            DirectoryLocks.release(directory);
         }
     }
 

@@ -1,5 +1,7 @@
 package io.jangada.node.storage;
 
+import io.jangada.node.internal.storage.Inspection;
+
 /**
  * A problem or notice that recovery or an {@link Inspection} found in a member's directory.
  *

@@ -1,6 +1,7 @@
 package io.jangada.node.storage;
 
-import io.jangada.raft.Check;
+import io.jangada.node.internal.storage.Journal;
+import io.jangada.raft.internal.Check;
 
 /**
  * Size limits of the write-ahead log, in bytes except for {@code fetchesMax}. The constructors

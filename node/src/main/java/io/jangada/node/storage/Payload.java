@@ -1,9 +1,10 @@
 package io.jangada.node.storage;
 
+import io.jangada.node.internal.storage.Manifest;
 import io.jangada.raft.Bytes;
-import io.jangada.raft.Codec;
 import io.jangada.raft.Malformed;
 import io.jangada.raft.Members;
+import io.jangada.raft.internal.Codec;
 
 /**
  * The kind and data of a log entry. The proposer encodes it once; after that it is passed by

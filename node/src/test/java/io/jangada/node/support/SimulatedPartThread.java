@@ -1,6 +1,6 @@
 package io.jangada.node.support;
 
-import io.jangada.node.Part;
+import io.jangada.node.internal.runtime.Part;
 
 /**
  * Runs a part either at every call, or as its thread would: only when woken or after its idle time.

@@ -1,14 +1,14 @@
 package io.jangada.node.support;
 
 import io.jangada.node.Config;
-import io.jangada.node.NodeRuntime;
 import io.jangada.node.StateMachine;
 import io.jangada.node.Stop;
 import io.jangada.node.Transport;
 import io.jangada.node.VersionSupport;
-import io.jangada.node.boot.BootGuard;
+import io.jangada.node.internal.boot.BootGuard;
+import io.jangada.node.internal.member.NodeRuntime;
+import io.jangada.node.internal.storage.Opening;
 import io.jangada.node.internal.thread.PartScheduler;
-import io.jangada.node.storage.Opening;
 import io.jangada.raft.ServerId;
 
 import java.io.IOException;

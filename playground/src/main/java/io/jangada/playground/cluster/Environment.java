@@ -4,7 +4,7 @@ import io.jangada.playground.timeline.Narrator;
 import io.jangada.playground.timeline.TimelineBuilder;
 import io.jangada.playground.timeline.TimelineEvent;
 import io.jangada.raft.Settings;
-import io.jangada.sim.check.InvariantOracle;
+import io.jangada.sim.internal.check.InvariantOracle;
 
 /** What the servers of one run share: the clock, the network, the oracle and the event log. */
 final class Environment {

@@ -12,18 +12,18 @@ import io.jangada.playground.timeline.ServerNames;
 import io.jangada.playground.timeline.ServerView;
 import io.jangada.playground.timeline.TimelineEvent.Tone;
 import io.jangada.raft.Entries;
-import io.jangada.raft.Input;
 import io.jangada.raft.Members;
 import io.jangada.raft.Message;
-import io.jangada.raft.Output;
-import io.jangada.raft.Probes;
-import io.jangada.raft.Raft;
 import io.jangada.raft.Refusal;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Sizes;
 import io.jangada.raft.Snapshot;
-import io.jangada.raft.Start;
-import io.jangada.raft.Timeouts;
+import io.jangada.raft.internal.Input;
+import io.jangada.raft.internal.Output;
+import io.jangada.raft.internal.Probes;
+import io.jangada.raft.internal.Raft;
+import io.jangada.raft.internal.Start;
+import io.jangada.raft.internal.Timeouts;
 
 import org.jspecify.annotations.Nullable;
 

@@ -8,7 +8,7 @@ import io.jangada.playground.timeline.TimelineFrame;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Settings;
-import io.jangada.sim.check.InvariantOracle;
+import io.jangada.sim.internal.check.InvariantOracle;
 
 import java.util.ArrayList;
 import java.util.List;

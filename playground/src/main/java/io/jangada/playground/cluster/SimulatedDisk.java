@@ -1,6 +1,6 @@
 package io.jangada.playground.cluster;
 
-import io.jangada.raft.Input;
+import io.jangada.raft.internal.Input;
 
 import org.jspecify.annotations.Nullable;
 

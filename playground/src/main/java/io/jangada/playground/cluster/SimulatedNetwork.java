@@ -6,7 +6,7 @@ import io.jangada.playground.timeline.ServerNames;
 import io.jangada.playground.timeline.TimelineBuilder;
 import io.jangada.raft.Message;
 import io.jangada.raft.ServerId;
-import io.jangada.sim.chance.KeyedRandom;
+import io.jangada.sim.internal.chance.KeyedRandom;
 
 import org.jspecify.annotations.Nullable;
 

@@ -6,7 +6,7 @@ import com.google.gson.Gson;
 
 import io.jangada.playground.timeline.PlaybackTimeline;
 import io.jangada.playground.timeline.TimelineBuilder;
-import io.jangada.sim.script.FailureTrace;
+import io.jangada.sim.internal.script.FailureTrace;
 
 import java.util.List;
 import java.util.Objects;

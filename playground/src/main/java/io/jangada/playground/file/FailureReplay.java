@@ -10,15 +10,15 @@ import io.jangada.playground.timeline.TimelineBuilder;
 import io.jangada.playground.timeline.TimelineEvent;
 import io.jangada.playground.timeline.TimelineFrame;
 import io.jangada.raft.Bytes;
-import io.jangada.raft.Codec;
-import io.jangada.raft.Input;
 import io.jangada.raft.Malformed;
 import io.jangada.raft.Message;
-import io.jangada.raft.Probes;
-import io.jangada.raft.Raft;
 import io.jangada.raft.ServerId;
-import io.jangada.sim.script.FailureTrace;
-import io.jangada.sim.script.FailureTrace.Kind;
+import io.jangada.raft.internal.Codec;
+import io.jangada.raft.internal.Input;
+import io.jangada.raft.internal.Probes;
+import io.jangada.raft.internal.Raft;
+import io.jangada.sim.internal.script.FailureTrace;
+import io.jangada.sim.internal.script.FailureTrace.Kind;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,10 +1,10 @@
 package io.jangada.playground.file;
 
 import io.jangada.playground.timeline.ServerNames;
-import io.jangada.raft.Input;
 import io.jangada.raft.Message;
 import io.jangada.raft.ServerId;
-import io.jangada.trace.RaftTraceFormatter;
+import io.jangada.raft.internal.Input;
+import io.jangada.sim.internal.trace.RaftTraceFormatter;
 
 /** Puts the inputs of a core, and the messages that it sends, into words. */
 final class InputText {

@@ -1,6 +1,6 @@
 package io.jangada.playground.file;
 
-import io.jangada.node.Recording;
+import io.jangada.node.internal.recorder.Recording;
 import io.jangada.playground.timeline.PlaybackTimeline;
 import io.jangada.playground.timeline.TimelineBuilder;
 import io.jangada.raft.Bytes;

@@ -2,8 +2,8 @@ package io.jangada.playground.file;
 
 import static io.jangada.playground.file.StepFile.STEP;
 
-import io.jangada.node.Recording;
-import io.jangada.node.Replay;
+import io.jangada.node.internal.recorder.Recording;
+import io.jangada.node.internal.recorder.Replay;
 import io.jangada.playground.timeline.LogView;
 import io.jangada.playground.timeline.Narrator;
 import io.jangada.playground.timeline.ServerNames;
@@ -11,14 +11,14 @@ import io.jangada.playground.timeline.ServerView;
 import io.jangada.playground.timeline.ServerView.Condition;
 import io.jangada.playground.timeline.TimelineBuilder;
 import io.jangada.playground.timeline.TimelineFrame;
-import io.jangada.raft.Input;
 import io.jangada.raft.Message;
-import io.jangada.raft.Output;
-import io.jangada.raft.Raft;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Standing;
+import io.jangada.raft.internal.Input;
+import io.jangada.raft.internal.Output;
+import io.jangada.raft.internal.Raft;
 import io.jangada.sim.check.Violation;
-import io.jangada.trace.RaftTraceFormatter;
+import io.jangada.sim.internal.trace.RaftTraceFormatter;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package io.jangada.playground.timeline;
 
-import io.jangada.raft.Raft;
 import io.jangada.raft.Status;
+import io.jangada.raft.internal.Raft;
 
 import java.util.List;
 import java.util.function.LongFunction;

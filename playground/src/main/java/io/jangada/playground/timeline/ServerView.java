@@ -1,10 +1,10 @@
 package io.jangada.playground.timeline;
 
 import io.jangada.raft.Members;
-import io.jangada.raft.Raft;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Standing;
 import io.jangada.raft.Status;
+import io.jangada.raft.internal.Raft;
 
 import org.jspecify.annotations.Nullable;
 

@@ -13,18 +13,18 @@ import com.google.gson.Gson;
 import io.jangada.playground.timeline.MessageView;
 import io.jangada.playground.timeline.TimelineFrame;
 import io.jangada.raft.Bytes;
-import io.jangada.raft.Codec;
-import io.jangada.raft.Input;
 import io.jangada.raft.Malformed;
 import io.jangada.raft.ServerId;
+import io.jangada.raft.internal.Codec;
+import io.jangada.raft.internal.Input;
 import io.jangada.sim.check.Violation;
-import io.jangada.sim.script.FailureTrace;
-import io.jangada.sim.script.FailureTrace.Sent;
-import io.jangada.sim.script.FailureTrace.Step;
-import io.jangada.sim.script.FailureTraceRecorder;
-import io.jangada.sim.seed.Draw;
+import io.jangada.sim.internal.script.FailureTrace;
+import io.jangada.sim.internal.script.FailureTrace.Sent;
+import io.jangada.sim.internal.script.FailureTrace.Step;
+import io.jangada.sim.internal.script.FailureTraceRecorder;
+import io.jangada.sim.internal.seed.Scene;
+import io.jangada.sim.internal.seed.SceneGenerator;
 import io.jangada.sim.seed.Family;
-import io.jangada.sim.seed.Scene;
 
 import org.junit.jupiter.api.Test;
 
@@ -34,7 +34,7 @@ import java.util.List;
 
 /** The browser tests open a minimised failure and a real member's flight recording. */
 final class StepFilesTest {
-    private static final Scene SCENE = Draw.scene(Family.of("crash"), 1, 10_000_000_000L);
+    private static final Scene SCENE = SceneGenerator.scene(Family.of("crash"), 1, 10_000_000_000L);
     private static final Violation VIOLATION = new Violation("L1", "the cluster did not heal");
     private static final FailureTrace TRACE =
             FailureTraceRecorder.ofWorld("Seed 1", SCENE.world(), SCENE.setup().core(), VIOLATION);

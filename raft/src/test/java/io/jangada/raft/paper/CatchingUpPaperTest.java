@@ -1,25 +1,25 @@
 package io.jangada.raft.paper;
 
-import static io.jangada.raft.MembershipTestSupport.appendedConfigurations;
-import static io.jangada.raft.MembershipTestSupport.change;
-import static io.jangada.raft.MembershipTestSupport.leader;
-import static io.jangada.raft.MembershipTestSupport.refusal;
-import static io.jangada.raft.MembershipTestSupport.tickTo;
-import static io.jangada.raft.TestServer.S1;
-import static io.jangada.raft.TestServer.S2;
-import static io.jangada.raft.TestServer.S3;
-import static io.jangada.raft.TestServer.S4;
-import static io.jangada.raft.TestServer.S5;
+import static io.jangada.raft.internal.MembershipTestSupport.appendedConfigurations;
+import static io.jangada.raft.internal.MembershipTestSupport.change;
+import static io.jangada.raft.internal.MembershipTestSupport.leader;
+import static io.jangada.raft.internal.MembershipTestSupport.refusal;
+import static io.jangada.raft.internal.MembershipTestSupport.tickTo;
+import static io.jangada.raft.internal.TestServer.S1;
+import static io.jangada.raft.internal.TestServer.S2;
+import static io.jangada.raft.internal.TestServer.S3;
+import static io.jangada.raft.internal.TestServer.S4;
+import static io.jangada.raft.internal.TestServer.S5;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.raft.Input;
-import io.jangada.raft.MembersNotation;
 import io.jangada.raft.Message.HeartbeatReply;
-import io.jangada.raft.Output;
 import io.jangada.raft.Refusal;
 import io.jangada.raft.Standing;
-import io.jangada.raft.TestServer;
+import io.jangada.raft.internal.Input;
+import io.jangada.raft.internal.MembersNotation;
+import io.jangada.raft.internal.Output;
+import io.jangada.raft.internal.TestServer;
 
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;

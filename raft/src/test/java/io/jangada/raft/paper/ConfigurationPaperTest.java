@@ -1,19 +1,16 @@
 package io.jangada.raft.paper;
 
-import static io.jangada.raft.TestServer.S1;
-import static io.jangada.raft.TestServer.S2;
-import static io.jangada.raft.TestServer.S3;
-import static io.jangada.raft.TestServer.S4;
-import static io.jangada.raft.TestServer.S5;
+import static io.jangada.raft.internal.TestServer.S1;
+import static io.jangada.raft.internal.TestServer.S2;
+import static io.jangada.raft.internal.TestServer.S3;
+import static io.jangada.raft.internal.TestServer.S4;
+import static io.jangada.raft.internal.TestServer.S5;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.raft.Entries;
-import io.jangada.raft.HardState;
-import io.jangada.raft.Input;
 import io.jangada.raft.Members;
-import io.jangada.raft.MembersNotation;
 import io.jangada.raft.Message;
 import io.jangada.raft.Message.AppendEntries;
 import io.jangada.raft.Message.InstallSnapshot;
@@ -22,13 +19,16 @@ import io.jangada.raft.Message.PreVoteReply;
 import io.jangada.raft.Message.RequestVote;
 import io.jangada.raft.Message.RequestVoteReply;
 import io.jangada.raft.Message.TimeoutNow;
-import io.jangada.raft.Output;
-import io.jangada.raft.Probes;
-import io.jangada.raft.Raft;
 import io.jangada.raft.Snapshot;
 import io.jangada.raft.Standing;
-import io.jangada.raft.Start;
-import io.jangada.raft.TestServer;
+import io.jangada.raft.internal.HardState;
+import io.jangada.raft.internal.Input;
+import io.jangada.raft.internal.MembersNotation;
+import io.jangada.raft.internal.Output;
+import io.jangada.raft.internal.Probes;
+import io.jangada.raft.internal.Raft;
+import io.jangada.raft.internal.Start;
+import io.jangada.raft.internal.TestServer;
 
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;

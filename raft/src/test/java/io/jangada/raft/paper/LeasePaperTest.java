@@ -1,20 +1,18 @@
 package io.jangada.raft.paper;
 
-import static io.jangada.raft.MembershipTestSupport.acknowledgeAll;
-import static io.jangada.raft.MembershipTestSupport.confirmRound;
-import static io.jangada.raft.MembershipTestSupport.tickTo;
-import static io.jangada.raft.TestServer.S1;
-import static io.jangada.raft.TestServer.S2;
-import static io.jangada.raft.TestServer.S3;
-import static io.jangada.raft.TestServer.S4;
-import static io.jangada.raft.TestServer.S5;
+import static io.jangada.raft.internal.MembershipTestSupport.acknowledgeAll;
+import static io.jangada.raft.internal.MembershipTestSupport.confirmRound;
+import static io.jangada.raft.internal.MembershipTestSupport.tickTo;
+import static io.jangada.raft.internal.TestServer.S1;
+import static io.jangada.raft.internal.TestServer.S2;
+import static io.jangada.raft.internal.TestServer.S3;
+import static io.jangada.raft.internal.TestServer.S4;
+import static io.jangada.raft.internal.TestServer.S5;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.raft.Bytes;
-import io.jangada.raft.Input;
 import io.jangada.raft.Malformed;
-import io.jangada.raft.MembersNotation;
 import io.jangada.raft.Message.Heartbeat;
 import io.jangada.raft.Message.PreVote;
 import io.jangada.raft.Message.PreVoteReply;
@@ -22,11 +20,13 @@ import io.jangada.raft.Message.ReadIndex;
 import io.jangada.raft.Message.RequestVote;
 import io.jangada.raft.Message.RequestVoteReply;
 import io.jangada.raft.Message.TimeoutNow;
-import io.jangada.raft.Output;
-import io.jangada.raft.Probes;
-import io.jangada.raft.Raft;
 import io.jangada.raft.Standing;
-import io.jangada.raft.TestServer;
+import io.jangada.raft.internal.Input;
+import io.jangada.raft.internal.MembersNotation;
+import io.jangada.raft.internal.Output;
+import io.jangada.raft.internal.Probes;
+import io.jangada.raft.internal.Raft;
+import io.jangada.raft.internal.TestServer;
 
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;

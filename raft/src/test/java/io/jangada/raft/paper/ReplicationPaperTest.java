@@ -1,25 +1,25 @@
 package io.jangada.raft.paper;
 
-import static io.jangada.raft.TestServer.S2;
-import static io.jangada.raft.TestServer.S3;
-import static io.jangada.raft.TestServer.entries;
+import static io.jangada.raft.internal.TestServer.S2;
+import static io.jangada.raft.internal.TestServer.S3;
+import static io.jangada.raft.internal.TestServer.entries;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.raft.Entries;
-import io.jangada.raft.HardState;
-import io.jangada.raft.Input;
 import io.jangada.raft.Message.AppendAccepted;
 import io.jangada.raft.Message.AppendEntries;
 import io.jangada.raft.Message.AppendRejected;
 import io.jangada.raft.Message.Forward;
 import io.jangada.raft.Message.Heartbeat;
 import io.jangada.raft.Message.HeartbeatReply;
-import io.jangada.raft.Output;
 import io.jangada.raft.Refusal;
 import io.jangada.raft.Settings;
 import io.jangada.raft.Sizes;
-import io.jangada.raft.TestServer;
+import io.jangada.raft.internal.HardState;
+import io.jangada.raft.internal.Input;
+import io.jangada.raft.internal.Output;
+import io.jangada.raft.internal.TestServer;
 
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;

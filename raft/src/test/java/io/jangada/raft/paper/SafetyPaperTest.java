@@ -1,14 +1,13 @@
 package io.jangada.raft.paper;
 
-import static io.jangada.raft.TestServer.S1;
-import static io.jangada.raft.TestServer.S2;
-import static io.jangada.raft.TestServer.S3;
-import static io.jangada.raft.TestServer.entries;
+import static io.jangada.raft.internal.TestServer.S1;
+import static io.jangada.raft.internal.TestServer.S2;
+import static io.jangada.raft.internal.TestServer.S3;
+import static io.jangada.raft.internal.TestServer.entries;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.jangada.raft.Input;
 import io.jangada.raft.Malformed;
 import io.jangada.raft.Message;
 import io.jangada.raft.Message.AppendAccepted;
@@ -17,9 +16,10 @@ import io.jangada.raft.Message.AppendRejected;
 import io.jangada.raft.Message.Heartbeat;
 import io.jangada.raft.Message.RequestVote;
 import io.jangada.raft.Message.RequestVoteReply;
-import io.jangada.raft.Probes;
-import io.jangada.raft.Raft;
-import io.jangada.raft.TestServer;
+import io.jangada.raft.internal.Input;
+import io.jangada.raft.internal.Probes;
+import io.jangada.raft.internal.Raft;
+import io.jangada.raft.internal.TestServer;
 
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;

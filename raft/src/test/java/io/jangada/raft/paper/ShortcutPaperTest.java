@@ -1,17 +1,13 @@
 package io.jangada.raft.paper;
 
-import static io.jangada.raft.TestServer.S2;
-import static io.jangada.raft.TestServer.S3;
-import static io.jangada.raft.TestServer.S4;
-import static io.jangada.raft.TestServer.S5;
+import static io.jangada.raft.internal.TestServer.S2;
+import static io.jangada.raft.internal.TestServer.S3;
+import static io.jangada.raft.internal.TestServer.S4;
+import static io.jangada.raft.internal.TestServer.S5;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.raft.Entries;
-import io.jangada.raft.HardState;
-import io.jangada.raft.Input;
-import io.jangada.raft.MembersNotation;
-import io.jangada.raft.MembershipTestSupport;
 import io.jangada.raft.Message.AppendAccepted;
 import io.jangada.raft.Message.AppendEntries;
 import io.jangada.raft.Message.AppendRejected;
@@ -19,9 +15,13 @@ import io.jangada.raft.Message.Heartbeat;
 import io.jangada.raft.Message.HeartbeatReply;
 import io.jangada.raft.Message.ReadIndex;
 import io.jangada.raft.Message.ReadIndexReply;
-import io.jangada.raft.Output;
-import io.jangada.raft.Start;
-import io.jangada.raft.TestServer;
+import io.jangada.raft.internal.HardState;
+import io.jangada.raft.internal.Input;
+import io.jangada.raft.internal.MembersNotation;
+import io.jangada.raft.internal.MembershipTestSupport;
+import io.jangada.raft.internal.Output;
+import io.jangada.raft.internal.Start;
+import io.jangada.raft.internal.TestServer;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,14 +1,12 @@
 package io.jangada.raft.paper;
 
-import static io.jangada.raft.TestServer.S1;
-import static io.jangada.raft.TestServer.S2;
-import static io.jangada.raft.TestServer.S3;
-import static io.jangada.raft.TestServer.entries;
+import static io.jangada.raft.internal.TestServer.S1;
+import static io.jangada.raft.internal.TestServer.S2;
+import static io.jangada.raft.internal.TestServer.S3;
+import static io.jangada.raft.internal.TestServer.entries;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.raft.HardState;
-import io.jangada.raft.Input;
 import io.jangada.raft.Message.AppendEntries;
 import io.jangada.raft.Message.Heartbeat;
 import io.jangada.raft.Message.HeartbeatReply;
@@ -16,11 +14,13 @@ import io.jangada.raft.Message.PreVote;
 import io.jangada.raft.Message.PreVoteReply;
 import io.jangada.raft.Message.RequestVote;
 import io.jangada.raft.Message.RequestVoteReply;
-import io.jangada.raft.RandomElection;
 import io.jangada.raft.Standing;
-import io.jangada.raft.Start;
-import io.jangada.raft.TestServer;
-import io.jangada.raft.Timeouts;
+import io.jangada.raft.internal.HardState;
+import io.jangada.raft.internal.Input;
+import io.jangada.raft.internal.RandomElection;
+import io.jangada.raft.internal.Start;
+import io.jangada.raft.internal.TestServer;
+import io.jangada.raft.internal.Timeouts;
 
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;

@@ -1,8 +1,8 @@
 package io.jangada.server.cli;
 
 import io.jangada.server.config.StartupException;
-import io.jangada.tls.Authority;
-import io.jangada.tls.Pem;
+import io.jangada.tls.internal.Authority;
+import io.jangada.tls.internal.Pem;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;

@@ -6,11 +6,11 @@ import io.jangada.backup.archive.SpoolDirectory;
 import io.jangada.embedded.internal.offline.Diagnosis;
 import io.jangada.kv.engine.EngineException;
 import io.jangada.node.DurableStateMachine.Position;
+import io.jangada.node.internal.storage.ReadOnlyDisk;
+import io.jangada.node.internal.storage.Repair;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.FileDisk;
 import io.jangada.node.storage.Finding;
-import io.jangada.node.storage.ReadOnlyDisk;
-import io.jangada.node.storage.Repair;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.StoreInspection;
 

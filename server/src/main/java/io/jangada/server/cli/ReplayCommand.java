@@ -1,11 +1,11 @@
 package io.jangada.server.cli;
 
-import io.jangada.node.Recording;
-import io.jangada.node.Replay;
+import io.jangada.node.internal.recorder.Recording;
+import io.jangada.node.internal.recorder.Replay;
 import io.jangada.raft.Bytes;
-import io.jangada.raft.Output;
-import io.jangada.raft.PeerStatus;
 import io.jangada.raft.Status;
+import io.jangada.raft.internal.Output;
+import io.jangada.raft.internal.PeerStatus;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.ServerDirectory;
 

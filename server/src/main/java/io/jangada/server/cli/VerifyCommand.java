@@ -7,13 +7,13 @@ import io.jangada.database.EngineInspection;
 import io.jangada.embedded.internal.offline.Diagnosis;
 import io.jangada.embedded.internal.offline.ReportText;
 import io.jangada.embedded.internal.offline.VerifiedDirectory;
+import io.jangada.node.internal.storage.Inspection;
+import io.jangada.node.internal.storage.Manifest;
 import io.jangada.node.storage.Finding;
 import io.jangada.node.storage.Identity;
-import io.jangada.node.storage.Inspection;
-import io.jangada.node.storage.Manifest;
 import io.jangada.raft.Entries;
-import io.jangada.raft.HardState;
 import io.jangada.raft.Members;
+import io.jangada.raft.internal.HardState;
 import io.jangada.server.config.StartupException;
 
 import picocli.CommandLine.Command;

@@ -2,7 +2,6 @@ package io.jangada.server.config;
 
 import io.jangada.embedded.internal.host.DataDirectory;
 import io.jangada.node.storage.FileDisk;
-import io.jangada.tls.Authority;
 import io.jangada.tls.Demands;
 import io.jangada.tls.Demands.Role;
 import io.jangada.tls.Identity;
@@ -10,6 +9,7 @@ import io.jangada.tls.Names;
 import io.jangada.tls.Tls;
 import io.jangada.tls.TlsFile;
 import io.jangada.tls.Trust;
+import io.jangada.tls.internal.Authority;
 import io.jangada.transport.PeerTls;
 
 import org.jspecify.annotations.Nullable;

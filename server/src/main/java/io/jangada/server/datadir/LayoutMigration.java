@@ -3,8 +3,8 @@ package io.jangada.server.datadir;
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.host.DataDirectory;
 import io.jangada.embedded.internal.host.PeersFileMigration;
+import io.jangada.node.internal.storage.DurableText;
 import io.jangada.node.storage.Disk;
-import io.jangada.node.storage.DurableText;
 import io.jangada.node.storage.FileDisk;
 import io.jangada.node.storage.Identity;
 import io.jangada.server.config.StartupException;
@@ -245,7 +245,7 @@ final class LayoutMigration {
             return reason;
         }
         return ("%s; %s is from release 0.5.0 or older, which keeps part of the state beside it:"
-                    + " put those files beside it again, from its old place or from %sN")
+                        + " put those files beside it again, from its old place or from %sN")
                 .formatted(reason, directory.resolve(DataDirectory.MEMBER), REPLACED);
     }
 }

@@ -5,14 +5,14 @@ import io.jangada.embedded.internal.host.DataDirectory;
 import io.jangada.embedded.internal.host.PeersFileMigration;
 import io.jangada.kubernetes.EntryDecision;
 import io.jangada.kubernetes.PodVolume;
-import io.jangada.node.boot.BootGuard;
+import io.jangada.node.internal.boot.BootGuard;
 import io.jangada.node.internal.disk.FileLayout;
-import io.jangada.node.storage.BootFile;
+import io.jangada.node.internal.storage.BootFile;
+import io.jangada.node.internal.storage.DurableText;
+import io.jangada.node.internal.storage.ReadOnlyDisk;
 import io.jangada.node.storage.Disk;
-import io.jangada.node.storage.DurableText;
 import io.jangada.node.storage.FileDisk;
 import io.jangada.node.storage.Identity;
-import io.jangada.node.storage.ReadOnlyDisk;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
 

@@ -2,7 +2,7 @@ package io.jangada.server.datadir;
 
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.offline.ForcedCluster;
-import io.jangada.node.storage.Opening;
+import io.jangada.node.internal.storage.Opening;
 import io.jangada.raft.Members;
 import io.jangada.server.config.MemberUrl;
 import io.jangada.server.config.ServerConfig;

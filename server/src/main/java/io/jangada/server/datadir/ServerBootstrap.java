@@ -16,9 +16,9 @@ import io.jangada.kubernetes.EntryDecision;
 import io.jangada.kubernetes.PodVolume;
 import io.jangada.kubernetes.StatefulSetConfig;
 import io.jangada.node.internal.advice.StartRefusal;
+import io.jangada.node.internal.storage.NewCluster;
+import io.jangada.node.internal.storage.Opening;
 import io.jangada.node.storage.Limits;
-import io.jangada.node.storage.NewCluster;
-import io.jangada.node.storage.Opening;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.server.config.MemberUrl;
@@ -26,7 +26,7 @@ import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.kubernetes.PodLifecycle;
 import io.jangada.transport.Addresses;
-import io.jangada.transport.Joining;
+import io.jangada.transport.internal.socket.Joining;
 
 import org.jspecify.annotations.Nullable;
 

@@ -2,10 +2,10 @@ package io.jangada.server.datadir;
 
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.host.DataDirectory;
+import io.jangada.node.internal.storage.ReadOnlyDisk;
+import io.jangada.node.internal.storage.Recovery;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Identity;
-import io.jangada.node.storage.ReadOnlyDisk;
-import io.jangada.node.storage.Recovery;
 import io.jangada.server.config.StartupException;
 
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,8 @@
 package io.jangada.server.datadir;
 
 import io.jangada.kv.engine.EngineException;
-import io.jangada.node.Clock;
-import io.jangada.node.Part;
+import io.jangada.node.internal.runtime.Clock;
+import io.jangada.node.internal.runtime.Part;
 
 import org.jspecify.annotations.Nullable;
 

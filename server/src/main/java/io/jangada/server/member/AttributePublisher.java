@@ -2,7 +2,7 @@ package io.jangada.server.member;
 
 import io.jangada.node.NodeListener;
 import io.jangada.node.Outcome;
-import io.jangada.node.Part;
+import io.jangada.node.internal.runtime.Part;
 import io.jangada.node.internal.thread.CoalescingTimer;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;

@@ -1,8 +1,8 @@
 package io.jangada.server.member;
 
-import io.jangada.node.NodeRuntime;
-import io.jangada.node.Part;
 import io.jangada.node.VersionSupport;
+import io.jangada.node.internal.member.NodeRuntime;
+import io.jangada.node.internal.runtime.Part;
 import io.jangada.raft.ServerId;
 import io.jangada.server.config.ServerFlags;
 import io.jangada.server.etcd.state.MemberAttributes;

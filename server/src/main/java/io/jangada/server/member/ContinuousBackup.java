@@ -6,7 +6,7 @@ import io.jangada.backup.archive.CatchUpProbe;
 import io.jangada.backup.archive.ChangeSpool;
 import io.jangada.backup.archive.LineageExchange;
 import io.jangada.embedded.internal.host.Host;
-import io.jangada.node.Part;
+import io.jangada.node.internal.runtime.Part;
 import io.jangada.server.config.ContinuousBackupConfig;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.datadir.ServerDirectory;

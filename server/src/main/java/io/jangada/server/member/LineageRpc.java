@@ -4,7 +4,7 @@ import io.jangada.backup.archive.ChangeSpool;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
 import io.jangada.server.etcd.state.Replica;
-import io.jangada.transport.Answerer;
+import io.jangada.transport.internal.connection.Answerer;
 import io.jangada.transport.internal.connection.PeerTransport;
 
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,9 @@
 package io.jangada.server.member;
 
-import io.jangada.node.Part;
 import io.jangada.node.Readiness;
 import io.jangada.node.Readiness.Cause;
 import io.jangada.node.internal.driver.ReadinessListener;
+import io.jangada.node.internal.runtime.Part;
 import io.jangada.server.etcd.state.ServerReadiness;
 
 import java.lang.System.Logger.Level;

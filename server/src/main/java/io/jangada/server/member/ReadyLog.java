@@ -1,6 +1,6 @@
 package io.jangada.server.member;
 
-import io.jangada.node.Part;
+import io.jangada.node.internal.runtime.Part;
 import io.jangada.server.etcd.state.StandbyGate;
 
 import java.lang.System.Logger.Level;

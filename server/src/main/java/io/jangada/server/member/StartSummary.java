@@ -3,8 +3,8 @@ package io.jangada.server.member;
 import com.google.gson.JsonPrimitive;
 
 import io.jangada.frontend.memory.MemoryBudget;
-import io.jangada.node.storage.Manifest;
-import io.jangada.node.storage.Opening;
+import io.jangada.node.internal.storage.Manifest;
+import io.jangada.node.internal.storage.Opening;
 import io.jangada.server.config.MemberUrl;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.etcd.state.ReportedVersions;

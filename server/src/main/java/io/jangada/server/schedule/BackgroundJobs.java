@@ -1,6 +1,6 @@
 package io.jangada.server.schedule;
 
-import io.jangada.node.Part;
+import io.jangada.node.internal.runtime.Part;
 import io.jangada.node.internal.thread.PartRunner;
 import io.jangada.node.internal.thread.Place;
 import io.jangada.node.internal.thread.Placement;

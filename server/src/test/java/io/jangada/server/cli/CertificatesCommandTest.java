@@ -7,7 +7,7 @@ import io.jangada.client.Client;
 import io.jangada.server.Main;
 import io.jangada.server.peer.PeerPortTest;
 import io.jangada.server.support.TestMember;
-import io.jangada.tls.Pem;
+import io.jangada.tls.internal.Pem;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -3,8 +3,8 @@ package io.jangada.server.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.embedded.internal.offline.Diagnosis;
+import io.jangada.node.internal.storage.Inspection;
 import io.jangada.node.storage.Finding;
-import io.jangada.node.storage.Inspection;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 

@@ -8,8 +8,8 @@ import io.jangada.embedded.internal.group.GroupCatalog;
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.host.ClusterRecord.Mode;
 import io.jangada.raft.ServerId;
-import io.jangada.sim.disk.Landing;
-import io.jangada.sim.disk.SimDisk;
+import io.jangada.sim.internal.disk.Landing;
+import io.jangada.sim.internal.disk.SimDisk;
 import io.jangada.transport.Addresses;
 
 import org.junit.jupiter.api.Test;

@@ -15,7 +15,7 @@ import io.jangada.api.etcdserverpb.WatchGrpc;
 import io.jangada.api.etcdserverpb.WatchRequest;
 import io.jangada.api.etcdserverpb.WatchResponse;
 import io.jangada.client.Client;
-import io.jangada.node.NodeRuntime;
+import io.jangada.node.internal.member.NodeRuntime;
 import io.jangada.raft.Bytes;
 import io.jangada.server.support.RawCalls;
 import io.jangada.server.support.TestMember;

@@ -2,7 +2,7 @@ package io.jangada.server.schedule;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.node.Part;
+import io.jangada.node.internal.runtime.Part;
 
 import org.junit.jupiter.api.Test;
 

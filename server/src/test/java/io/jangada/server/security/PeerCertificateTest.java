@@ -11,8 +11,8 @@ import io.jangada.server.datadir.ConfigLoader;
 import io.jangada.server.peer.PeerPortTest;
 import io.jangada.server.support.TestMember;
 import io.jangada.testing.FreePorts;
-import io.jangada.tls.Authority;
-import io.jangada.tls.Pem;
+import io.jangada.tls.internal.Authority;
+import io.jangada.tls.internal.Pem;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;

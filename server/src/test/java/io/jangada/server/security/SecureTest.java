@@ -11,9 +11,9 @@ import io.jangada.server.support.TestMember;
 import io.jangada.testing.FreePorts;
 import io.jangada.testing.frontend.OnBothTlsProviders;
 import io.jangada.testing.tls.TestCertificates;
-import io.jangada.tls.Authority;
 import io.jangada.tls.Identity;
 import io.jangada.tls.Trust;
+import io.jangada.tls.internal.Authority;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;

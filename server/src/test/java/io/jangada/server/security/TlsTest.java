@@ -16,10 +16,10 @@ import io.jangada.testing.Await;
 import io.jangada.testing.FreePorts;
 import io.jangada.testing.frontend.OnBothTlsProviders;
 import io.jangada.testing.tls.TestCertificates;
-import io.jangada.tls.Authority;
 import io.jangada.tls.Identity;
-import io.jangada.tls.Pem;
 import io.jangada.tls.Trust;
+import io.jangada.tls.internal.Authority;
+import io.jangada.tls.internal.Pem;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;

@@ -1,4 +1,4 @@
-/** Deterministic random number streams, all derived from the seed of a run. */
+/** The random numbers of a workload, which the seed of its run determines. */
 @NullMarked
 package io.jangada.sim.chance;
 

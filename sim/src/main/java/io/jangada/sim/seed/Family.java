@@ -1,9 +1,6 @@
 package io.jangada.sim.seed;
 
-import java.util.EnumSet;
-import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -19,36 +16,30 @@ public enum Family {
     /** No faults. */
     CALM,
     /** Process crashes. */
-    CRASH(FaultKind.CRASH),
+    CRASH,
     /** Power cuts, also during recovery. */
-    POWER(FaultKind.POWER, FaultKind.CUT_OFF_START),
+    POWER,
     /** Network partitions. */
-    PARTITION(FaultKind.PARTITION),
+    PARTITION,
     /** Partitions, stalled links, connection resets, and lost, duplicated and delayed messages. */
-    NETWORK(FaultKind.PARTITION, FaultKind.CLOG, FaultKind.RESET, FaultKind.STORM),
+    NETWORK,
     /** I/O errors, slow disks, full disks and power cuts. */
-    DISK(FaultKind.DISK_FAULT, FaultKind.SLOW_DISK, FaultKind.FULL_DISK, FaultKind.POWER),
+    DISK,
     /** Process pauses, clock drift and clock jumps. */
-    CLOCK(FaultKind.PAUSE, FaultKind.DRIFT, FaultKind.LEAP),
+    CLOCK,
     /** Bit rot on the disks of a minority, and power cuts. */
-    ROT(FaultKind.ROT, FaultKind.POWER),
+    ROT,
     /** Leadership transfers. */
-    TRANSFER(FaultKind.TRANSFER),
+    TRANSFER,
     /** Membership changes, combined with crashes, power cuts, partitions, resets and transfers. */
-    MEMBERS(
-            FaultKind.CHANGE,
-            FaultKind.CRASH,
-            FaultKind.POWER,
-            FaultKind.PARTITION,
-            FaultKind.RESET,
-            FaultKind.TRANSFER),
+    MEMBERS,
     /** A stale leader: it is partitioned away, and its slow clock delays its stepping down. */
-    STALE(FaultKind.STALE),
+    STALE,
     /**
      * The leader is partitioned away, sometimes right after starting a leadership transfer, with as
      * much clock drift as lease reads allow.
      */
-    LEASE(FaultKind.LEASE),
+    LEASE,
     /** Leader churn: one leader after another is partitioned away soon after its election. */
     SUCCESSION,
     /** One member has a higher term than all others and a stale log. */
@@ -74,45 +65,7 @@ public enum Family {
      */
     IMPATIENT,
     /** Disks silently lose or misdirect a write, or return stale data. */
-    LIES(FaultKind.LIE);
-
-    /** A kind of fault that a family enables or disables as a whole. */
-    enum FaultKind {
-        CRASH,
-        POWER,
-        CUT_OFF_START,
-        PAUSE,
-        DRIFT,
-        LEAP,
-        PARTITION,
-        CLOG,
-        RESET,
-        STORM,
-        SLOW_DISK,
-        DISK_FAULT,
-        FULL_DISK,
-        ROT,
-        TRANSFER,
-        STALE,
-        LEASE,
-        LIE,
-        CHANGE,
-    }
-
-    @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable.
-    private final List<FaultKind> kinds;
-
-    Family(FaultKind... kinds) {
-        this.kinds = List.of(kinds);
-    }
-
-    Set<FaultKind> kinds() {
-        if (this == SWARM) {
-            return EnumSet.complementOf(
-                    EnumSet.of(FaultKind.LEASE, FaultKind.LIE, FaultKind.CHANGE));
-        }
-        return kinds.isEmpty() ? EnumSet.noneOf(FaultKind.class) : EnumSet.copyOf(kinds);
-    }
+    LIES;
 
     /**
      * Returns the constant's name in lower case. It is accepted on the command line, and is part of
@@ -120,45 +73,6 @@ public enum Family {
      */
     public String word() {
         return name().toLowerCase(Locale.ROOT);
-    }
-
-    /** Returns whether the faults follow a fixed pattern; see {@link ScriptedFaults}. */
-    boolean isScripted() {
-        return switch (this) {
-            case SUCCESSION, AHEAD, HEIRS, OUTDATED, AUDIENCE, REPLACEMENT, UNHEARD, IMPATIENT ->
-                    true;
-            default -> false;
-        };
-    }
-
-    /** Returns whether the cluster has spare machines that are not members at first. */
-    boolean changesMembers() {
-        return switch (this) {
-            case MEMBERS, HEIRS, OUTDATED, AUDIENCE, REPLACEMENT -> true;
-            default -> false;
-        };
-    }
-
-    /**
-     * Resolves {@link #MIX} to the family of this seed. Of every twenty seeds, four have one kind
-     * of fault, two have none, one is scripted, two change the membership and eleven are swarm
-     * tests.
-     */
-    Family resolve(long seed) {
-        if (this != MIX) {
-            return this;
-        }
-        Family[] others = {
-            CRASH, POWER, PARTITION, NETWORK, DISK, CLOCK, ROT, TRANSFER, STALE,
-        };
-        int place = (int) Math.floorMod(seed, 20L);
-        if (place < 4) {
-            return others[(int) Math.floorMod(seed / 20 * 4 + place, (long) others.length)];
-        }
-        if (place == 6) {
-            return Math.floorMod(seed / 20, 2L) == 0 ? SUCCESSION : AHEAD;
-        }
-        return place < 6 ? CALM : place < 9 ? MEMBERS : SWARM;
     }
 
     /**

@@ -1,6 +1,5 @@
 package io.jangada.sim.testkit;
 
-import io.jangada.node.Member;
 import io.jangada.node.OpenSessionOutcome;
 import io.jangada.node.Outcome;
 import io.jangada.node.SessionOutcome;
@@ -132,7 +131,7 @@ final class Clients implements Workload<CheckedResult> {
 
         /** Asks a random member, pauses, and continues with one of the two callbacks. */
         final <T> void attempt(
-                Function<Member<CheckedResult>, CompletableFuture<T>> request,
+                Function<Cluster.Requests<CheckedResult>, CompletableFuture<T>> request,
                 Consumer<T> onOutcome,
                 Runnable onFailure) {
             long attempt = ended;

@@ -1,7 +1,7 @@
 package io.jangada.sim.testkit;
 
 import io.jangada.raft.Bytes;
-import io.jangada.sim.chance.KeyedRandom;
+import io.jangada.sim.internal.chance.KeyedRandom;
 
 import org.jspecify.annotations.Nullable;
 

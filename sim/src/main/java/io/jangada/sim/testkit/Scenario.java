@@ -4,10 +4,10 @@ import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.storage.Limits;
 import io.jangada.raft.Settings;
 import io.jangada.sim.chance.Choice;
-import io.jangada.sim.chance.KeyedRandom;
-import io.jangada.sim.disk.SimDisk;
-import io.jangada.sim.world.Setup;
-import io.jangada.sim.world.Trouble;
+import io.jangada.sim.internal.chance.KeyedRandom;
+import io.jangada.sim.internal.disk.SimDisk;
+import io.jangada.sim.internal.world.Setup;
+import io.jangada.sim.internal.world.Trouble;
 
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,6 +1,7 @@
 package io.jangada.sim.testkit;
 
 import io.jangada.sim.check.Violation;
+import io.jangada.sim.internal.world.ConfiguredWorld;
 import io.jangada.sim.world.Coverage;
 import io.jangada.sim.world.World;
 
@@ -68,7 +69,8 @@ record SeedRun(Subject subject, Scenario scenario, CommandSource commands, Activ
         Defect defect = null;
         try {
             World.Run run =
-                    new World<>(scenario.seed(), scenario.setup(), scenario.faults(), clients)
+                    new ConfiguredWorld<>(
+                                    scenario.seed(), scenario.setup(), scenario.faults(), clients)
                             .run();
             count(run.coverage());
             Violation violation = run.violation();

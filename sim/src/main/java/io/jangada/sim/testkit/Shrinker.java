@@ -1,6 +1,6 @@
 package io.jangada.sim.testkit;
 
-import io.jangada.sim.script.DeltaDebugger;
+import io.jangada.sim.internal.script.DeltaDebugger;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,5 @@
 package io.jangada.sim.world;
 
-import io.jangada.client.retry.Failure;
-
 /**
  * The response that a simulated client receives from a {@link Cluster}: a value or a failure.
  *
@@ -16,4 +14,16 @@ public sealed interface Answer<T> {
      * client's retry policy.
      */
     record Failed<T>(Failure how) implements Answer<T> {}
+
+    /** The way in which a request failed. */
+    enum Failure {
+        /**
+         * The request certainly had no effect: there was no connection, or the member was behind.
+         */
+        NOT_SENT,
+        /** The request was sent; the connection was then lost, or the member was unavailable. */
+        UNAVAILABLE,
+        /** The member rejected the request. It had no effect and never will. */
+        REFUSED
+    }
 }

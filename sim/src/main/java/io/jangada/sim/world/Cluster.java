@@ -1,11 +1,19 @@
 package io.jangada.sim.world;
 
-import io.jangada.node.Member;
+import io.jangada.node.CloseSessionOutcome;
+import io.jangada.node.Node;
+import io.jangada.node.OpenSessionOutcome;
 import io.jangada.node.Outcome;
+import io.jangada.node.SessionOutcome;
 import io.jangada.node.StateMachine;
+import io.jangada.node.VersionSupport;
+import io.jangada.node.session.RequestId;
+import io.jangada.node.session.SessionId;
 import io.jangada.raft.Bytes;
+import io.jangada.raft.Status;
 import io.jangada.sim.chance.Choice;
 
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -69,7 +77,7 @@ public interface Cluster<R> {
      */
     default <T> void call(
             int member,
-            Function<Member<R>, CompletableFuture<T>> request,
+            Function<Requests<R>, CompletableFuture<T>> request,
             Consumer<Answer<T>> done) {
         throw new UnsupportedOperationException(getClass().getName() + " has no members to call");
     }
@@ -86,5 +94,23 @@ public interface Cluster<R> {
     /** Fails the run: {@code invariant}, as numbered in docs/reference/rules.md, does not hold. */
     default void report(String invariant, String sentence) {
         throw new IllegalStateException(invariant + ": " + sentence);
+    }
+
+    /** What {@link #call} can ask of a member. The methods are those of {@link Node}. */
+    interface Requests<R> {
+        CompletableFuture<Outcome<R>> propose(Bytes command);
+
+        CompletableFuture<OpenSessionOutcome> openSession(Duration idleTimeout);
+
+        CompletableFuture<SessionOutcome<R>> propose(RequestId id, Bytes command);
+
+        CompletableFuture<SessionOutcome<R>> propose(RequestId id, Bytes command, Bytes identity);
+
+        CompletableFuture<CloseSessionOutcome> closeSession(SessionId id);
+
+        Status status();
+
+        /** Returns the release and the cluster versions of this member. */
+        VersionSupport versionSupport();
     }
 }

@@ -9,7 +9,7 @@ import io.jangada.node.Loader;
 import io.jangada.node.StateMachine;
 import io.jangada.node.session.ResultCodec;
 import io.jangada.raft.Bytes;
-import io.jangada.sim.world.Trouble;
+import io.jangada.sim.internal.world.Trouble;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;

@@ -2,8 +2,7 @@ package io.jangada.sim.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.client.retry.Failure;
-import io.jangada.node.Member;
+import io.jangada.node.internal.member.Member;
 import io.jangada.raft.Bytes;
 
 import org.junit.jupiter.api.Test;
@@ -38,13 +37,7 @@ final class IsolationTest {
     @Test
     void printsNothingWritesNothingAndLoadsOnlyJangada(@TempDir Path directory) throws Exception {
         List<String> classPath = new ArrayList<>();
-        for (Class<?> type :
-                List.of(
-                        Program.class,
-                        Simulation.class,
-                        Member.class,
-                        Bytes.class,
-                        Failure.class)) {
+        for (Class<?> type : List.of(Program.class, Simulation.class, Member.class, Bytes.class)) {
             classPath.add(location(type));
         }
         Process process =

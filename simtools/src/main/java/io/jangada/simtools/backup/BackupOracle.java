@@ -11,7 +11,7 @@ import io.jangada.backup.archive.Timeline;
 import io.jangada.backup.archive.TimelineReport;
 import io.jangada.backup.archive.TimelineReport.Span;
 import io.jangada.sim.chance.Choice;
-import io.jangada.sim.chance.KeyedRandom;
+import io.jangada.sim.internal.chance.KeyedRandom;
 import io.jangada.simtools.storage.RowTally;
 
 import java.io.IOException;

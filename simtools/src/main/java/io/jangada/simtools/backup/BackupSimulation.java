@@ -5,7 +5,7 @@ import static io.jangada.simtools.backup.BackupViolation.require;
 import io.jangada.backup.archive.BackupUploader;
 import io.jangada.backup.archive.Moment;
 import io.jangada.sim.chance.Choice;
-import io.jangada.sim.chance.KeyedRandom;
+import io.jangada.sim.internal.chance.KeyedRandom;
 
 import org.jspecify.annotations.Nullable;
 

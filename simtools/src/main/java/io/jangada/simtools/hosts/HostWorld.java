@@ -3,7 +3,7 @@ package io.jangada.simtools.hosts;
 import static io.jangada.simtools.backup.BackupViolation.require;
 
 import io.jangada.sim.chance.Choice;
-import io.jangada.sim.chance.KeyedRandom;
+import io.jangada.sim.internal.chance.KeyedRandom;
 import io.jangada.simtools.backup.BackupRun;
 import io.jangada.transport.Address;
 

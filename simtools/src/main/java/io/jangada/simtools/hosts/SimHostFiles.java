@@ -4,7 +4,7 @@ import io.jangada.embedded.internal.admin.SecretStore;
 import io.jangada.embedded.internal.group.HostFiles;
 import io.jangada.node.storage.Disk;
 import io.jangada.sim.chance.Choice;
-import io.jangada.sim.disk.SimDisk;
+import io.jangada.sim.internal.disk.SimDisk;
 
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;

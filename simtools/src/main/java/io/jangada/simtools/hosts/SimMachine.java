@@ -10,7 +10,7 @@ import io.jangada.embedded.RaftNode;
 import io.jangada.embedded.RaftNodeBuilder;
 import io.jangada.embedded.SimulatedHosts;
 import io.jangada.embedded.internal.group.GroupLimits;
-import io.jangada.sim.chance.KeyedRandom;
+import io.jangada.sim.internal.chance.KeyedRandom;
 
 import org.jspecify.annotations.Nullable;
 

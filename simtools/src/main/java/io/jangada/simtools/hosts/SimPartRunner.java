@@ -1,6 +1,6 @@
 package io.jangada.simtools.hosts;
 
-import io.jangada.node.Part;
+import io.jangada.node.internal.runtime.Part;
 import io.jangada.node.internal.thread.PartRunner;
 import io.jangada.node.internal.thread.WakeSignal;
 

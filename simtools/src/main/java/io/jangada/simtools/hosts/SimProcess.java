@@ -4,11 +4,11 @@ import io.jangada.embedded.internal.group.HostFiles;
 import io.jangada.embedded.internal.group.HostPlatform;
 import io.jangada.embedded.internal.group.HostSettings;
 import io.jangada.embedded.internal.host.HostEnvironment;
-import io.jangada.node.Chance;
 import io.jangada.node.internal.budget.HostBudget;
+import io.jangada.node.internal.runtime.Chance;
 import io.jangada.node.internal.thread.PartRunner;
 import io.jangada.node.internal.thread.PartScheduler;
-import io.jangada.raft.Check;
+import io.jangada.raft.internal.Check;
 import io.jangada.sim.chance.Choice;
 
 import org.jspecify.annotations.Nullable;

@@ -8,7 +8,7 @@ import io.jangada.database.Database;
 import io.jangada.database.StoreImage;
 import io.jangada.kubernetes.MembershipState;
 import io.jangada.sim.chance.Choice;
-import io.jangada.sim.disk.SimDisk;
+import io.jangada.sim.internal.disk.SimDisk;
 import io.jangada.simtools.backup.BackupLoad;
 import io.jangada.simtools.backup.StoreBytes;
 

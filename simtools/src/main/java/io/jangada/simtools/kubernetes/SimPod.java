@@ -12,10 +12,10 @@ import io.jangada.kubernetes.MembershipReconciler;
 import io.jangada.kubernetes.PeerSurvey;
 import io.jangada.kubernetes.PodVolume;
 import io.jangada.kubernetes.StatefulSetConfig;
-import io.jangada.node.storage.Opening;
+import io.jangada.node.internal.storage.Opening;
 import io.jangada.raft.ServerId;
-import io.jangada.sim.disk.SimDisk;
-import io.jangada.transport.Joining;
+import io.jangada.sim.internal.disk.SimDisk;
+import io.jangada.transport.internal.socket.Joining;
 
 import org.jspecify.annotations.Nullable;
 

@@ -5,7 +5,7 @@ import static io.jangada.simtools.backup.BackupViolation.require;
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.raft.ServerId;
 import io.jangada.sim.chance.Choice;
-import io.jangada.sim.chance.KeyedRandom;
+import io.jangada.sim.internal.chance.KeyedRandom;
 import io.jangada.simtools.backup.BackupRun;
 import io.jangada.simtools.storage.RowTally;
 

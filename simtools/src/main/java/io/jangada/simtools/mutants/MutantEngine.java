@@ -1,5 +1,7 @@
 package io.jangada.simtools.mutants;
 
+import io.jangada.sim.internal.seed.SeedRunner;
+
 import java.util.Locale;
 
 /**
@@ -8,7 +10,7 @@ import java.util.Locale;
  */
 public enum MutantEngine {
     /** Seeds of one family of the simulator. */
-    SIM(io.jangada.sim.seed.SeedRunner.class.getName()),
+    SIM(SeedRunner.class.getName()),
     /** Seeds of the continuous backup's simulation. */
     BACKUP(io.jangada.simtools.backup.BackupSimulation.class.getName()),
     /** Seeds of a Helm release with real members and their continuous backup. */

@@ -1,12 +1,12 @@
 package io.jangada.simtools.nemesis;
 
-import io.jangada.sim.chance.KeyedRandom;
-import io.jangada.sim.load.KeyValueLoad;
-import io.jangada.sim.seed.Draw;
+import io.jangada.sim.internal.chance.KeyedRandom;
+import io.jangada.sim.internal.load.KeyValueLoad;
+import io.jangada.sim.internal.seed.Scene;
+import io.jangada.sim.internal.seed.SceneGenerator;
+import io.jangada.sim.internal.world.Setup;
+import io.jangada.sim.internal.world.Trouble;
 import io.jangada.sim.seed.Family;
-import io.jangada.sim.seed.Scene;
-import io.jangada.sim.world.Setup;
-import io.jangada.sim.world.Trouble;
 import io.jangada.sim.world.World;
 import io.jangada.simtools.storage.RowTally;
 import io.jangada.simtools.storage.SeededRow;
@@ -36,7 +36,7 @@ public final class ClusterPowerCutRow extends SeededRow {
 
     /** Cuts the power every six seconds, at a random moment in the second of those seconds. */
     private static void run(long seed, RowTally tally) {
-        Scene calm = Draw.scene(Family.CALM, seed, (6 * CUTS + 1) * SECOND);
+        Scene calm = SceneGenerator.scene(Family.CALM, seed, (6 * CUTS + 1) * SECOND);
         List<Integer> all = IntStream.rangeClosed(1, calm.setup().members()).boxed().toList();
         List<Trouble> cuts = new ArrayList<>();
         for (long cut = 0; cut < CUTS; cut++) {

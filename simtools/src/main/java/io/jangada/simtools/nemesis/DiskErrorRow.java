@@ -1,12 +1,12 @@
 package io.jangada.simtools.nemesis;
 
-import io.jangada.node.Part;
-import io.jangada.sim.disk.SimDisk;
-import io.jangada.sim.load.KeyValueLoad;
-import io.jangada.sim.seed.Draw;
+import io.jangada.node.internal.runtime.Part;
+import io.jangada.sim.internal.disk.SimDisk;
+import io.jangada.sim.internal.load.KeyValueLoad;
+import io.jangada.sim.internal.seed.Scene;
+import io.jangada.sim.internal.seed.SceneGenerator;
+import io.jangada.sim.internal.world.Trouble;
 import io.jangada.sim.seed.Family;
-import io.jangada.sim.seed.Scene;
-import io.jangada.sim.world.Trouble;
 import io.jangada.sim.world.World;
 import io.jangada.simtools.storage.RowTally;
 import io.jangada.simtools.storage.ScoreboardRow;
@@ -56,7 +56,7 @@ public final class DiskErrorRow extends ScoreboardRow {
      * Runs with one failing operation. Returns false if the run has no operation with this number.
      */
     private boolean run(SimDisk.Kind kind, long number, RowTally tally) {
-        Scene calm = Draw.scene(Family.CALM, SEED, seconds * SECOND);
+        Scene calm = SceneGenerator.scene(Family.CALM, SEED, seconds * SECOND);
         KeyValueLoad.Size busy = new KeyValueLoad.Size(3, 4, SECOND / 20, 256);
         List<Trouble> faults = List.of(new Trouble.NthFault(0, 1, kind, number));
         World.Run run = new Scene(SEED, calm.setup().withMembers(3), busy, faults).world().run();

@@ -1,10 +1,10 @@
 package io.jangada.simtools.nemesis;
 
-import io.jangada.sim.seed.Draw;
+import io.jangada.sim.internal.seed.Scene;
+import io.jangada.sim.internal.seed.SceneGenerator;
+import io.jangada.sim.internal.seed.SeedRunner;
+import io.jangada.sim.internal.seed.WorkloadKind;
 import io.jangada.sim.seed.Family;
-import io.jangada.sim.seed.Scene;
-import io.jangada.sim.seed.SeedRunner;
-import io.jangada.sim.seed.WorkloadKind;
 import io.jangada.sim.world.World;
 import io.jangada.simtools.storage.RowTally;
 import io.jangada.simtools.storage.SeededRow;
@@ -38,7 +38,7 @@ public final class DiskRollbackRow extends SeededRow {
 
     private static void run(long seed, RowTally tally) {
         Family family = FAMILIES.get(Math.floorMod(seed, FAMILIES.size()));
-        Scene scene = Draw.scene(family, seed, SeedRunner.FAULT_PHASE_NANOS);
+        Scene scene = SceneGenerator.scene(family, seed, SeedRunner.FAULT_PHASE_NANOS);
         World.Run run = WorkloadKind.DISK_ROLLBACK.world(scene).run();
         tally.count(RUNS);
         tally.count(READMITTED, run.coverage().of(READMITTED));

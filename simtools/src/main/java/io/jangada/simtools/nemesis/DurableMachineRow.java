@@ -1,10 +1,10 @@
 package io.jangada.simtools.nemesis;
 
-import io.jangada.sim.seed.Draw;
+import io.jangada.sim.internal.seed.SceneGenerator;
+import io.jangada.sim.internal.seed.SeedRunner;
+import io.jangada.sim.internal.seed.WorkloadKind;
+import io.jangada.sim.internal.world.DurableCase;
 import io.jangada.sim.seed.Family;
-import io.jangada.sim.seed.SeedRunner;
-import io.jangada.sim.seed.WorkloadKind;
-import io.jangada.sim.world.DurableCase;
 import io.jangada.sim.world.World;
 import io.jangada.simtools.storage.RowTally;
 import io.jangada.simtools.storage.SeededRow;
@@ -47,7 +47,8 @@ public final class DurableMachineRow extends SeededRow {
         Family family = FAMILIES.get(Math.floorMod(seed, FAMILIES.size()));
         WorkloadKind workload = WORKLOADS.get(Math.floorMod(seed, WORKLOADS.size()));
         World.Run run =
-                workload.world(Draw.scene(family, seed, SeedRunner.FAULT_PHASE_NANOS)).run();
+                workload.world(SceneGenerator.scene(family, seed, SeedRunner.FAULT_PHASE_NANOS))
+                        .run();
         tally.count(RUNS);
         String name = "%s, %s, seed %d".formatted(family.displayName(), workload.word(), seed);
         FaultScenarioRun.record(

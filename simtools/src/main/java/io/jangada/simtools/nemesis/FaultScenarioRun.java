@@ -3,11 +3,12 @@ package io.jangada.simtools.nemesis;
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.storage.Limits;
 import io.jangada.raft.Settings;
-import io.jangada.sim.history.ClientOperation;
-import io.jangada.sim.load.KeyValueLoad;
-import io.jangada.sim.world.Features;
-import io.jangada.sim.world.Setup;
-import io.jangada.sim.world.Trouble;
+import io.jangada.sim.internal.history.ClientOperation;
+import io.jangada.sim.internal.load.KeyValueLoad;
+import io.jangada.sim.internal.world.ConfiguredWorld;
+import io.jangada.sim.internal.world.Features;
+import io.jangada.sim.internal.world.Setup;
+import io.jangada.sim.internal.world.Trouble;
 import io.jangada.sim.world.World;
 import io.jangada.simtools.storage.RowTally;
 
@@ -90,7 +91,8 @@ record FaultScenarioRun(World.Run run, LeaderTimeline leaders, List<ClientOperat
             KeyValueLoad clients,
             Consumer<Features<?>> configure) {
         LeaderTimeline leaders = new LeaderTimeline();
-        World<?> world = new World<>(seed, setup, faults, clients).withWitness(leaders);
+        ConfiguredWorld<?> world =
+                new ConfiguredWorld<>(seed, setup, faults, clients).withWitness(leaders);
         configure.accept(Features.of(world));
         World.Run run = world.run();
         return new FaultScenarioRun(run, leaders, clients.operations());

@@ -5,10 +5,10 @@ import static io.jangada.simtools.nemesis.FaultScenarioRun.MS;
 import static io.jangada.simtools.nemesis.FaultScenarioRun.SECOND;
 import static io.jangada.simtools.nemesis.FaultScenarioRun.SETTLED;
 
-import io.jangada.sim.chance.KeyedRandom;
-import io.jangada.sim.disk.SimDisk;
-import io.jangada.sim.load.KeyValueLoad;
-import io.jangada.sim.world.Trouble;
+import io.jangada.sim.internal.chance.KeyedRandom;
+import io.jangada.sim.internal.disk.SimDisk;
+import io.jangada.sim.internal.load.KeyValueLoad;
+import io.jangada.sim.internal.world.Trouble;
 import io.jangada.simtools.storage.RowTally;
 import io.jangada.simtools.storage.SeededRow;
 

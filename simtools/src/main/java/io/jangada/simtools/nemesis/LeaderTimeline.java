@@ -1,12 +1,12 @@
 package io.jangada.simtools.nemesis;
 
-import io.jangada.raft.Input;
 import io.jangada.raft.Message;
-import io.jangada.raft.Output;
-import io.jangada.raft.Raft;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Standing;
-import io.jangada.sim.world.Witness;
+import io.jangada.raft.internal.Input;
+import io.jangada.raft.internal.Output;
+import io.jangada.raft.internal.Raft;
+import io.jangada.sim.internal.world.Witness;
 
 import org.jspecify.annotations.Nullable;
 

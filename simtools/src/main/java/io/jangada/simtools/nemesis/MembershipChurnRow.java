@@ -1,11 +1,11 @@
 package io.jangada.simtools.nemesis;
 
-import io.jangada.sim.chance.KeyedRandom;
-import io.jangada.sim.seed.Draw;
+import io.jangada.sim.internal.chance.KeyedRandom;
+import io.jangada.sim.internal.seed.Scene;
+import io.jangada.sim.internal.seed.SceneGenerator;
+import io.jangada.sim.internal.world.Setup;
+import io.jangada.sim.internal.world.Trouble;
 import io.jangada.sim.seed.Family;
-import io.jangada.sim.seed.Scene;
-import io.jangada.sim.world.Setup;
-import io.jangada.sim.world.Trouble;
 import io.jangada.sim.world.World;
 import io.jangada.simtools.storage.RowTally;
 import io.jangada.simtools.storage.SeededRow;
@@ -44,7 +44,7 @@ public final class MembershipChurnRow extends SeededRow {
     }
 
     private static void run(long seed, RowTally tally) {
-        Scene drawn = Draw.scene(Family.MEMBERS, seed, MS);
+        Scene drawn = SceneGenerator.scene(Family.MEMBERS, seed, MS);
         Setup setup = drawn.setup();
         long election = setup.core().electionTimeoutMin();
         KeyedRandom choice = KeyedRandom.of(seed, "changes", 0);

@@ -3,9 +3,9 @@ package io.jangada.simtools.nemesis;
 import static io.jangada.simtools.nemesis.FaultScenarioRun.MS;
 import static io.jangada.simtools.nemesis.FaultScenarioRun.SECOND;
 
-import io.jangada.sim.load.KeyValueLoad;
-import io.jangada.sim.world.Setup;
-import io.jangada.sim.world.Trouble;
+import io.jangada.sim.internal.load.KeyValueLoad;
+import io.jangada.sim.internal.world.Setup;
+import io.jangada.sim.internal.world.Trouble;
 import io.jangada.simtools.storage.RowTally;
 import io.jangada.simtools.storage.SeededRow;
 

@@ -3,11 +3,11 @@ package io.jangada.simtools.nemesis;
 import static io.jangada.simtools.nemesis.FaultScenarioRun.SECOND;
 
 import io.jangada.node.SnapshotPolicy;
-import io.jangada.sim.load.KeyValueLoad;
-import io.jangada.sim.seed.Scene;
-import io.jangada.sim.world.Setup;
-import io.jangada.sim.world.Setups;
-import io.jangada.sim.world.Trouble;
+import io.jangada.sim.internal.load.KeyValueLoad;
+import io.jangada.sim.internal.seed.Scene;
+import io.jangada.sim.internal.world.Setup;
+import io.jangada.sim.internal.world.Setups;
+import io.jangada.sim.internal.world.Trouble;
 import io.jangada.sim.world.World;
 import io.jangada.simtools.storage.RowTally;
 import io.jangada.simtools.storage.SeededRow;

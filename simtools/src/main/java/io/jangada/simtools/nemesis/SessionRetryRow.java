@@ -3,17 +3,18 @@ package io.jangada.simtools.nemesis;
 import static io.jangada.simtools.nemesis.FaultScenarioRun.SECOND;
 
 import io.jangada.node.SnapshotPolicy;
-import io.jangada.sim.load.KeyValueLoad;
-import io.jangada.sim.load.SessionLoad;
-import io.jangada.sim.seed.Draw;
+import io.jangada.sim.internal.load.KeyValueLoad;
+import io.jangada.sim.internal.load.SessionLoad;
+import io.jangada.sim.internal.seed.Scene;
+import io.jangada.sim.internal.seed.SceneGenerator;
+import io.jangada.sim.internal.seed.SeedRunner;
+import io.jangada.sim.internal.seed.WorkloadKind;
+import io.jangada.sim.internal.world.ConfiguredWorld;
+import io.jangada.sim.internal.world.SessionCase;
+import io.jangada.sim.internal.world.Setup;
+import io.jangada.sim.internal.world.Setups;
+import io.jangada.sim.internal.world.Trouble;
 import io.jangada.sim.seed.Family;
-import io.jangada.sim.seed.Scene;
-import io.jangada.sim.seed.SeedRunner;
-import io.jangada.sim.seed.WorkloadKind;
-import io.jangada.sim.world.SessionCase;
-import io.jangada.sim.world.Setup;
-import io.jangada.sim.world.Setups;
-import io.jangada.sim.world.Trouble;
 import io.jangada.sim.world.World;
 import io.jangada.simtools.storage.RowTally;
 import io.jangada.simtools.storage.ScoreboardRow;
@@ -68,7 +69,7 @@ public final class SessionRetryRow extends ScoreboardRow {
 
     static void run(long seed, RowTally tally) {
         Family family = FAMILIES.get(Math.floorMod(seed, FAMILIES.size()));
-        Scene scene = Draw.scene(family, seed, SeedRunner.FAULT_PHASE_NANOS);
+        Scene scene = SceneGenerator.scene(family, seed, SeedRunner.FAULT_PHASE_NANOS);
         String name = "%s, seed %d".formatted(family.displayName(), seed);
         record(name, WorkloadKind.SESSIONS.world(scene).run(), tally);
     }
@@ -88,7 +89,7 @@ public final class SessionRetryRow extends ScoreboardRow {
             faults.add(new Trouble.Crash(at, 0, 5 * SECOND));
         }
         KeyValueLoad.Size size = new KeyValueLoad.Size(2, 4, SECOND / 10, 256);
-        World<?> world = SessionLoad.world(1, setup, faults, size, flood);
+        ConfiguredWorld<?> world = SessionLoad.world(1, setup, faults, size, flood);
         record("flood of " + flood, world.run(), tally);
     }
 

@@ -4,13 +4,13 @@ import static io.jangada.simtools.nemesis.FaultScenarioRun.SECOND;
 
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.storage.Limits;
-import io.jangada.sim.load.KeyValueLoad;
+import io.jangada.sim.internal.load.KeyValueLoad;
+import io.jangada.sim.internal.world.Features;
+import io.jangada.sim.internal.world.Setup;
+import io.jangada.sim.internal.world.Setups;
+import io.jangada.sim.internal.world.Trouble;
+import io.jangada.sim.internal.world.Trouble.Interrupt;
 import io.jangada.sim.world.Coverage;
-import io.jangada.sim.world.Features;
-import io.jangada.sim.world.Setup;
-import io.jangada.sim.world.Setups;
-import io.jangada.sim.world.Trouble;
-import io.jangada.sim.world.Trouble.Interrupt;
 import io.jangada.simtools.storage.RowTally;
 import io.jangada.simtools.storage.ScoreboardRow;
 

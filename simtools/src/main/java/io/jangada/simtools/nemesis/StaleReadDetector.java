@@ -3,13 +3,13 @@ package io.jangada.simtools.nemesis;
 import static io.jangada.simtools.nemesis.FaultScenarioRun.MS;
 
 import io.jangada.kv.Result;
-import io.jangada.sim.history.ClientOperation;
-import io.jangada.sim.history.Response;
-import io.jangada.sim.load.KeyValueLoad;
+import io.jangada.sim.internal.history.ClientOperation;
+import io.jangada.sim.internal.history.Response;
+import io.jangada.sim.internal.load.KeyValueLoad;
+import io.jangada.sim.internal.world.Features;
+import io.jangada.sim.internal.world.Setup;
+import io.jangada.sim.internal.world.Trouble;
 import io.jangada.sim.world.Cluster;
-import io.jangada.sim.world.Features;
-import io.jangada.sim.world.Setup;
-import io.jangada.sim.world.Trouble;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.jangada.simtools.standby;
 
 import io.jangada.raft.ServerId;
-import io.jangada.sim.world.HealingGoal;
+import io.jangada.sim.internal.world.HealingGoal;
 import io.jangada.simtools.standby.SourceStore.Metadata;
 import io.jangada.standby.follow.StandbyStatus;
 import io.jangada.standby.state.StandbyState.Phase;

@@ -2,7 +2,8 @@ package io.jangada.simtools.standby;
 
 import io.jangada.kv.Result;
 import io.jangada.sim.check.Violation;
-import io.jangada.sim.seed.Draw;
+import io.jangada.sim.internal.seed.SceneGenerator;
+import io.jangada.sim.internal.world.ConfiguredWorld;
 import io.jangada.sim.seed.Family;
 import io.jangada.sim.world.World;
 import io.jangada.simtools.backup.BackupRun;
@@ -30,8 +31,8 @@ public final class StandbySimulation {
 
     public static void play(BackupRun run) {
         StandbyLoad load = new StandbyLoad(run.seed(), FAULT_PHASE_NANOS);
-        World<Result> world =
-                Draw.world(Family.MIX, run.seed(), FAULT_PHASE_NANOS, load)
+        ConfiguredWorld<Result> world =
+                SceneGenerator.world(Family.MIX, run.seed(), FAULT_PHASE_NANOS, load)
                         .withCommandBytesMax(COMMAND_BYTES_MAX)
                         .withDurableMachines(load::storage)
                         .withHealingGoal(new StandbyGoal(load));

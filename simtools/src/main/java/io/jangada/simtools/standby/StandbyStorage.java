@@ -3,10 +3,10 @@ package io.jangada.simtools.standby;
 import io.jangada.kv.Result;
 import io.jangada.node.DurableStateMachine;
 import io.jangada.sim.chance.Choice;
-import io.jangada.sim.load.EngineDatabase;
-import io.jangada.sim.load.EngineStorage;
-import io.jangada.sim.world.HostProcess;
-import io.jangada.sim.world.MachineStorage;
+import io.jangada.sim.internal.load.EngineDatabase;
+import io.jangada.sim.internal.load.EngineStorage;
+import io.jangada.sim.internal.world.HostProcess;
+import io.jangada.sim.internal.world.MachineStorage;
 
 /**
  * An engine whose snapshots for followers are always its files, which carry the standby's record.

@@ -5,7 +5,7 @@ import io.jangada.node.Loader;
 import io.jangada.node.StateMachine;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
-import io.jangada.sim.check.InvariantOracle;
+import io.jangada.sim.internal.check.InvariantOracle;
 
 import java.util.ArrayList;
 import java.util.List;

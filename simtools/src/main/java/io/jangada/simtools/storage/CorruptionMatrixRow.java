@@ -2,9 +2,9 @@ package io.jangada.simtools.storage;
 
 import io.jangada.node.ClusterVersion;
 import io.jangada.sim.chance.Choice;
-import io.jangada.sim.chance.KeyedRandom;
-import io.jangada.sim.disk.SimDisk;
-import io.jangada.sim.disk.StoredRecord;
+import io.jangada.sim.internal.chance.KeyedRandom;
+import io.jangada.sim.internal.disk.SimDisk;
+import io.jangada.sim.internal.disk.StoredRecord;
 
 import java.util.ArrayList;
 import java.util.List;

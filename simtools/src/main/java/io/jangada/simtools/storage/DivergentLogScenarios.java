@@ -3,7 +3,7 @@ package io.jangada.simtools.storage;
 import io.jangada.node.ClusterVersion;
 import io.jangada.raft.Entries;
 import io.jangada.sim.chance.Choice;
-import io.jangada.sim.disk.StoredRecord;
+import io.jangada.sim.internal.disk.StoredRecord;
 import io.jangada.simtools.storage.RepairRow.Ending;
 import io.jangada.simtools.storage.RepairRow.Scenario;
 import io.jangada.simtools.storage.ThreeMemberCluster.EntryId;

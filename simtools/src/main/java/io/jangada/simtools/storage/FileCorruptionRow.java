@@ -1,18 +1,18 @@
 package io.jangada.simtools.storage;
 
-import io.jangada.node.storage.Opening;
-import io.jangada.raft.Check;
-import io.jangada.raft.HardState;
-import io.jangada.sim.disk.Landing;
-import io.jangada.sim.disk.SimDisk;
-import io.jangada.sim.disk.SimDisk.Fault;
-import io.jangada.sim.disk.SimDisk.Faults;
-import io.jangada.sim.disk.SimDisk.Kind;
-import io.jangada.sim.disk.SimDisk.Later;
-import io.jangada.sim.wal.WalHarness;
-import io.jangada.sim.wal.WalModel;
-import io.jangada.sim.wal.WalModel.ModelEntry;
-import io.jangada.sim.wal.WalRecoveryChecker;
+import io.jangada.node.internal.storage.Opening;
+import io.jangada.raft.internal.Check;
+import io.jangada.raft.internal.HardState;
+import io.jangada.sim.internal.disk.Landing;
+import io.jangada.sim.internal.disk.SimDisk;
+import io.jangada.sim.internal.disk.SimDisk.Fault;
+import io.jangada.sim.internal.disk.SimDisk.Faults;
+import io.jangada.sim.internal.disk.SimDisk.Kind;
+import io.jangada.sim.internal.disk.SimDisk.Later;
+import io.jangada.sim.internal.wal.WalHarness;
+import io.jangada.sim.internal.wal.WalModel;
+import io.jangada.sim.internal.wal.WalModel.ModelEntry;
+import io.jangada.sim.internal.wal.WalRecoveryChecker;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

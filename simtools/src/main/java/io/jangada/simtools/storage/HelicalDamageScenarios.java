@@ -1,7 +1,7 @@
 package io.jangada.simtools.storage;
 
 import io.jangada.node.ChangeOutcome;
-import io.jangada.node.Member;
+import io.jangada.node.internal.member.Member;
 import io.jangada.raft.ServerId;
 import io.jangada.sim.chance.Choice;
 import io.jangada.simtools.storage.RepairRow.Ending;

@@ -1,7 +1,7 @@
 package io.jangada.simtools.storage;
 
-import io.jangada.sim.disk.SimDisk;
-import io.jangada.sim.disk.SimDisk.Kind;
+import io.jangada.sim.internal.disk.SimDisk;
+import io.jangada.sim.internal.disk.SimDisk.Kind;
 
 /** Counts the changes to a disk, and cuts the power before a given one. */
 final class PowerCutTimer implements SimDisk.Faults {

@@ -1,7 +1,7 @@
 package io.jangada.simtools.storage;
 
 import io.jangada.sim.chance.Choice;
-import io.jangada.sim.chance.KeyedRandom;
+import io.jangada.sim.internal.chance.KeyedRandom;
 
 import java.util.ArrayList;
 import java.util.List;

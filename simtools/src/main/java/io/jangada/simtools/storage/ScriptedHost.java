@@ -1,32 +1,32 @@
 package io.jangada.simtools.storage;
 
-import io.jangada.node.Chance;
 import io.jangada.node.Config;
 import io.jangada.node.Frame;
-import io.jangada.node.Member;
-import io.jangada.node.Observer;
 import io.jangada.node.ReadMode;
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.Transport;
+import io.jangada.node.internal.member.Member;
+import io.jangada.node.internal.observe.Observer;
+import io.jangada.node.internal.runtime.Chance;
+import io.jangada.node.internal.storage.Lane;
+import io.jangada.node.internal.storage.Opening;
+import io.jangada.node.internal.storage.Recovery;
 import io.jangada.node.storage.Identity;
-import io.jangada.node.storage.Lane;
-import io.jangada.node.storage.Opening;
 import io.jangada.node.storage.Payload;
-import io.jangada.node.storage.Recovery;
 import io.jangada.node.storage.ScrubPolicy;
-import io.jangada.raft.Input;
-import io.jangada.raft.Output;
-import io.jangada.raft.Raft;
-import io.jangada.raft.RepairInput;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Settings;
 import io.jangada.raft.Standing;
+import io.jangada.raft.internal.Input;
+import io.jangada.raft.internal.Output;
+import io.jangada.raft.internal.Raft;
+import io.jangada.raft.internal.RepairInput;
 import io.jangada.sim.chance.Choice;
-import io.jangada.sim.check.InvariantOracle;
-import io.jangada.sim.disk.SimDisk;
-import io.jangada.sim.disk.StoredRecord;
+import io.jangada.sim.internal.check.InvariantOracle;
 import io.jangada.sim.internal.cluster.Handshakes;
+import io.jangada.sim.internal.disk.SimDisk;
+import io.jangada.sim.internal.disk.StoredRecord;
 
 import org.jspecify.annotations.Nullable;
 

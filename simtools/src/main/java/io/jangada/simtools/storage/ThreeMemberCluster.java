@@ -5,14 +5,14 @@ import io.jangada.node.Frame;
 import io.jangada.node.Outcome;
 import io.jangada.node.SaveSnapshotOutcome;
 import io.jangada.node.VersionSupport;
+import io.jangada.node.internal.storage.Opening;
 import io.jangada.node.storage.Limits;
-import io.jangada.node.storage.Opening;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.sim.chance.Choice;
-import io.jangada.sim.check.InvariantOracle;
 import io.jangada.sim.check.Violation;
+import io.jangada.sim.internal.check.InvariantOracle;
 import io.jangada.simtools.storage.RepairRow.Ending;
 
 import java.util.ArrayDeque;

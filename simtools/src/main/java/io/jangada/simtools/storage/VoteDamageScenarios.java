@@ -1,7 +1,7 @@
 package io.jangada.simtools.storage;
 
 import io.jangada.sim.chance.Choice;
-import io.jangada.sim.disk.SimDisk;
+import io.jangada.sim.internal.disk.SimDisk;
 import io.jangada.simtools.storage.RepairRow.Ending;
 import io.jangada.simtools.storage.RepairRow.Scenario;
 

@@ -1,14 +1,14 @@
 package io.jangada.simtools.storage;
 
 import io.jangada.sim.chance.Choice;
-import io.jangada.sim.chance.KeyedRandom;
-import io.jangada.sim.disk.Fate;
-import io.jangada.sim.disk.Landing;
-import io.jangada.sim.disk.SimDisk;
-import io.jangada.sim.disk.SimDisk.Faults;
-import io.jangada.sim.disk.SimDisk.Later;
-import io.jangada.sim.wal.WalModel;
-import io.jangada.sim.wal.WalRecoveryChecker;
+import io.jangada.sim.internal.chance.KeyedRandom;
+import io.jangada.sim.internal.disk.Fate;
+import io.jangada.sim.internal.disk.Landing;
+import io.jangada.sim.internal.disk.SimDisk;
+import io.jangada.sim.internal.disk.SimDisk.Faults;
+import io.jangada.sim.internal.disk.SimDisk.Later;
+import io.jangada.sim.internal.wal.WalModel;
+import io.jangada.sim.internal.wal.WalRecoveryChecker;
 
 import java.util.ArrayList;
 import java.util.List;

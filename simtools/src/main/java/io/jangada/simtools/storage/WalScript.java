@@ -1,9 +1,9 @@
 package io.jangada.simtools.storage;
 
-import io.jangada.raft.Check;
-import io.jangada.sim.disk.SimDisk;
-import io.jangada.sim.wal.WalHarness;
-import io.jangada.sim.wal.WalModel;
+import io.jangada.raft.internal.Check;
+import io.jangada.sim.internal.disk.SimDisk;
+import io.jangada.sim.internal.wal.WalHarness;
+import io.jangada.sim.internal.wal.WalModel;
 
 /** Fixed sequences of operations on a write-ahead log, into which faults are injected. */
 enum WalScript {

@@ -15,7 +15,7 @@ import io.jangada.backup.archive.Timeline;
 import io.jangada.backup.archive.TimelineReport;
 import io.jangada.database.Commands;
 import io.jangada.kv.auth.AuthCommand;
-import io.jangada.sim.chance.KeyedRandom;
+import io.jangada.sim.internal.chance.KeyedRandom;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.util.Objects.requireNonNull;
 
-import io.jangada.sim.disk.SimDisk;
+import io.jangada.sim.internal.disk.SimDisk;
 import io.jangada.simtools.Main;
 import io.jangada.simtools.backup.BackupRun;
 import io.jangada.simtools.storage.RowTally;

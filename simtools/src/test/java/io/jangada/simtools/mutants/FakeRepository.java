@@ -44,7 +44,7 @@ record FakeRepository(Path root, Path classes) {
 
     private static final String TRIAL_TEXT =
             """
-            package io.jangada.sim.seed;
+            package io.jangada.sim.internal.seed;
 
             public class ENTRY_POINT {
                 public static int calls;

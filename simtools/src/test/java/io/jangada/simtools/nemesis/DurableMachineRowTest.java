@@ -2,7 +2,7 @@ package io.jangada.simtools.nemesis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.sim.world.DurableCase;
+import io.jangada.sim.internal.world.DurableCase;
 import io.jangada.simtools.storage.RowTally;
 
 import org.junit.jupiter.api.Tag;

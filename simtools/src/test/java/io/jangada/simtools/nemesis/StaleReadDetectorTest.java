@@ -2,9 +2,9 @@ package io.jangada.simtools.nemesis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.sim.history.ClientOperation;
-import io.jangada.sim.history.Request;
-import io.jangada.sim.history.Response;
+import io.jangada.sim.internal.history.ClientOperation;
+import io.jangada.sim.internal.history.Request;
+import io.jangada.sim.internal.history.Response;
 
 import org.junit.jupiter.api.Test;
 

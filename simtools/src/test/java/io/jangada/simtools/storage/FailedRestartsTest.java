@@ -2,10 +2,10 @@ package io.jangada.simtools.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.node.storage.Opening;
+import io.jangada.node.internal.storage.Opening;
 import io.jangada.sim.chance.Choice;
-import io.jangada.sim.disk.SimDisk;
-import io.jangada.sim.wal.WalHarness;
+import io.jangada.sim.internal.disk.SimDisk;
+import io.jangada.sim.internal.wal.WalHarness;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

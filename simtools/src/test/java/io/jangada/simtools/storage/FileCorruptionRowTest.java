@@ -2,8 +2,8 @@ package io.jangada.simtools.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.raft.HardState;
-import io.jangada.sim.wal.WalModel;
+import io.jangada.raft.internal.HardState;
+import io.jangada.sim.internal.wal.WalModel;
 import io.jangada.simtools.storage.FileCorruptionRow.StoredDirectory;
 
 import org.junit.jupiter.api.Tag;

@@ -2,14 +2,14 @@ package io.jangada.simtools.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.node.boot.BootGuard;
+import io.jangada.node.internal.boot.BootGuard;
+import io.jangada.node.internal.storage.Opening;
+import io.jangada.node.internal.storage.Recovery;
 import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Limits;
-import io.jangada.node.storage.Opening;
-import io.jangada.node.storage.Recovery;
 import io.jangada.raft.ServerId;
 import io.jangada.sim.chance.Choice;
-import io.jangada.sim.disk.SimDisk;
+import io.jangada.sim.internal.disk.SimDisk;
 
 import org.junit.jupiter.api.Test;
 

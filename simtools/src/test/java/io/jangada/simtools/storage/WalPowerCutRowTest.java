@@ -2,9 +2,9 @@ package io.jangada.simtools.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.sim.disk.SimDisk.Fault;
-import io.jangada.sim.disk.SimDisk.Faults;
-import io.jangada.sim.disk.SimDisk.Kind;
+import io.jangada.sim.internal.disk.SimDisk.Fault;
+import io.jangada.sim.internal.disk.SimDisk.Faults;
+import io.jangada.sim.internal.disk.SimDisk.Kind;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

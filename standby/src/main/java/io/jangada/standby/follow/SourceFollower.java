@@ -1,6 +1,6 @@
 package io.jangada.standby.follow;
 
-import io.jangada.node.Part;
+import io.jangada.node.internal.runtime.Part;
 import io.jangada.standby.follow.StandbyStatus.State;
 import io.jangada.standby.source.Source;
 import io.jangada.standby.source.StandbyException;

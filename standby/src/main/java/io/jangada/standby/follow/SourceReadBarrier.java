@@ -1,6 +1,6 @@
 package io.jangada.standby.follow;
 
-import io.jangada.node.Part;
+import io.jangada.node.internal.runtime.Part;
 import io.jangada.standby.source.SourceConnection;
 import io.jangada.standby.source.StandbyException;
 import io.jangada.standby.state.StandbyState;

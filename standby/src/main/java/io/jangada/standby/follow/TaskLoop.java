@@ -1,7 +1,7 @@
 package io.jangada.standby.follow;
 
-import io.jangada.node.Clock;
-import io.jangada.node.Part;
+import io.jangada.node.internal.runtime.Clock;
+import io.jangada.node.internal.runtime.Part;
 
 import java.util.PriorityQueue;
 import java.util.Queue;

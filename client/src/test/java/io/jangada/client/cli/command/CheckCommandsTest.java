@@ -27,10 +27,10 @@ import io.jangada.testing.EtcdProcess;
 import io.jangada.testing.FreePorts;
 import io.jangada.testing.Timeouts;
 import io.jangada.testing.Tools;
-import io.jangada.tls.Authority;
 import io.jangada.tls.Demands;
 import io.jangada.tls.Identity;
 import io.jangada.tls.Trust;
+import io.jangada.tls.internal.Authority;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

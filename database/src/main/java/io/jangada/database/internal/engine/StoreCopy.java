@@ -10,7 +10,7 @@ import io.jangada.kv.ResultBudget;
 import io.jangada.kv.Store;
 import io.jangada.kv.engine.StorageEngine;
 import io.jangada.kv.engine.WriteBatch;
-import io.jangada.raft.Check;
+import io.jangada.raft.internal.Check;
 
 import org.jspecify.annotations.Nullable;
 

@@ -6,9 +6,9 @@ import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
 import io.jangada.kv.Store;
 import io.jangada.kv.auth.Caller;
-import io.jangada.node.Clock;
 import io.jangada.node.Outcome;
-import io.jangada.node.Part;
+import io.jangada.node.internal.runtime.Clock;
+import io.jangada.node.internal.runtime.Part;
 
 import java.time.Duration;
 

@@ -11,9 +11,9 @@ import io.jangada.kv.Result;
 import io.jangada.kv.Store;
 import io.jangada.kv.auth.Caller;
 import io.jangada.kv.internal.lease.SortedLeases;
-import io.jangada.node.Clock;
 import io.jangada.node.Outcome;
 import io.jangada.node.Reason;
+import io.jangada.node.internal.runtime.Clock;
 import io.jangada.raft.Standing;
 import io.jangada.raft.Status;
 

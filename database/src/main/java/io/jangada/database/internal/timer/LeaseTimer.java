@@ -1,9 +1,9 @@
 package io.jangada.database.internal.timer;
 
 import io.jangada.database.internal.timer.LeaseExpirer.LeaseQuery;
-import io.jangada.node.Clock;
 import io.jangada.node.NodeListener;
-import io.jangada.node.Part;
+import io.jangada.node.internal.runtime.Clock;
+import io.jangada.node.internal.runtime.Part;
 
 import org.jspecify.annotations.Nullable;
 

@@ -15,7 +15,7 @@ import io.jangada.kv.Store;
 import io.jangada.kv.Value;
 import io.jangada.kv.auth.Caller;
 import io.jangada.node.Outcome;
-import io.jangada.node.Part;
+import io.jangada.node.internal.runtime.Part;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Standing;
 import io.jangada.raft.Status;

@@ -14,12 +14,12 @@ import io.jangada.embedded.internal.offline.VerifiedDirectory;
 import io.jangada.node.DurableStateMachine;
 import io.jangada.node.DurableStateMachine.Position;
 import io.jangada.node.StateMachine;
-import io.jangada.node.StorageReader;
 import io.jangada.node.internal.advice.Wording;
+import io.jangada.node.internal.offline.StorageReader;
+import io.jangada.node.internal.storage.Inspection;
+import io.jangada.node.internal.storage.ReadOnlyDisk;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Finding;
-import io.jangada.node.storage.Inspection;
-import io.jangada.node.storage.ReadOnlyDisk;
 import io.jangada.raft.Bytes;
 
 import org.jspecify.annotations.Nullable;

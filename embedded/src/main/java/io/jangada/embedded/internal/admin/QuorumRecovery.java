@@ -8,14 +8,14 @@ import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.host.RecoveryPlan;
 import io.jangada.embedded.internal.member.BlockingCall;
 import io.jangada.embedded.internal.offline.ForcedCluster;
-import io.jangada.node.Chance;
 import io.jangada.node.internal.advice.StartRefusedException;
 import io.jangada.node.internal.offline.InterruptedForceCheck;
+import io.jangada.node.internal.runtime.Chance;
+import io.jangada.node.internal.storage.Inspection;
+import io.jangada.node.internal.storage.NewCluster;
+import io.jangada.node.internal.storage.Opening;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Identity;
-import io.jangada.node.storage.Inspection;
-import io.jangada.node.storage.NewCluster;
-import io.jangada.node.storage.Opening;
 import io.jangada.raft.Malformed;
 import io.jangada.raft.ServerId;
 

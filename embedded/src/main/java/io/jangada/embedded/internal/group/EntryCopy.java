@@ -2,10 +2,10 @@ package io.jangada.embedded.internal.group;
 
 import io.jangada.embedded.internal.group.CatalogEntry.State;
 import io.jangada.embedded.internal.host.ClusterRecord;
-import io.jangada.node.storage.BootFile;
+import io.jangada.node.internal.storage.BootFile;
+import io.jangada.node.internal.storage.Recovery;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Identity;
-import io.jangada.node.storage.Recovery;
 import io.jangada.raft.ServerId;
 import io.jangada.transport.Addresses;
 

@@ -1,7 +1,7 @@
 package io.jangada.embedded.internal.group;
 
-import io.jangada.node.Clock;
 import io.jangada.node.internal.log.LogLimiter;
+import io.jangada.node.internal.runtime.Clock;
 
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;

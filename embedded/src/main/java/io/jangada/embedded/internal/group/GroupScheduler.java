@@ -1,7 +1,7 @@
 package io.jangada.embedded.internal.group;
 
-import io.jangada.node.Chance;
 import io.jangada.node.internal.budget.HostBudget;
+import io.jangada.node.internal.runtime.Chance;
 import io.jangada.node.internal.thread.PartRunner;
 import io.jangada.node.internal.thread.PartScheduler;
 

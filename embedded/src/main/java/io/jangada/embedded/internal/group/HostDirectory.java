@@ -5,12 +5,12 @@ import io.jangada.embedded.internal.LibraryRecords;
 import io.jangada.embedded.internal.admin.SecretFile;
 import io.jangada.embedded.internal.admin.SecretStore;
 import io.jangada.embedded.internal.host.DataDirectory;
-import io.jangada.node.Chance;
+import io.jangada.node.internal.runtime.Chance;
 import io.jangada.node.internal.sharedlog.GroupFiles;
+import io.jangada.node.internal.storage.DurableText;
+import io.jangada.node.internal.storage.ReadOnlyDisk;
 import io.jangada.node.storage.Disk;
-import io.jangada.node.storage.DurableText;
 import io.jangada.node.storage.FileDisk;
-import io.jangada.node.storage.ReadOnlyDisk;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

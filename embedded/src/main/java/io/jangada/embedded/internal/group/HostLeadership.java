@@ -5,7 +5,7 @@ import io.jangada.embedded.internal.host.RetryLoop;
 import io.jangada.embedded.internal.member.RaftExceptions;
 import io.jangada.embedded.internal.member.RequestGate;
 import io.jangada.embedded.internal.member.RunningMember;
-import io.jangada.node.NodeRuntime;
+import io.jangada.node.internal.member.NodeRuntime;
 import io.jangada.node.internal.protocol.placement.LeaderPreference;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Standing;

@@ -1,11 +1,11 @@
 package io.jangada.embedded.internal.group;
 
 import io.jangada.embedded.RaftHost;
-import io.jangada.node.Clock;
+import io.jangada.node.internal.runtime.Clock;
 import io.jangada.node.internal.sharedlog.SharedLog;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Limits;
-import io.jangada.raft.Check;
+import io.jangada.raft.internal.Check;
 
 import java.io.Closeable;
 import java.io.IOException;

@@ -8,7 +8,7 @@ import io.jangada.embedded.internal.host.RecoveryPlan;
 import io.jangada.embedded.internal.host.SeedClient;
 import io.jangada.embedded.internal.member.MemberBootstrap;
 import io.jangada.node.DurableStateMachine.Position;
-import io.jangada.node.storage.Opening;
+import io.jangada.node.internal.storage.Opening;
 
 import org.jspecify.annotations.Nullable;
 

@@ -3,10 +3,10 @@ package io.jangada.embedded.internal.group;
 import io.jangada.embedded.internal.LibraryDirectory;
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.node.internal.advice.Wording;
-import io.jangada.node.storage.BootFile;
+import io.jangada.node.internal.storage.BootFile;
+import io.jangada.node.internal.storage.Recovery;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Limits;
-import io.jangada.node.storage.Recovery;
 
 import org.jspecify.annotations.Nullable;
 

@@ -10,9 +10,9 @@ import io.jangada.embedded.internal.host.HostEnvironment;
 import io.jangada.embedded.internal.member.MemberSettings;
 import io.jangada.embedded.internal.member.ReplicaBuilder;
 import io.jangada.embedded.internal.member.RunningMember;
-import io.jangada.node.NodeRuntime;
 import io.jangada.node.StateMachine;
 import io.jangada.node.internal.codec.CodecSupport;
+import io.jangada.node.internal.member.NodeRuntime;
 import io.jangada.transport.PeerTls;
 
 import java.io.IOException;

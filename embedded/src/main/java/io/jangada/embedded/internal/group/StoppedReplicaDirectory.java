@@ -3,8 +3,8 @@ package io.jangada.embedded.internal.group;
 import io.jangada.embedded.internal.LibraryDirectory;
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.node.internal.sharedlog.SharedLog;
+import io.jangada.node.internal.storage.ReadOnlyDisk;
 import io.jangada.node.storage.Disk;
-import io.jangada.node.storage.ReadOnlyDisk;
 
 import java.io.IOException;
 import java.nio.file.Files;

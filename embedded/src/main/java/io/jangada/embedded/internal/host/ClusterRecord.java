@@ -1,15 +1,15 @@
 package io.jangada.embedded.internal.host;
 
-import io.jangada.node.Chance;
+import io.jangada.node.internal.runtime.Chance;
+import io.jangada.node.internal.storage.Manifest;
+import io.jangada.node.internal.storage.Opening;
 import io.jangada.node.storage.Identity;
-import io.jangada.node.storage.Manifest;
-import io.jangada.node.storage.Opening;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Malformed;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.transport.Addresses;
-import io.jangada.transport.Joining;
+import io.jangada.transport.internal.socket.Joining;
 
 import org.jspecify.annotations.Nullable;
 

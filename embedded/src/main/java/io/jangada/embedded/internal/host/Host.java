@@ -1,19 +1,19 @@
 package io.jangada.embedded.internal.host;
 
 import io.jangada.node.Config;
-import io.jangada.node.NodeRuntime;
 import io.jangada.node.StateMachine;
 import io.jangada.node.Stop;
 import io.jangada.node.Transport;
 import io.jangada.node.VersionSupport;
-import io.jangada.node.boot.BootGuard;
 import io.jangada.node.internal.advice.StartRefusal;
 import io.jangada.node.internal.advice.StartRefusedException;
 import io.jangada.node.internal.advice.Wording;
+import io.jangada.node.internal.boot.BootGuard;
 import io.jangada.node.internal.disk.DiskErrors;
+import io.jangada.node.internal.member.NodeRuntime;
+import io.jangada.node.internal.storage.Opening;
 import io.jangada.node.internal.thread.HandOver;
 import io.jangada.node.storage.Identity;
-import io.jangada.node.storage.Opening;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.transport.Address;

@@ -1,7 +1,7 @@
 package io.jangada.embedded.internal.host;
 
 import io.jangada.node.internal.advice.StartRefusal;
-import io.jangada.node.storage.Opening;
+import io.jangada.node.internal.storage.Opening;
 
 import org.jspecify.annotations.Nullable;
 

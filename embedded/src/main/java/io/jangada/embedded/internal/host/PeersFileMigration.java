@@ -1,6 +1,6 @@
 package io.jangada.embedded.internal.host;
 
-import io.jangada.node.boot.BootGuard;
+import io.jangada.node.internal.boot.BootGuard;
 import io.jangada.raft.ServerId;
 import io.jangada.transport.IncarnationFile;
 

@@ -1,13 +1,13 @@
 package io.jangada.embedded.internal.host;
 
-import io.jangada.node.Chance;
 import io.jangada.node.internal.advice.StartRefusedException;
+import io.jangada.node.internal.runtime.Chance;
+import io.jangada.node.internal.storage.NewCluster;
+import io.jangada.node.internal.storage.Opening;
+import io.jangada.node.internal.storage.Recovery;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Limits;
 import io.jangada.node.storage.MachinePosition;
-import io.jangada.node.storage.NewCluster;
-import io.jangada.node.storage.Opening;
-import io.jangada.node.storage.Recovery;
 
 import org.jspecify.annotations.Nullable;
 

@@ -2,8 +2,8 @@ package io.jangada.embedded.internal.host;
 
 import io.jangada.raft.ServerId;
 import io.jangada.transport.Address;
-import io.jangada.transport.Joining;
 import io.jangada.transport.PeerTls;
+import io.jangada.transport.internal.socket.Joining;
 import io.jangada.transport.internal.socket.SeedCalls;
 
 import org.jspecify.annotations.Nullable;

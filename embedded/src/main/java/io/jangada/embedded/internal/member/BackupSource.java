@@ -10,9 +10,9 @@ import io.jangada.embedded.internal.backup.BackupWriter;
 import io.jangada.embedded.internal.backup.NodeBackupHeader;
 import io.jangada.node.Image;
 import io.jangada.node.ImageOutcome;
-import io.jangada.node.NodeRuntime;
 import io.jangada.node.Readiness;
 import io.jangada.node.Reason;
+import io.jangada.node.internal.member.NodeRuntime;
 import io.jangada.raft.Status;
 
 import java.io.IOException;

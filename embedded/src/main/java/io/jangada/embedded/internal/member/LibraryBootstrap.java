@@ -15,13 +15,13 @@ import io.jangada.embedded.internal.host.ListenProbe;
 import io.jangada.embedded.internal.host.RecoveryPlan;
 import io.jangada.embedded.internal.host.SeedClient;
 import io.jangada.node.DurableStateMachine.Position;
+import io.jangada.node.internal.storage.Opening;
 import io.jangada.node.storage.Limits;
-import io.jangada.node.storage.Opening;
 import io.jangada.raft.Malformed;
 import io.jangada.raft.ServerId;
 import io.jangada.transport.Address;
-import io.jangada.transport.Joining;
 import io.jangada.transport.TransportLimits;
+import io.jangada.transport.internal.socket.Joining;
 
 import org.jspecify.annotations.Nullable;
 

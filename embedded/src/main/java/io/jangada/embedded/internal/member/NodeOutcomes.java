@@ -6,7 +6,6 @@ import io.jangada.embedded.RaftOutcome;
 import io.jangada.embedded.internal.host.RetryLoop;
 import io.jangada.node.CloseSessionOutcome;
 import io.jangada.node.NodeMetrics;
-import io.jangada.node.NodeRuntime;
 import io.jangada.node.OpenSessionOutcome;
 import io.jangada.node.Outcome;
 import io.jangada.node.QueryOutcome;
@@ -14,6 +13,7 @@ import io.jangada.node.ReadOutcome;
 import io.jangada.node.Reason;
 import io.jangada.node.SaveSnapshotOutcome;
 import io.jangada.node.SessionOutcome;
+import io.jangada.node.internal.member.NodeRuntime;
 import io.jangada.node.session.SessionError;
 import io.jangada.node.session.SessionId;
 

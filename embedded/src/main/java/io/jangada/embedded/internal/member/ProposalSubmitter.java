@@ -4,10 +4,10 @@ import io.jangada.embedded.FailureReason;
 import io.jangada.embedded.RaftException;
 import io.jangada.embedded.RaftOutcome;
 import io.jangada.embedded.internal.Arguments;
-import io.jangada.node.NodeRuntime;
 import io.jangada.node.RaftCodec;
 import io.jangada.node.StateMachine;
 import io.jangada.node.TypedStateMachine;
+import io.jangada.node.internal.member.NodeRuntime;
 import io.jangada.node.session.RequestId;
 import io.jangada.raft.Bytes;
 

@@ -5,7 +5,7 @@ import io.jangada.embedded.RaftException;
 import io.jangada.embedded.RaftOutcome;
 import io.jangada.embedded.internal.host.HostEnvironment;
 import io.jangada.embedded.internal.host.RetryLoop;
-import io.jangada.node.NodeRuntime;
+import io.jangada.node.internal.member.NodeRuntime;
 
 import org.jspecify.annotations.Nullable;
 

@@ -4,14 +4,14 @@ import io.jangada.embedded.FailureReason;
 import io.jangada.embedded.RaftException;
 import io.jangada.embedded.internal.TransferRequest;
 import io.jangada.embedded.internal.host.RetryLoop;
-import io.jangada.node.NodeRuntime;
 import io.jangada.node.TransferOutcome;
+import io.jangada.node.internal.member.NodeRuntime;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Members;
 import io.jangada.raft.Refusal;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Status;
-import io.jangada.transport.Answerer;
+import io.jangada.transport.internal.connection.Answerer;
 import io.jangada.transport.internal.connection.PeerTransport;
 
 import org.jspecify.annotations.Nullable;

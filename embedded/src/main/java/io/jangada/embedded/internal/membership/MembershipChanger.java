@@ -2,7 +2,7 @@ package io.jangada.embedded.internal.membership;
 
 import io.jangada.embedded.internal.host.RetryLoop;
 import io.jangada.node.ChangeOutcome;
-import io.jangada.node.NodeRuntime;
+import io.jangada.node.internal.member.NodeRuntime;
 import io.jangada.raft.Members;
 import io.jangada.transport.Addresses;
 

@@ -3,17 +3,17 @@ package io.jangada.embedded.internal.offline;
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.offline.Diagnosis.Cause;
 import io.jangada.node.DurableStateMachine.Position;
-import io.jangada.node.StorageReader;
 import io.jangada.node.internal.advice.ServerWording;
 import io.jangada.node.internal.advice.StartRefusal;
 import io.jangada.node.internal.advice.StartRefusedException;
 import io.jangada.node.internal.advice.Wording;
 import io.jangada.node.internal.offline.InterruptedForceCheck;
-import io.jangada.node.storage.BootFile;
+import io.jangada.node.internal.offline.StorageReader;
+import io.jangada.node.internal.storage.BootFile;
+import io.jangada.node.internal.storage.Inspection;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Finding;
 import io.jangada.node.storage.Identity;
-import io.jangada.node.storage.Inspection;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,8 @@
 package io.jangada.embedded.internal.offline;
 
 import io.jangada.embedded.internal.host.ClusterRecord;
-import io.jangada.node.Chance;
-import io.jangada.node.storage.NewCluster;
+import io.jangada.node.internal.runtime.Chance;
+import io.jangada.node.internal.storage.NewCluster;
 import io.jangada.raft.Malformed;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;

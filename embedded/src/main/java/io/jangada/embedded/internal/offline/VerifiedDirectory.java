@@ -1,9 +1,9 @@
 package io.jangada.embedded.internal.offline;
 
 import io.jangada.embedded.internal.host.ClusterRecord;
+import io.jangada.node.internal.storage.Inspection;
 import io.jangada.node.storage.Finding;
 import io.jangada.node.storage.Identity;
-import io.jangada.node.storage.Inspection;
 import io.jangada.raft.Members;
 
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,8 @@
 package io.jangada.embedded.internal.stopcheck;
 
 import io.jangada.embedded.internal.host.Host;
-import io.jangada.node.NodeRuntime;
 import io.jangada.node.Readiness;
+import io.jangada.node.internal.member.NodeRuntime;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
 

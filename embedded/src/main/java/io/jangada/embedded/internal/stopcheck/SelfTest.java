@@ -1,9 +1,9 @@
 package io.jangada.embedded.internal.stopcheck;
 
 import io.jangada.embedded.internal.stopcheck.Evidence.Commit;
-import io.jangada.node.NodeRuntime;
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.Readiness;
+import io.jangada.node.internal.member.NodeRuntime;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 

@@ -1,12 +1,12 @@
 package io.jangada.embedded.internal.stopcheck;
 
 import io.jangada.embedded.internal.host.Host;
-import io.jangada.node.NodeRuntime;
 import io.jangada.node.Readiness;
+import io.jangada.node.internal.member.NodeRuntime;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
-import io.jangada.transport.Answerer;
 import io.jangada.transport.internal.codec.ProtoWriter;
+import io.jangada.transport.internal.connection.Answerer;
 
 import org.jspecify.annotations.Nullable;
 

@@ -3,9 +3,9 @@ package io.jangada.embedded.internal.remote;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.jangada.tls.Authority;
 import io.jangada.tls.Demands;
 import io.jangada.tls.Trust;
+import io.jangada.tls.internal.Authority;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -1,9 +1,7 @@
 package io.jangada.node.internal.apply;
 
-import io.jangada.node.Clock;
 import io.jangada.node.DurableStateMachine;
 import io.jangada.node.DurableStateMachine.Position;
-import io.jangada.node.Part;
 import io.jangada.node.StateMachine;
 import io.jangada.node.internal.apply.ApplyQueue.EntryBatch;
 import io.jangada.node.internal.apply.ApplyQueue.Rebase;
@@ -14,6 +12,8 @@ import io.jangada.node.internal.queue.PendingProposals;
 import io.jangada.node.internal.queue.PendingReads;
 import io.jangada.node.internal.queue.SnapshotChunkQueue;
 import io.jangada.node.internal.queue.SnapshotImport;
+import io.jangada.node.internal.runtime.Clock;
+import io.jangada.node.internal.runtime.Part;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.ServerId;
 

@@ -1,12 +1,12 @@
 package io.jangada.node.internal.apply;
 
-import io.jangada.node.Clock;
 import io.jangada.node.Image;
 import io.jangada.node.ImageOutcome;
 import io.jangada.node.Reason;
 import io.jangada.node.StateMachine;
 import io.jangada.node.internal.queue.DeadlineQueue;
 import io.jangada.node.internal.queue.DriverInbox.SnapshotFailed.Step;
+import io.jangada.node.internal.runtime.Clock;
 
 import org.jspecify.annotations.Nullable;
 

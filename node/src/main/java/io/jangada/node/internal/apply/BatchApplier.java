@@ -9,7 +9,7 @@ import io.jangada.node.internal.queue.PendingProposals;
 import io.jangada.node.internal.wire.EntryCodec;
 import io.jangada.node.internal.wire.EntryContent;
 import io.jangada.node.storage.Payload;
-import io.jangada.raft.Check;
+import io.jangada.raft.internal.Check;
 
 import java.util.List;
 import java.util.function.BooleanSupplier;

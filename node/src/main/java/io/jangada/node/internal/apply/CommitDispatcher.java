@@ -5,11 +5,11 @@ import io.jangada.node.internal.budget.MemoryShare;
 import io.jangada.node.internal.protocol.DamagedEntries;
 import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.internal.queue.DriverInbox.FetchedToApply;
+import io.jangada.node.internal.storage.Journal;
 import io.jangada.node.internal.wire.Payloads;
-import io.jangada.node.storage.Journal;
 import io.jangada.node.storage.Payload;
-import io.jangada.raft.Check;
 import io.jangada.raft.Entries;
+import io.jangada.raft.internal.Check;
 
 import java.util.List;
 import java.util.function.LongUnaryOperator;

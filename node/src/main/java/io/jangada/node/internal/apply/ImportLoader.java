@@ -6,8 +6,8 @@ import io.jangada.node.internal.queue.SnapshotChunkQueue;
 import io.jangada.node.internal.queue.SnapshotImport;
 import io.jangada.node.internal.queue.SnapshotImport.Stage;
 import io.jangada.raft.Bytes;
-import io.jangada.raft.Check;
 import io.jangada.raft.Snapshot;
+import io.jangada.raft.internal.Check;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,12 +1,12 @@
 package io.jangada.node.internal.apply;
 
 import io.jangada.node.Loader;
+import io.jangada.node.internal.storage.Inspection;
 import io.jangada.node.internal.wire.EntryCodec;
 import io.jangada.node.internal.wire.EntryContent;
 import io.jangada.node.internal.wire.Fragment;
 import io.jangada.node.internal.wire.SessionCommand;
 import io.jangada.node.storage.Disk;
-import io.jangada.node.storage.Inspection;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Entries;

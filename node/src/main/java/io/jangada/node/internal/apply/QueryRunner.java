@@ -1,8 +1,8 @@
 package io.jangada.node.internal.apply;
 
-import io.jangada.node.Clock;
 import io.jangada.node.QueryOutcome;
 import io.jangada.node.internal.queue.DeadlineQueue;
+import io.jangada.node.internal.runtime.Clock;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,5 @@
 package io.jangada.node.internal.context;
 
-import io.jangada.node.Clock;
 import io.jangada.node.Config;
 import io.jangada.node.Stop;
 import io.jangada.node.Transport;
@@ -11,8 +10,9 @@ import io.jangada.node.internal.queue.DriverLog;
 import io.jangada.node.internal.queue.MessageSender;
 import io.jangada.node.internal.queue.PendingProposals;
 import io.jangada.node.internal.queue.PendingReads;
+import io.jangada.node.internal.runtime.Clock;
 import io.jangada.node.internal.snapshot.SnapshotWorker;
-import io.jangada.node.storage.Journal;
+import io.jangada.node.internal.storage.Journal;
 
 /**
  * The ports, queues and workers of one member, which the parts of its driver share.

@@ -3,7 +3,7 @@ package io.jangada.node.internal.context;
 import io.jangada.node.internal.protocol.Facts;
 import io.jangada.node.internal.protocol.Protocol;
 import io.jangada.node.internal.protocol.ProtocolInput;
-import io.jangada.raft.Input;
+import io.jangada.raft.internal.Input;
 
 /** The driver as its parts see it. Raft thread only. */
 public interface ProtocolRunner {

@@ -1,15 +1,15 @@
 package io.jangada.node.internal.driver;
 
-import io.jangada.node.boot.BootGuard;
-import io.jangada.node.boot.FoundingGuard;
 import io.jangada.node.boot.LogPosition;
 import io.jangada.node.internal.advice.Advice;
+import io.jangada.node.internal.boot.BootGuard;
+import io.jangada.node.internal.boot.FoundingGuard;
 import io.jangada.node.internal.protocol.admission.Admission;
 import io.jangada.raft.Members;
-import io.jangada.raft.Raft;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Standing;
 import io.jangada.raft.Status;
+import io.jangada.raft.internal.Raft;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package io.jangada.node.internal.driver;
 
-import io.jangada.node.Part;
 import io.jangada.node.boot.LogPosition;
+import io.jangada.node.internal.runtime.Part;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;

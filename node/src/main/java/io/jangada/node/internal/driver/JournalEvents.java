@@ -2,9 +2,9 @@ package io.jangada.node.internal.driver;
 
 import io.jangada.node.internal.budget.MemberBudget;
 import io.jangada.node.internal.queue.DriverInbox;
-import io.jangada.node.storage.Journal;
-import io.jangada.node.storage.Lane;
-import io.jangada.raft.HardState;
+import io.jangada.node.internal.storage.Journal;
+import io.jangada.node.internal.storage.Lane;
+import io.jangada.raft.internal.HardState;
 
 import java.util.function.Consumer;
 

@@ -1,9 +1,9 @@
 package io.jangada.node.internal.driver;
 
-import io.jangada.node.Clock;
 import io.jangada.node.LatencyListener;
-import io.jangada.raft.Raft;
+import io.jangada.node.internal.runtime.Clock;
 import io.jangada.raft.Standing;
+import io.jangada.raft.internal.Raft;
 
 import java.lang.System.Logger.Level;
 import java.util.ArrayDeque;

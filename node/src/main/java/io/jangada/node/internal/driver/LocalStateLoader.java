@@ -5,8 +5,8 @@ import io.jangada.node.Readiness;
 import io.jangada.node.Readiness.Cause;
 import io.jangada.node.boot.LogPosition;
 import io.jangada.node.internal.apply.Applier;
-import io.jangada.raft.Raft;
 import io.jangada.raft.Status;
+import io.jangada.raft.internal.Raft;
 
 import org.jspecify.annotations.Nullable;
 

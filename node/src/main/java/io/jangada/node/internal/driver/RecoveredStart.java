@@ -1,12 +1,12 @@
 package io.jangada.node.internal.driver;
 
-import io.jangada.node.Chance;
 import io.jangada.node.Config;
+import io.jangada.node.internal.runtime.Chance;
 import io.jangada.node.internal.snapshot.SnapshotWorker;
-import io.jangada.node.storage.Manifest;
-import io.jangada.node.storage.Opening;
+import io.jangada.node.internal.storage.Manifest;
+import io.jangada.node.internal.storage.Opening;
 import io.jangada.raft.Snapshot;
-import io.jangada.raft.Start;
+import io.jangada.raft.internal.Start;
 
 /** Turns what recovery has found on disk into the protocol's initial state. */
 final class RecoveredStart {

@@ -5,9 +5,9 @@ import io.jangada.node.internal.context.MemberContext;
 import io.jangada.node.internal.membership.MembershipTracker;
 import io.jangada.node.internal.progress.FollowerTracker;
 import io.jangada.raft.Members;
-import io.jangada.raft.Raft;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Status;
+import io.jangada.raft.internal.Raft;
 
 import org.jspecify.annotations.Nullable;
 

@@ -4,8 +4,8 @@ import io.jangada.node.Config;
 import io.jangada.node.internal.protocol.Protocol;
 import io.jangada.node.internal.wire.PeerMessage;
 import io.jangada.raft.Message;
-import io.jangada.raft.Raft;
 import io.jangada.raft.Standing;
+import io.jangada.raft.internal.Raft;
 
 /**
  * Decides how long the driver may sleep between two ticks. A member that only exchanges heartbeats

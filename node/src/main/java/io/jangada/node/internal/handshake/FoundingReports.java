@@ -1,9 +1,9 @@
 package io.jangada.node.internal.handshake;
 
-import io.jangada.node.boot.BootClaim;
-import io.jangada.node.boot.BootGuard;
-import io.jangada.node.boot.FoundingGuard;
 import io.jangada.node.internal.advice.Advice;
+import io.jangada.node.internal.boot.BootClaim;
+import io.jangada.node.internal.boot.BootGuard;
+import io.jangada.node.internal.boot.FoundingGuard;
 import io.jangada.raft.ServerId;
 
 import java.util.Collection;

@@ -1,13 +1,13 @@
 package io.jangada.node.internal.handshake;
 
 import io.jangada.node.Transport.Receiver;
-import io.jangada.node.boot.BootClaim;
-import io.jangada.node.boot.BootGuard;
-import io.jangada.node.boot.RefusalAdvice;
-import io.jangada.node.boot.Ruling;
 import io.jangada.node.internal.advice.Advice;
 import io.jangada.node.internal.advice.ServerWording;
 import io.jangada.node.internal.advice.Wording;
+import io.jangada.node.internal.boot.BootClaim;
+import io.jangada.node.internal.boot.BootGuard;
+import io.jangada.node.internal.boot.RefusalAdvice;
+import io.jangada.node.internal.boot.Ruling;
 import io.jangada.node.internal.codec.CodecSupport;
 import io.jangada.node.internal.codec.PeerCodecs;
 import io.jangada.node.internal.os.OsError;

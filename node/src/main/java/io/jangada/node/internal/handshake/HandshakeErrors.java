@@ -1,9 +1,9 @@
 package io.jangada.node.internal.handshake;
 
-import io.jangada.node.boot.RefusalAdvice;
-import io.jangada.node.boot.Ruling;
 import io.jangada.node.internal.advice.Advice;
 import io.jangada.node.internal.advice.Wording;
+import io.jangada.node.internal.boot.RefusalAdvice;
+import io.jangada.node.internal.boot.Ruling;
 import io.jangada.node.internal.log.LogText;
 import io.jangada.raft.ServerId;
 
@@ -178,7 +178,7 @@ public final class HandshakeErrors {
     /** Describes a member whose release is from before 0.7.0. */
     public static String beforeOldestPeer(ServerId member, String release) {
         return ("member %s is too old: %s is older than 0.7.0; upgrade all members to 0.7.0 first,"
-                    + " or stop them all and start them with the new release")
+                        + " or stop them all and start them with the new release")
                 .formatted(member, release.isEmpty() ? "its release" : "its release " + release);
     }
 

@@ -1,7 +1,7 @@
 package io.jangada.node.internal.handshake;
 
 import io.jangada.node.Frame;
-import io.jangada.node.boot.BootGuard;
+import io.jangada.node.internal.boot.BootGuard;
 import io.jangada.raft.ServerId;
 
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package io.jangada.node.internal.log;
 
-import io.jangada.node.boot.Readmission;
-import io.jangada.node.boot.Readmissions;
+import io.jangada.node.internal.boot.Readmission;
+import io.jangada.node.internal.boot.Readmissions;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 

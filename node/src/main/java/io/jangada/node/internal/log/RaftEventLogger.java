@@ -1,16 +1,16 @@
 package io.jangada.node.internal.log;
 
-import io.jangada.node.Observer;
+import io.jangada.node.internal.observe.Observer;
 import io.jangada.node.storage.Payload;
-import io.jangada.raft.Input;
 import io.jangada.raft.Members;
-import io.jangada.raft.Output;
-import io.jangada.raft.Raft;
-import io.jangada.raft.RepairInput;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Snapshot;
 import io.jangada.raft.Standing;
 import io.jangada.raft.Status;
+import io.jangada.raft.internal.Input;
+import io.jangada.raft.internal.Output;
+import io.jangada.raft.internal.Raft;
+import io.jangada.raft.internal.RepairInput;
 
 import org.jspecify.annotations.Nullable;
 

@@ -4,12 +4,12 @@ import io.jangada.node.ChangeOutcome;
 import io.jangada.node.Reason;
 import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.storage.Payload;
-import io.jangada.raft.Codec;
-import io.jangada.raft.Input;
 import io.jangada.raft.Members;
 import io.jangada.raft.Message;
 import io.jangada.raft.Refusal;
 import io.jangada.raft.ServerId;
+import io.jangada.raft.internal.Codec;
+import io.jangada.raft.internal.Input;
 
 import org.jspecify.annotations.Nullable;
 

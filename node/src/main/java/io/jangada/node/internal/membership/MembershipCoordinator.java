@@ -8,12 +8,12 @@ import io.jangada.node.internal.context.MemberContext;
 import io.jangada.node.internal.context.ProtocolRunner;
 import io.jangada.node.internal.protocol.ProtocolInput;
 import io.jangada.node.internal.queue.DriverInbox;
-import io.jangada.raft.Input;
 import io.jangada.raft.Members;
 import io.jangada.raft.Message;
-import io.jangada.raft.Raft;
 import io.jangada.raft.Refusal;
 import io.jangada.raft.ServerId;
+import io.jangada.raft.internal.Input;
+import io.jangada.raft.internal.Raft;
 
 import org.jspecify.annotations.Nullable;
 

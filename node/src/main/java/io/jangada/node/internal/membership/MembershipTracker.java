@@ -2,9 +2,9 @@ package io.jangada.node.internal.membership;
 
 import io.jangada.node.internal.context.MemberContext;
 import io.jangada.raft.Members;
-import io.jangada.raft.Raft;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Status;
+import io.jangada.raft.internal.Raft;
 
 import java.util.SortedSet;
 import java.util.function.Consumer;

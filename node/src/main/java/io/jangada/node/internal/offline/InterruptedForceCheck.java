@@ -5,9 +5,9 @@ import io.jangada.node.internal.disk.FindingCollector;
 import io.jangada.node.internal.disk.MetadataBlock;
 import io.jangada.node.internal.disk.RecoveryException;
 import io.jangada.node.internal.recovery.RecoveryReader;
+import io.jangada.node.internal.storage.Inspection;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Finding;
-import io.jangada.node.storage.Inspection;
 
 import org.jspecify.annotations.Nullable;
 

@@ -2,10 +2,10 @@ package io.jangada.node.internal.progress;
 
 import io.jangada.node.internal.protocol.Protocol;
 import io.jangada.raft.Members;
-import io.jangada.raft.PeerStatus;
-import io.jangada.raft.Raft;
 import io.jangada.raft.Standing;
 import io.jangada.raft.Status;
+import io.jangada.raft.internal.PeerStatus;
+import io.jangada.raft.internal.Raft;
 
 import java.util.List;
 

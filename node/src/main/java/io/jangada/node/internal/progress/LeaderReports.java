@@ -4,9 +4,9 @@ import io.jangada.node.internal.context.MemberContext;
 import io.jangada.node.internal.protocol.Protocol;
 import io.jangada.node.internal.wire.PeerMessage;
 import io.jangada.node.internal.wire.ProgressMessage.LeaderReport;
-import io.jangada.raft.PeerStatus;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Status;
+import io.jangada.raft.internal.PeerStatus;
 
 import java.util.TreeMap;
 

@@ -8,7 +8,7 @@ import io.jangada.node.internal.wire.EntryContent;
 import io.jangada.node.internal.wire.Fragment;
 import io.jangada.node.internal.wire.ProposalId;
 import io.jangada.node.storage.Payload;
-import io.jangada.raft.Output;
+import io.jangada.raft.internal.Output;
 
 import java.util.ArrayDeque;
 import java.util.List;

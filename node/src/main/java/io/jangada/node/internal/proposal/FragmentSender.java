@@ -1,8 +1,8 @@
 package io.jangada.node.internal.proposal;
 
+import io.jangada.node.internal.storage.Journal;
 import io.jangada.node.internal.wire.Fragment;
 import io.jangada.node.internal.wire.ProposalId;
-import io.jangada.node.storage.Journal;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Settings;
 

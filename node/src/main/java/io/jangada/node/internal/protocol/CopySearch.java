@@ -1,18 +1,18 @@
 package io.jangada.node.internal.protocol;
 
 import io.jangada.node.internal.advice.ServerWording;
+import io.jangada.node.internal.storage.DamagedEntry;
 import io.jangada.node.internal.wire.PeerMessage;
 import io.jangada.node.internal.wire.RepairMessage;
 import io.jangada.node.internal.wire.RepairMessage.Availability;
 import io.jangada.node.internal.wire.RepairMessage.EntryRequest;
 import io.jangada.node.internal.wire.RepairMessage.EntryResponse;
-import io.jangada.node.storage.DamagedEntry;
 import io.jangada.raft.Message;
-import io.jangada.raft.Raft;
-import io.jangada.raft.RepairInput;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Standing;
 import io.jangada.raft.Status;
+import io.jangada.raft.internal.Raft;
+import io.jangada.raft.internal.RepairInput;
 
 import org.jspecify.annotations.Nullable;
 

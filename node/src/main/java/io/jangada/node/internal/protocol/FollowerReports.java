@@ -5,8 +5,8 @@ import io.jangada.node.internal.wire.ProgressMessage;
 import io.jangada.node.internal.wire.ProgressMessage.Activity;
 import io.jangada.node.internal.wire.ProgressMessage.Report;
 import io.jangada.node.internal.wire.ProgressMessage.Request;
-import io.jangada.raft.PeerStatus;
 import io.jangada.raft.ServerId;
+import io.jangada.raft.internal.PeerStatus;
 
 import java.util.List;
 import java.util.TreeMap;

@@ -1,11 +1,11 @@
 package io.jangada.node.internal.protocol;
 
 import io.jangada.node.internal.protocol.LeadershipTransfers.Motive;
-import io.jangada.raft.PeerStatus;
-import io.jangada.raft.Raft;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Standing;
 import io.jangada.raft.Status;
+import io.jangada.raft.internal.PeerStatus;
+import io.jangada.raft.internal.Raft;
 
 import java.util.Comparator;
 import java.util.List;

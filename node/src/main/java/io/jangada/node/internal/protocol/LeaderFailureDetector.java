@@ -1,10 +1,10 @@
 package io.jangada.node.internal.protocol;
 
 import io.jangada.node.internal.wire.PeerMessage;
-import io.jangada.raft.Input;
 import io.jangada.raft.Members;
 import io.jangada.raft.Message;
 import io.jangada.raft.ServerId;
+import io.jangada.raft.internal.Input;
 
 import org.jspecify.annotations.Nullable;
 

@@ -4,11 +4,11 @@ import io.jangada.node.Reason;
 import io.jangada.node.TransferOutcome;
 import io.jangada.node.internal.protocol.FollowerReports.Barrier;
 import io.jangada.node.internal.wire.ProgressMessage;
-import io.jangada.raft.Input;
-import io.jangada.raft.PeerStatus;
-import io.jangada.raft.Raft;
 import io.jangada.raft.Refusal;
 import io.jangada.raft.ServerId;
+import io.jangada.raft.internal.Input;
+import io.jangada.raft.internal.PeerStatus;
+import io.jangada.raft.internal.Raft;
 
 import org.jspecify.annotations.Nullable;
 

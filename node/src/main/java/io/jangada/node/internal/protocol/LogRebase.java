@@ -1,9 +1,9 @@
 package io.jangada.node.internal.protocol;
 
-import io.jangada.raft.Input;
-import io.jangada.raft.Raft;
 import io.jangada.raft.Snapshot;
 import io.jangada.raft.Status;
+import io.jangada.raft.internal.Input;
+import io.jangada.raft.internal.Raft;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,8 @@
 package io.jangada.node.internal.protocol;
 
-import io.jangada.raft.Input;
 import io.jangada.raft.Message;
 import io.jangada.raft.ServerId;
+import io.jangada.raft.internal.Input;
 
 import java.util.SortedSet;
 import java.util.TreeSet;

@@ -1,11 +1,11 @@
 package io.jangada.node.internal.protocol;
 
 import io.jangada.node.internal.protocol.FollowerReports.Barrier;
-import io.jangada.raft.Input;
 import io.jangada.raft.Members;
-import io.jangada.raft.PeerStatus;
-import io.jangada.raft.Raft;
 import io.jangada.raft.ServerId;
+import io.jangada.raft.internal.Input;
+import io.jangada.raft.internal.PeerStatus;
+import io.jangada.raft.internal.Raft;
 
 import java.util.ArrayList;
 import java.util.List;

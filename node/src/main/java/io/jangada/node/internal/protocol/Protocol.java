@@ -8,17 +8,17 @@ import io.jangada.node.internal.wire.RepairMessage.EntryRequest;
 import io.jangada.node.internal.wire.RepairMessage.EntryResponse;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
-import io.jangada.raft.Check;
-import io.jangada.raft.Input;
 import io.jangada.raft.Message;
-import io.jangada.raft.PeerStatus;
-import io.jangada.raft.Raft;
-import io.jangada.raft.RepairInput;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Snapshot;
 import io.jangada.raft.Standing;
-import io.jangada.raft.Start;
 import io.jangada.raft.Status;
+import io.jangada.raft.internal.Check;
+import io.jangada.raft.internal.Input;
+import io.jangada.raft.internal.PeerStatus;
+import io.jangada.raft.internal.Raft;
+import io.jangada.raft.internal.RepairInput;
+import io.jangada.raft.internal.Start;
 
 import org.jspecify.annotations.Nullable;
 

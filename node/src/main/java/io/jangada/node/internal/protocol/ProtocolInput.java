@@ -1,14 +1,14 @@
 package io.jangada.node.internal.protocol;
 
+import io.jangada.node.internal.storage.DamagedEntry;
 import io.jangada.node.internal.wire.PeerMessage;
-import io.jangada.node.storage.DamagedEntry;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Entries;
-import io.jangada.raft.Input;
 import io.jangada.raft.Message;
-import io.jangada.raft.Output;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Snapshot;
+import io.jangada.raft.internal.Input;
+import io.jangada.raft.internal.Output;
 
 import org.jspecify.annotations.Nullable;
 

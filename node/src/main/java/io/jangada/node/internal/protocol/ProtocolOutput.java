@@ -5,11 +5,11 @@ import io.jangada.node.internal.wire.PeerMessage;
 import io.jangada.node.internal.wire.RepairMessage.EntryRequest;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Entries;
-import io.jangada.raft.Input;
 import io.jangada.raft.Members;
 import io.jangada.raft.Message;
-import io.jangada.raft.Output;
 import io.jangada.raft.ServerId;
+import io.jangada.raft.internal.Input;
+import io.jangada.raft.internal.Output;
 
 import java.util.List;
 

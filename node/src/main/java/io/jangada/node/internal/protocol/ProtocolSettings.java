@@ -1,10 +1,10 @@
 package io.jangada.node.internal.protocol;
 
-import io.jangada.node.Observer;
-import io.jangada.raft.Probes;
+import io.jangada.node.internal.observe.Observer;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Settings;
-import io.jangada.raft.Timeouts;
+import io.jangada.raft.internal.Probes;
+import io.jangada.raft.internal.Timeouts;
 
 import java.util.function.BooleanSupplier;
 import java.util.function.ToIntFunction;

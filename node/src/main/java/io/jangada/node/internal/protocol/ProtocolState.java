@@ -4,15 +4,15 @@ import io.jangada.node.internal.protocol.placement.LeaderPreference;
 import io.jangada.node.internal.wire.PeerMessage;
 import io.jangada.node.internal.wire.RepairMessage;
 import io.jangada.node.storage.Payload;
-import io.jangada.raft.Input;
 import io.jangada.raft.Message;
-import io.jangada.raft.Output;
-import io.jangada.raft.PeerStatus;
-import io.jangada.raft.Raft;
-import io.jangada.raft.RepairInput;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Standing;
 import io.jangada.raft.Status;
+import io.jangada.raft.internal.Input;
+import io.jangada.raft.internal.Output;
+import io.jangada.raft.internal.PeerStatus;
+import io.jangada.raft.internal.Raft;
+import io.jangada.raft.internal.RepairInput;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,13 +1,13 @@
 package io.jangada.node.internal.protocol;
 
 import io.jangada.node.internal.wire.PeerMessage;
-import io.jangada.raft.Input;
 import io.jangada.raft.Members;
 import io.jangada.raft.Message;
-import io.jangada.raft.PeerStatus;
-import io.jangada.raft.Raft;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Status;
+import io.jangada.raft.internal.Input;
+import io.jangada.raft.internal.PeerStatus;
+import io.jangada.raft.internal.Raft;
 
 import java.util.List;
 import java.util.TreeSet;

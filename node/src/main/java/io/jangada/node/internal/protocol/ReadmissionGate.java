@@ -4,9 +4,9 @@ import io.jangada.node.boot.LogPosition;
 import io.jangada.node.internal.protocol.admission.Admission;
 import io.jangada.node.internal.wire.PeerMessage;
 import io.jangada.raft.Message;
-import io.jangada.raft.Raft;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Status;
+import io.jangada.raft.internal.Raft;
 
 import java.util.SortedSet;
 

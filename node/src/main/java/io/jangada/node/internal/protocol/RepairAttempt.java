@@ -1,7 +1,7 @@
 package io.jangada.node.internal.protocol;
 
+import io.jangada.node.internal.storage.DamagedEntry;
 import io.jangada.node.internal.wire.RepairMessage.Availability;
-import io.jangada.node.storage.DamagedEntry;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 

@@ -2,10 +2,10 @@ package io.jangada.node.internal.protocol;
 
 import io.jangada.raft.Entries;
 import io.jangada.raft.Members;
-import io.jangada.raft.Raft;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Standing;
 import io.jangada.raft.Status;
+import io.jangada.raft.internal.Raft;
 
 /**
  * Decides whether a member that has just started may elect itself without an election timeout.

@@ -2,8 +2,8 @@ package io.jangada.node.internal.protocol;
 
 import io.jangada.node.internal.protocol.FollowerReports.Barrier;
 import io.jangada.node.internal.wire.ProgressMessage.Activity;
-import io.jangada.raft.PeerStatus;
 import io.jangada.raft.ServerId;
+import io.jangada.raft.internal.PeerStatus;
 
 import java.util.List;
 

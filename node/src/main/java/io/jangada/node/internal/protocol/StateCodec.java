@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
-import io.jangada.raft.Codec;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
+import io.jangada.raft.internal.Codec;
 
 import org.jspecify.annotations.Nullable;
 

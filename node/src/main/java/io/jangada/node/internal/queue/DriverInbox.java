@@ -8,7 +8,7 @@ import io.jangada.node.Reason;
 import io.jangada.node.TransferOutcome;
 import io.jangada.node.Transport;
 import io.jangada.node.VersionSupport;
-import io.jangada.node.boot.BootGuard;
+import io.jangada.node.internal.boot.BootGuard;
 import io.jangada.node.internal.budget.MemoryShare;
 import io.jangada.node.internal.codec.PeerCodecs;
 import io.jangada.node.internal.handshake.Handshake;
@@ -17,11 +17,11 @@ import io.jangada.node.internal.wire.RepairMessage;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Entries;
-import io.jangada.raft.HardState;
 import io.jangada.raft.Members;
 import io.jangada.raft.Message;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Snapshot;
+import io.jangada.raft.internal.HardState;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,8 @@
 package io.jangada.node.internal.queue;
 
-import io.jangada.node.Clock;
-import io.jangada.node.Part;
 import io.jangada.node.Reason;
+import io.jangada.node.internal.runtime.Clock;
+import io.jangada.node.internal.runtime.Part;
 
 import java.util.List;
 import java.util.Set;

@@ -1,8 +1,8 @@
 package io.jangada.node.internal.queue;
 
 import io.jangada.raft.Bytes;
-import io.jangada.raft.Check;
 import io.jangada.raft.Snapshot;
+import io.jangada.raft.internal.Check;
 
 import org.jspecify.annotations.Nullable;
 

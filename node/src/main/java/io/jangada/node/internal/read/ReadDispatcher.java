@@ -8,8 +8,8 @@ import io.jangada.node.internal.context.ProtocolRunner;
 import io.jangada.node.internal.protocol.ProtocolInput;
 import io.jangada.node.internal.queue.PendingReads;
 import io.jangada.node.internal.timing.Phase;
-import io.jangada.raft.Input;
 import io.jangada.raft.ServerId;
+import io.jangada.raft.internal.Input;
 
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,20 +1,19 @@
 package io.jangada.node.internal.recorder;
 
-import io.jangada.node.Observer;
-import io.jangada.node.Part;
-import io.jangada.node.Replay;
+import io.jangada.node.internal.observe.Observer;
+import io.jangada.node.internal.runtime.Part;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
-import io.jangada.raft.Check;
-import io.jangada.raft.CodecBuffer;
-import io.jangada.raft.Input;
-import io.jangada.raft.Output;
-import io.jangada.raft.Raft;
-import io.jangada.raft.RepairInput;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Settings;
-import io.jangada.raft.Timeouts;
+import io.jangada.raft.internal.Check;
+import io.jangada.raft.internal.CodecBuffer;
+import io.jangada.raft.internal.Input;
+import io.jangada.raft.internal.Output;
+import io.jangada.raft.internal.Raft;
+import io.jangada.raft.internal.RepairInput;
+import io.jangada.raft.internal.Timeouts;
 
 import org.jspecify.annotations.Nullable;
 

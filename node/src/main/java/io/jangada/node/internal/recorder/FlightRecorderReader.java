@@ -1,11 +1,10 @@
 package io.jangada.node.internal.recorder;
 
-import io.jangada.node.Recording;
 import io.jangada.raft.Bytes;
-import io.jangada.raft.Codec;
 import io.jangada.raft.Malformed;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Settings;
+import io.jangada.raft.internal.Codec;
 
 import org.jspecify.annotations.Nullable;
 

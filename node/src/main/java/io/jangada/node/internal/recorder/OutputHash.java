@@ -1,12 +1,12 @@
 package io.jangada.node.internal.recorder;
 
-import io.jangada.raft.Codec;
-import io.jangada.raft.CodecBuffer;
 import io.jangada.raft.Entries;
 import io.jangada.raft.Members;
-import io.jangada.raft.Output;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Snapshot;
+import io.jangada.raft.internal.Codec;
+import io.jangada.raft.internal.CodecBuffer;
+import io.jangada.raft.internal.Output;
 
 import org.jspecify.annotations.Nullable;
 

@@ -4,15 +4,15 @@ import io.jangada.node.internal.disk.FileLayout;
 import io.jangada.node.internal.disk.MetadataBlock;
 import io.jangada.node.internal.disk.RecoveryException;
 import io.jangada.node.internal.disk.StorageId;
+import io.jangada.node.internal.storage.Manifest;
 import io.jangada.node.internal.wal.WalBase;
 import io.jangada.node.internal.wal.WalRecordHeader;
 import io.jangada.node.internal.wal.WalRecordMetadata;
 import io.jangada.node.internal.wal.WalRecordType;
 import io.jangada.node.storage.Disk;
-import io.jangada.node.storage.Manifest;
-import io.jangada.raft.Codec;
 import io.jangada.raft.Malformed;
 import io.jangada.raft.Members;
+import io.jangada.raft.internal.Codec;
 
 import org.jspecify.annotations.Nullable;
 

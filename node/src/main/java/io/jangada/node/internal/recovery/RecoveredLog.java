@@ -2,16 +2,16 @@ package io.jangada.node.internal.recovery;
 
 import io.jangada.node.internal.advice.StartRefusal;
 import io.jangada.node.internal.disk.RecoveryException;
+import io.jangada.node.internal.storage.DamagedEntry;
+import io.jangada.node.internal.storage.Manifest;
 import io.jangada.node.internal.wal.WalBase;
-import io.jangada.node.storage.DamagedEntry;
-import io.jangada.node.storage.Manifest;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
-import io.jangada.raft.Codec;
 import io.jangada.raft.Entries;
 import io.jangada.raft.Malformed;
 import io.jangada.raft.Members;
 import io.jangada.raft.Sizes;
+import io.jangada.raft.internal.Codec;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,10 +1,10 @@
 package io.jangada.node.internal.recovery;
 
 import io.jangada.node.internal.disk.RecoveryException;
+import io.jangada.node.internal.storage.DamagedEntry;
+import io.jangada.node.internal.storage.Manifest;
 import io.jangada.node.internal.wal.WalRecordMetadata;
 import io.jangada.node.internal.wal.WalRecordType;
-import io.jangada.node.storage.DamagedEntry;
-import io.jangada.node.storage.Manifest;
 import io.jangada.raft.Members;
 
 import org.jspecify.annotations.Nullable;

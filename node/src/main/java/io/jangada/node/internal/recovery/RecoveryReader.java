@@ -8,19 +8,19 @@ import io.jangada.node.internal.disk.RecoveryException;
 import io.jangada.node.internal.disk.StorageId;
 import io.jangada.node.internal.snapshotfile.SnapshotFiles;
 import io.jangada.node.internal.snapshotfile.SnapshotInventory;
+import io.jangada.node.internal.storage.DamagedEntry;
+import io.jangada.node.internal.storage.Manifest;
+import io.jangada.node.internal.storage.Recovery;
 import io.jangada.node.internal.wal.ForcedClusterRecord;
 import io.jangada.node.internal.wal.IdentityFile;
 import io.jangada.node.internal.wal.RepairFiles;
 import io.jangada.node.internal.wal.VoteFile;
 import io.jangada.node.internal.wal.WalBase;
-import io.jangada.node.storage.DamagedEntry;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Finding;
 import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.MachinePosition;
-import io.jangada.node.storage.Manifest;
-import io.jangada.node.storage.Recovery;
-import io.jangada.raft.HardState;
+import io.jangada.raft.internal.HardState;
 
 import org.jspecify.annotations.Nullable;
 

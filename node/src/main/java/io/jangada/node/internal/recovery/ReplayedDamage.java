@@ -1,8 +1,8 @@
 package io.jangada.node.internal.recovery;
 
 import io.jangada.node.internal.disk.FindingCollector;
+import io.jangada.node.internal.storage.DamagedEntry;
 import io.jangada.node.internal.wal.WalRecordType;
-import io.jangada.node.storage.DamagedEntry;
 import io.jangada.node.storage.Finding;
 
 import org.jspecify.annotations.Nullable;

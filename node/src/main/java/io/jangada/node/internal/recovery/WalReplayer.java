@@ -6,6 +6,7 @@ import io.jangada.node.internal.advice.StartRefusal;
 import io.jangada.node.internal.disk.FileLayout;
 import io.jangada.node.internal.disk.FindingCollector;
 import io.jangada.node.internal.disk.RecoveryException;
+import io.jangada.node.internal.storage.DamagedEntry;
 import io.jangada.node.internal.wal.ChainPosition;
 import io.jangada.node.internal.wal.RepairFiles;
 import io.jangada.node.internal.wal.WalBase;
@@ -13,7 +14,6 @@ import io.jangada.node.internal.wal.WalRecordHeader;
 import io.jangada.node.internal.wal.WalRecordIdentifier;
 import io.jangada.node.internal.wal.WalRecordMetadata;
 import io.jangada.node.internal.wal.WalRecordType;
-import io.jangada.node.storage.DamagedEntry;
 import io.jangada.node.storage.Finding;
 import io.jangada.node.storage.Payload;
 

@@ -5,14 +5,14 @@ import io.jangada.node.internal.context.ProtocolRunner;
 import io.jangada.node.internal.protocol.LogRepairRules;
 import io.jangada.node.internal.protocol.ProtocolInput;
 import io.jangada.node.internal.queue.DriverInbox;
+import io.jangada.node.internal.storage.Journal;
 import io.jangada.node.internal.wire.RepairMessage.Availability;
 import io.jangada.node.internal.wire.RepairMessage.EntryRequest;
 import io.jangada.node.internal.wire.RepairMessage.EntryResponse;
-import io.jangada.node.storage.Journal;
 import io.jangada.node.storage.Payload;
-import io.jangada.raft.Check;
 import io.jangada.raft.Entries;
 import io.jangada.raft.ServerId;
+import io.jangada.raft.internal.Check;
 
 import java.util.List;
 import java.util.TreeSet;

@@ -11,13 +11,13 @@ import io.jangada.node.internal.protocol.ProtocolOutput;
 import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.internal.snapshot.SnapshotCoordinator;
 import io.jangada.node.internal.snapshot.SnapshotWorker;
+import io.jangada.node.internal.storage.Journal;
+import io.jangada.node.internal.storage.Manifest;
 import io.jangada.node.internal.wire.PeerMessage;
 import io.jangada.node.internal.wire.RepairMessage;
-import io.jangada.node.storage.Journal;
-import io.jangada.node.storage.Manifest;
-import io.jangada.raft.Check;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Snapshot;
+import io.jangada.raft.internal.Check;
 
 import org.jspecify.annotations.Nullable;
 

@@ -3,12 +3,12 @@ package io.jangada.node.internal.repair;
 import io.jangada.node.internal.protocol.Protocol;
 import io.jangada.node.internal.protocol.StateReplacement;
 import io.jangada.node.internal.snapshot.SnapshotInstaller;
+import io.jangada.node.internal.storage.Journal;
 import io.jangada.node.internal.wire.RepairMessage.SnapshotRequest;
 import io.jangada.node.internal.wire.RepairMessage.SnapshotResponse;
-import io.jangada.node.storage.Journal;
-import io.jangada.raft.Output;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Snapshot;
+import io.jangada.raft.internal.Output;
 
 import org.jspecify.annotations.Nullable;
 

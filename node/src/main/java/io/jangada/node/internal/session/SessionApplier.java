@@ -2,13 +2,13 @@ package io.jangada.node.internal.session;
 
 import io.jangada.node.SessionOutcome;
 import io.jangada.node.StateMachine;
+import io.jangada.node.internal.observe.SessionObserver;
 import io.jangada.node.internal.wire.Fingerprints;
 import io.jangada.node.internal.wire.SessionCommand;
 import io.jangada.node.session.RequestId;
 import io.jangada.node.session.ResultCodec;
 import io.jangada.node.session.SessionError;
 import io.jangada.node.session.SessionId;
-import io.jangada.node.session.SessionObserver;
 import io.jangada.node.session.SessionStats;
 import io.jangada.raft.Bytes;
 

@@ -4,12 +4,12 @@ import io.jangada.node.internal.disk.DualCopyFile;
 import io.jangada.node.internal.disk.MetadataBlock;
 import io.jangada.node.internal.disk.RecoveryException;
 import io.jangada.node.internal.protocol.admission.BootState;
+import io.jangada.node.internal.storage.BootFile;
 import io.jangada.node.internal.wal.IdentityFile;
 import io.jangada.node.internal.wal.VoteFile;
-import io.jangada.node.storage.BootFile;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Identity;
-import io.jangada.raft.HardState;
+import io.jangada.raft.internal.HardState;
 
 import org.jspecify.annotations.Nullable;
 

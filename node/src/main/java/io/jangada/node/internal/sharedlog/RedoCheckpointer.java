@@ -1,6 +1,6 @@
 package io.jangada.node.internal.sharedlog;
 
-import io.jangada.node.Part;
+import io.jangada.node.internal.runtime.Part;
 import io.jangada.node.storage.Disk;
 
 import org.jspecify.annotations.Nullable;

@@ -4,9 +4,9 @@ import io.jangada.node.internal.disk.DirectReader;
 import io.jangada.node.internal.disk.DirectoryEntries;
 import io.jangada.node.internal.disk.DiskErrors;
 import io.jangada.node.internal.disk.UninterruptibleFile;
-import io.jangada.node.storage.BootFile;
+import io.jangada.node.internal.storage.BootFile;
+import io.jangada.node.internal.storage.DurableText;
 import io.jangada.node.storage.Disk;
-import io.jangada.node.storage.DurableText;
 import io.jangada.node.storage.FileDisk;
 
 import java.io.IOException;

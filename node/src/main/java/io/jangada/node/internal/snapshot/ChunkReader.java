@@ -1,7 +1,7 @@
 package io.jangada.node.internal.snapshot;
 
 import io.jangada.node.internal.queue.DriverInbox;
-import io.jangada.node.storage.Snapshots;
+import io.jangada.node.internal.storage.Snapshots;
 import io.jangada.raft.Bytes;
 
 import org.jspecify.annotations.Nullable;

@@ -1,10 +1,10 @@
 package io.jangada.node.internal.snapshot;
 
-import io.jangada.node.Clock;
 import io.jangada.node.internal.queue.DriverInbox;
-import io.jangada.node.storage.Manifest;
+import io.jangada.node.internal.runtime.Clock;
+import io.jangada.node.internal.storage.Manifest;
+import io.jangada.node.internal.storage.Snapshots;
 import io.jangada.node.storage.Payload;
-import io.jangada.node.storage.Snapshots;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Message;
 import io.jangada.raft.ServerId;

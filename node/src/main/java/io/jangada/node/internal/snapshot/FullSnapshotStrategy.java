@@ -3,10 +3,10 @@ package io.jangada.node.internal.snapshot;
 import io.jangada.node.internal.protocol.ExportStatus;
 import io.jangada.node.internal.protocol.Protocol;
 import io.jangada.node.internal.wire.RepairMessage.SnapshotResponse;
-import io.jangada.raft.Raft;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Snapshot;
 import io.jangada.raft.Status;
+import io.jangada.raft.internal.Raft;
 
 /**
  * For a state machine in memory: the snapshot that compacts the log also serves the peers.

@@ -1,7 +1,7 @@
 package io.jangada.node.internal.snapshot;
 
 import io.jangada.node.internal.disk.SparseDisk;
-import io.jangada.node.storage.Journal;
+import io.jangada.node.internal.storage.Journal;
 import io.jangada.raft.Status;
 
 /**

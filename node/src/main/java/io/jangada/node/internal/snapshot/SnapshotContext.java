@@ -5,9 +5,9 @@ import io.jangada.node.internal.apply.Applier;
 import io.jangada.node.internal.protocol.Protocol;
 import io.jangada.node.internal.protocol.ProtocolInput;
 import io.jangada.node.internal.queue.DriverLog;
-import io.jangada.node.storage.Journal;
-import io.jangada.raft.Input;
-import io.jangada.raft.Raft;
+import io.jangada.node.internal.storage.Journal;
+import io.jangada.raft.internal.Input;
+import io.jangada.raft.internal.Raft;
 
 import java.util.function.Consumer;
 

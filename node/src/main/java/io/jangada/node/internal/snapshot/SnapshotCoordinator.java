@@ -7,12 +7,12 @@ import io.jangada.node.internal.apply.CommitDispatcher;
 import io.jangada.node.internal.protocol.ProtocolInput;
 import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.internal.wire.RepairMessage.SnapshotResponse;
-import io.jangada.raft.Input;
 import io.jangada.raft.Message;
-import io.jangada.raft.Raft;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Snapshot;
 import io.jangada.raft.Status;
+import io.jangada.raft.internal.Input;
+import io.jangada.raft.internal.Raft;
 
 import org.jspecify.annotations.Nullable;
 

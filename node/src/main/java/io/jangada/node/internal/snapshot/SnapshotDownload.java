@@ -1,9 +1,9 @@
 package io.jangada.node.internal.snapshot;
 
-import io.jangada.node.storage.Manifest;
+import io.jangada.node.internal.storage.Manifest;
+import io.jangada.node.internal.storage.Snapshots;
+import io.jangada.node.internal.storage.Snapshots.Outcome;
 import io.jangada.node.storage.Payload;
-import io.jangada.node.storage.Snapshots;
-import io.jangada.node.storage.Snapshots.Outcome;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Snapshot;

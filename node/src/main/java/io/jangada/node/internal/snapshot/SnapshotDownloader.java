@@ -1,12 +1,12 @@
 package io.jangada.node.internal.snapshot;
 
-import io.jangada.node.Clock;
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.internal.queue.SnapshotImport;
-import io.jangada.node.storage.Manifest;
+import io.jangada.node.internal.runtime.Clock;
+import io.jangada.node.internal.storage.Manifest;
+import io.jangada.node.internal.storage.Snapshots;
 import io.jangada.node.storage.Payload;
-import io.jangada.node.storage.Snapshots;
 import io.jangada.raft.Message;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Snapshot;

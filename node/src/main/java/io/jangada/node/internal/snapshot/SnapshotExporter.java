@@ -5,12 +5,12 @@ import io.jangada.node.SeekableImage;
 import io.jangada.node.internal.apply.SnapshotGuard;
 import io.jangada.node.internal.budget.SharedRate;
 import io.jangada.node.internal.queue.DriverInbox;
+import io.jangada.node.internal.storage.Manifest;
 import io.jangada.node.storage.Disk;
-import io.jangada.node.storage.Manifest;
 import io.jangada.raft.Bytes;
-import io.jangada.raft.Codec;
 import io.jangada.raft.Message;
 import io.jangada.raft.Snapshot;
+import io.jangada.raft.internal.Codec;
 
 import org.jspecify.annotations.Nullable;
 

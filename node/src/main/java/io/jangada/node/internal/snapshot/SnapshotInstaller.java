@@ -2,12 +2,12 @@ package io.jangada.node.internal.snapshot;
 
 import io.jangada.node.internal.apply.CommitDispatcher;
 import io.jangada.node.internal.queue.SnapshotChunkQueue;
-import io.jangada.raft.Input;
-import io.jangada.raft.Output;
-import io.jangada.raft.Raft;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Snapshot;
 import io.jangada.raft.Status;
+import io.jangada.raft.internal.Input;
+import io.jangada.raft.internal.Output;
+import io.jangada.raft.internal.Raft;
 
 import org.jspecify.annotations.Nullable;
 

@@ -6,11 +6,11 @@ import io.jangada.node.SaveSnapshotOutcome;
 import io.jangada.node.internal.apply.Applier;
 import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.internal.queue.DriverLog;
-import io.jangada.raft.Codec;
 import io.jangada.raft.Members;
-import io.jangada.raft.Raft;
 import io.jangada.raft.Snapshot;
 import io.jangada.raft.Status;
+import io.jangada.raft.internal.Codec;
+import io.jangada.raft.internal.Raft;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,10 +1,10 @@
 package io.jangada.node.internal.snapshot;
 
-import io.jangada.node.Clock;
 import io.jangada.node.internal.budget.IdlePolicy;
 import io.jangada.node.internal.budget.SharedRate;
-import io.jangada.node.storage.Manifest;
-import io.jangada.node.storage.Snapshots;
+import io.jangada.node.internal.runtime.Clock;
+import io.jangada.node.internal.storage.Manifest;
+import io.jangada.node.internal.storage.Snapshots;
 
 /**
  * Verifies the newest snapshot chunk by chunk, so that corruption is found while it can still be

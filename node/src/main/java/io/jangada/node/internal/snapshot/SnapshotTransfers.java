@@ -6,13 +6,13 @@ import io.jangada.node.internal.apply.Checkpointer;
 import io.jangada.node.internal.protocol.ExportStatus;
 import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.internal.queue.DriverLog;
-import io.jangada.node.storage.Journal;
+import io.jangada.node.internal.storage.Journal;
 import io.jangada.raft.Message;
-import io.jangada.raft.PeerStatus;
-import io.jangada.raft.Raft;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Snapshot;
 import io.jangada.raft.Status;
+import io.jangada.raft.internal.PeerStatus;
+import io.jangada.raft.internal.Raft;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,6 @@
 package io.jangada.node.internal.snapshot;
 
-import io.jangada.node.Clock;
 import io.jangada.node.Image;
-import io.jangada.node.Part;
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.internal.apply.SnapshotGuard;
 import io.jangada.node.internal.budget.IdlePolicy;
@@ -10,10 +8,12 @@ import io.jangada.node.internal.budget.MemberBudget;
 import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.internal.queue.SnapshotChunkQueue;
 import io.jangada.node.internal.queue.SnapshotImport;
-import io.jangada.node.storage.Manifest;
+import io.jangada.node.internal.runtime.Clock;
+import io.jangada.node.internal.runtime.Part;
+import io.jangada.node.internal.storage.Manifest;
+import io.jangada.node.internal.storage.Snapshots;
+import io.jangada.node.internal.storage.Snapshots.Outcome;
 import io.jangada.node.storage.Payload;
-import io.jangada.node.storage.Snapshots;
-import io.jangada.node.storage.Snapshots.Outcome;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Message;
 import io.jangada.raft.ServerId;

@@ -3,8 +3,8 @@ package io.jangada.node.internal.snapshot;
 import io.jangada.node.Image;
 import io.jangada.node.internal.apply.SnapshotGuard;
 import io.jangada.node.internal.budget.SharedRate;
-import io.jangada.node.storage.Snapshots;
-import io.jangada.node.storage.Snapshots.Outcome;
+import io.jangada.node.internal.storage.Snapshots;
+import io.jangada.node.internal.storage.Snapshots.Outcome;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Snapshot;
 

@@ -2,9 +2,9 @@ package io.jangada.node.internal.snapshotfile;
 
 import io.jangada.node.internal.disk.DirectoryChanges;
 import io.jangada.node.internal.disk.StorageId;
+import io.jangada.node.internal.storage.Manifest;
+import io.jangada.node.internal.storage.Snapshots;
 import io.jangada.node.storage.Disk;
-import io.jangada.node.storage.Manifest;
-import io.jangada.node.storage.Snapshots;
 
 import org.jspecify.annotations.Nullable;
 

@@ -4,8 +4,8 @@ import io.jangada.node.internal.disk.DirectoryChanges;
 import io.jangada.node.internal.disk.FileLayout;
 import io.jangada.node.internal.disk.MetadataBlock;
 import io.jangada.node.internal.disk.StorageId;
+import io.jangada.node.internal.storage.Manifest;
 import io.jangada.node.storage.Disk;
-import io.jangada.node.storage.Manifest;
 import io.jangada.raft.Bytes;
 
 import org.jspecify.annotations.Nullable;

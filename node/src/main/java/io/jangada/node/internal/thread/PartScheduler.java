@@ -1,8 +1,8 @@
 package io.jangada.node.internal.thread;
 
-import io.jangada.node.Chance;
-import io.jangada.node.Clock;
 import io.jangada.node.internal.budget.HostBudget;
+import io.jangada.node.internal.runtime.Chance;
+import io.jangada.node.internal.runtime.Clock;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package io.jangada.node.internal.thread;
 
-import io.jangada.node.Clock;
-import io.jangada.node.Part;
+import io.jangada.node.internal.runtime.Clock;
+import io.jangada.node.internal.runtime.Part;
 
 import java.util.Comparator;
 import java.util.TreeSet;

@@ -1,6 +1,6 @@
 package io.jangada.node.internal.thread;
 
-import io.jangada.node.Part;
+import io.jangada.node.internal.runtime.Part;
 
 import org.jspecify.annotations.Nullable;
 

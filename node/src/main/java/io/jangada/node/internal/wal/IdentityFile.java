@@ -6,11 +6,11 @@ import io.jangada.node.internal.disk.DualCopyWriter;
 import io.jangada.node.internal.disk.MetadataBlock;
 import io.jangada.node.internal.disk.RecoveryException;
 import io.jangada.node.internal.disk.StorageId;
+import io.jangada.node.internal.storage.Lane;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Identity;
-import io.jangada.node.storage.Lane;
-import io.jangada.raft.Check;
 import io.jangada.raft.ServerId;
+import io.jangada.raft.internal.Check;
 
 import org.jspecify.annotations.Nullable;
 

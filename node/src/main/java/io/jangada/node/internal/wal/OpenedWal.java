@@ -2,9 +2,9 @@ package io.jangada.node.internal.wal;
 
 import io.jangada.node.internal.disk.StorageId;
 import io.jangada.node.internal.snapshotfile.SnapshotInventory;
-import io.jangada.node.storage.DamagedEntry;
+import io.jangada.node.internal.storage.DamagedEntry;
+import io.jangada.node.internal.storage.Manifest;
 import io.jangada.node.storage.MachinePosition;
-import io.jangada.node.storage.Manifest;
 
 import org.jspecify.annotations.Nullable;
 

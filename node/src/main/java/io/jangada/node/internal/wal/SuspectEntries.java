@@ -1,6 +1,6 @@
 package io.jangada.node.internal.wal;
 
-import io.jangada.node.storage.Journal;
+import io.jangada.node.internal.storage.Journal;
 import io.jangada.raft.Entries;
 
 /**

@@ -5,10 +5,10 @@ import io.jangada.node.internal.disk.FileLayout;
 import io.jangada.node.internal.disk.MetadataBlock;
 import io.jangada.node.internal.disk.StorageId;
 import io.jangada.node.internal.disk.WriteTimer;
+import io.jangada.node.internal.storage.Lane;
 import io.jangada.node.storage.Disk;
-import io.jangada.node.storage.Lane;
-import io.jangada.raft.HardState;
 import io.jangada.raft.ServerId;
+import io.jangada.raft.internal.HardState;
 
 import org.jspecify.annotations.Nullable;
 

@@ -2,8 +2,8 @@ package io.jangada.node.internal.wal;
 
 import io.jangada.node.internal.budget.MemoryShare;
 import io.jangada.node.internal.disk.WriteTimer;
+import io.jangada.node.internal.storage.Lane;
 import io.jangada.node.storage.Disk;
-import io.jangada.node.storage.Lane;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Entries;

@@ -2,8 +2,8 @@ package io.jangada.node.internal.wal;
 
 import io.jangada.node.internal.budget.MemberBudget;
 import io.jangada.node.internal.disk.StorageId;
+import io.jangada.node.internal.storage.Journal;
 import io.jangada.node.storage.Disk;
-import io.jangada.node.storage.Journal;
 import io.jangada.node.storage.Limits;
 
 import java.util.concurrent.atomic.AtomicBoolean;

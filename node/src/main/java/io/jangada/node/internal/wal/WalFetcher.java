@@ -2,9 +2,9 @@ package io.jangada.node.internal.wal;
 
 import io.jangada.node.internal.disk.FileLayout;
 import io.jangada.node.internal.disk.FileWindow;
+import io.jangada.node.internal.storage.Journal;
+import io.jangada.node.internal.storage.Lane;
 import io.jangada.node.storage.Disk;
-import io.jangada.node.storage.Journal;
-import io.jangada.node.storage.Lane;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Entries;

@@ -1,7 +1,7 @@
 package io.jangada.node.internal.wal;
 
 import io.jangada.node.internal.disk.SparseDisk;
-import io.jangada.node.storage.Lane;
+import io.jangada.node.internal.storage.Lane;
 
 import java.io.IOException;
 

@@ -1,7 +1,7 @@
 package io.jangada.node.internal.wal;
 
 import io.jangada.node.internal.disk.FileLayout;
-import io.jangada.node.storage.Journal;
+import io.jangada.node.internal.storage.Journal;
 
 import org.jspecify.annotations.Nullable;
 

@@ -12,11 +12,11 @@ import io.jangada.node.internal.wire.RepairMessage.TurnRequest;
 import io.jangada.node.internal.wire.RepairMessage.TurnResponse;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
-import io.jangada.raft.Codec;
 import io.jangada.raft.Malformed;
 import io.jangada.raft.Message;
 import io.jangada.raft.Sizes;
 import io.jangada.raft.Snapshot;
+import io.jangada.raft.internal.Codec;
 
 import org.jspecify.annotations.Nullable;
 

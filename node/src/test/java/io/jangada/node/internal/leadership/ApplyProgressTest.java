@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.node.ChangeOutcome;
 import io.jangada.node.FollowerStatus;
-import io.jangada.node.Member;
 import io.jangada.node.Outcome;
 import io.jangada.node.ReadMode;
 import io.jangada.node.Reason;
 import io.jangada.node.TransferOutcome;
+import io.jangada.node.internal.member.Member;
 import io.jangada.node.support.VirtualCluster;
 import io.jangada.node.support.VirtualCluster.VirtualMember;
 import io.jangada.raft.Bytes;

@@ -7,12 +7,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.node.ChangeOutcome;
 import io.jangada.node.Frame;
-import io.jangada.node.Member;
 import io.jangada.node.Outcome;
 import io.jangada.node.ReadMode;
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.VersionSupport;
+import io.jangada.node.internal.member.Member;
 import io.jangada.node.internal.wire.EntryCodec;
 import io.jangada.node.internal.wire.NodeCommand;
 import io.jangada.node.storage.Payload;

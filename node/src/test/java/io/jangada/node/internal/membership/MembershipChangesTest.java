@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.node.ChangeOutcome;
 import io.jangada.node.Reason;
 import io.jangada.node.internal.queue.DriverInbox;
-import io.jangada.raft.Input;
 import io.jangada.raft.Members;
 import io.jangada.raft.Message;
 import io.jangada.raft.Refusal;
 import io.jangada.raft.ServerId;
+import io.jangada.raft.internal.Input;
 
 import org.junit.jupiter.api.Test;
 

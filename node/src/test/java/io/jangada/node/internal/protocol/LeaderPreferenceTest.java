@@ -2,19 +2,19 @@ package io.jangada.node.internal.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.node.Observer;
+import io.jangada.node.internal.observe.Observer;
 import io.jangada.node.internal.protocol.placement.LeaderPreference;
 import io.jangada.node.internal.wire.PeerMessage;
 import io.jangada.node.internal.wire.ProgressMessage;
 import io.jangada.raft.Entries;
-import io.jangada.raft.HardState;
-import io.jangada.raft.Input;
 import io.jangada.raft.Members;
 import io.jangada.raft.Message;
-import io.jangada.raft.Probes;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Settings;
-import io.jangada.raft.Start;
+import io.jangada.raft.internal.HardState;
+import io.jangada.raft.internal.Input;
+import io.jangada.raft.internal.Probes;
+import io.jangada.raft.internal.Start;
 
 import org.junit.jupiter.api.Test;
 

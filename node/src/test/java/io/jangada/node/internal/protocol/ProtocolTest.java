@@ -2,9 +2,9 @@ package io.jangada.node.internal.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.node.Observer;
 import io.jangada.node.TransferOutcome;
 import io.jangada.node.boot.LogPosition;
+import io.jangada.node.internal.observe.Observer;
 import io.jangada.node.internal.protocol.StateReplacement.Source;
 import io.jangada.node.internal.protocol.StateReplacement.Stage;
 import io.jangada.node.internal.protocol.admission.Admission;
@@ -16,17 +16,17 @@ import io.jangada.node.internal.wire.RepairMessage.EntryRequest;
 import io.jangada.node.internal.wire.RepairMessage.EntryResponse;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Entries;
-import io.jangada.raft.HardState;
-import io.jangada.raft.Input;
 import io.jangada.raft.Members;
 import io.jangada.raft.Message;
-import io.jangada.raft.Probes;
 import io.jangada.raft.Refusal;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Settings;
 import io.jangada.raft.Sizes;
 import io.jangada.raft.Snapshot;
-import io.jangada.raft.Start;
+import io.jangada.raft.internal.HardState;
+import io.jangada.raft.internal.Input;
+import io.jangada.raft.internal.Probes;
+import io.jangada.raft.internal.Start;
 
 import org.junit.jupiter.api.Test;
 

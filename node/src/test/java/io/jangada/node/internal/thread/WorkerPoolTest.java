@@ -2,8 +2,8 @@ package io.jangada.node.internal.thread;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.node.Part;
 import io.jangada.node.internal.budget.TimerLoad;
+import io.jangada.node.internal.runtime.Part;
 import io.jangada.testing.Await;
 
 import org.junit.jupiter.api.AfterEach;

@@ -10,7 +10,7 @@ import io.jangada.server.etcd.state.Replica;
 import io.jangada.standby.follow.StandbyStatus;
 import io.jangada.standby.source.StandbyException;
 import io.jangada.standby.state.StandbyMachine;
-import io.jangada.transport.Answerer;
+import io.jangada.transport.internal.connection.Answerer;
 
 import org.jspecify.annotations.Nullable;
 

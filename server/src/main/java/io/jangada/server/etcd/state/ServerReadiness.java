@@ -1,11 +1,11 @@
 package io.jangada.server.etcd.state;
 
 import io.jangada.database.consistency.StoreTrust;
-import io.jangada.node.Clock;
 import io.jangada.node.Node;
-import io.jangada.node.NodeRuntime;
 import io.jangada.node.Readiness;
 import io.jangada.node.Readiness.Cause;
+import io.jangada.node.internal.member.NodeRuntime;
+import io.jangada.node.internal.runtime.Clock;
 import io.jangada.raft.Status;
 
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.jangada.sim.internal.cluster;
 
 import io.jangada.sim.chance.Choice;
-import io.jangada.sim.disk.SimDisk;
+import io.jangada.sim.internal.disk.SimDisk;
 import io.jangada.sim.world.Coverage;
 
 import java.util.List;

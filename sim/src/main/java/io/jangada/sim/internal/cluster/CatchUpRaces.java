@@ -1,11 +1,11 @@
 package io.jangada.sim.internal.cluster;
 
 import io.jangada.node.Frame;
-import io.jangada.node.Member;
+import io.jangada.node.internal.member.Member;
 import io.jangada.raft.ServerId;
 import io.jangada.sim.chance.Choice;
-import io.jangada.sim.world.StoreWorkload;
-import io.jangada.sim.world.Trouble;
+import io.jangada.sim.internal.world.StoreWorkload;
+import io.jangada.sim.internal.world.Trouble;
 
 import org.jspecify.annotations.Nullable;
 

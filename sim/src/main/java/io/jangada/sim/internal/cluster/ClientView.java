@@ -2,16 +2,16 @@ package io.jangada.sim.internal.cluster;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.jangada.client.retry.Failure;
-import io.jangada.node.Member;
 import io.jangada.node.Outcome;
 import io.jangada.node.ReadMode;
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.Reason;
 import io.jangada.node.StateMachine;
+import io.jangada.node.internal.member.Member;
 import io.jangada.raft.Bytes;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.world.Answer;
+import io.jangada.sim.world.Answer.Failure;
 import io.jangada.sim.world.Cluster;
 
 import java.util.concurrent.CompletableFuture;
@@ -75,9 +75,9 @@ final class ClientView<R> implements Cluster<R> {
     @Override
     public <T> void call(
             int number,
-            Function<Member<R>, CompletableFuture<T>> request,
+            Function<Requests<R>, CompletableFuture<T>> request,
             Consumer<Answer<T>> done) {
-        send(number, request, Answer.Got::new, done);
+        send(number, member -> request.apply(new MemberRequests<>(member)), Answer.Got::new, done);
     }
 
     @Override

@@ -3,12 +3,12 @@ package io.jangada.sim.internal.cluster;
 import io.jangada.node.Frame;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
-import io.jangada.raft.Codec;
 import io.jangada.raft.Malformed;
 import io.jangada.raft.Message;
 import io.jangada.raft.Sizes;
-import io.jangada.sim.chance.KeyedRandom;
-import io.jangada.sim.check.InvariantOracle;
+import io.jangada.raft.internal.Codec;
+import io.jangada.sim.internal.chance.KeyedRandom;
+import io.jangada.sim.internal.check.InvariantOracle;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -3,9 +3,9 @@ package io.jangada.sim.internal.cluster;
 import io.jangada.node.internal.wire.EntryCodec;
 import io.jangada.node.internal.wire.NodeCommand;
 import io.jangada.node.storage.Payload;
-import io.jangada.raft.Input;
-import io.jangada.raft.Output;
-import io.jangada.raft.Raft;
+import io.jangada.raft.internal.Input;
+import io.jangada.raft.internal.Output;
+import io.jangada.raft.internal.Raft;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,13 +1,13 @@
 package io.jangada.sim.internal.cluster;
 
 import io.jangada.node.Frame;
-import io.jangada.raft.Output;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Snapshot;
-import io.jangada.sim.disk.SimDisk;
+import io.jangada.raft.internal.Output;
+import io.jangada.sim.internal.disk.SimDisk;
+import io.jangada.sim.internal.world.Trouble;
+import io.jangada.sim.internal.world.Trouble.Activity;
 import io.jangada.sim.world.Coverage;
-import io.jangada.sim.world.Trouble;
-import io.jangada.sim.world.Trouble.Activity;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,10 +1,10 @@
 package io.jangada.sim.internal.cluster;
 
-import io.jangada.node.storage.Opening;
+import io.jangada.node.internal.storage.Opening;
 import io.jangada.raft.Message;
-import io.jangada.raft.Output;
+import io.jangada.raft.internal.Output;
 import io.jangada.sim.chance.Choice;
-import io.jangada.sim.disk.SimDisk;
+import io.jangada.sim.internal.disk.SimDisk;
 
 import java.util.List;
 

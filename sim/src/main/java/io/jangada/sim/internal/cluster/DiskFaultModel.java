@@ -1,9 +1,9 @@
 package io.jangada.sim.internal.cluster;
 
 import io.jangada.sim.chance.Choice;
-import io.jangada.sim.disk.SimDisk;
-import io.jangada.sim.world.Setup;
-import io.jangada.sim.world.Trouble;
+import io.jangada.sim.internal.disk.SimDisk;
+import io.jangada.sim.internal.world.Setup;
+import io.jangada.sim.internal.world.Trouble;
 
 import org.jspecify.annotations.Nullable;
 

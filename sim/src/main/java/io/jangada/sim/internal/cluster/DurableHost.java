@@ -1,11 +1,11 @@
 package io.jangada.sim.internal.cluster;
 
 import io.jangada.node.DurableStateMachine.Position;
-import io.jangada.node.Member;
+import io.jangada.node.internal.member.Member;
 import io.jangada.sim.chance.Choice;
-import io.jangada.sim.world.DurableCase;
-import io.jangada.sim.world.HostProcess;
-import io.jangada.sim.world.MachineStorage;
+import io.jangada.sim.internal.world.DurableCase;
+import io.jangada.sim.internal.world.HostProcess;
+import io.jangada.sim.internal.world.MachineStorage;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,11 +1,12 @@
 package io.jangada.sim.internal.cluster;
 
 import io.jangada.node.Frame;
-import io.jangada.node.Member;
+import io.jangada.node.internal.member.Member;
+import io.jangada.node.internal.storage.Opening;
 import io.jangada.node.storage.Identity;
-import io.jangada.node.storage.Opening;
 import io.jangada.raft.Members;
-import io.jangada.sim.world.Features;
+import io.jangada.sim.internal.world.ConfiguredWorld;
+import io.jangada.sim.internal.world.Features;
 import io.jangada.sim.world.World;
 
 import java.io.IOException;
@@ -15,7 +16,7 @@ import java.io.IOException;
  * a check. {@link Features} lists those of a run, and {@link World} calls them in that order.
  *
  * <p>An extension draws from its own {@link SimWorld#choice stream}, reports to {@link
- * SimWorld#oracle}, and adds a liveness condition with {@link World#withHealingGoal}.
+ * SimWorld#oracle}, and adds a liveness condition with {@link ConfiguredWorld#withHealingGoal}.
  */
 public interface Extension {
     /** Called once, after the first start of all hosts. */

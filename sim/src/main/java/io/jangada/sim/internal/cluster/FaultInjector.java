@@ -1,9 +1,9 @@
 package io.jangada.sim.internal.cluster;
 
 import io.jangada.node.ChangeOutcome;
-import io.jangada.node.Member;
+import io.jangada.node.internal.member.Member;
 import io.jangada.raft.Members;
-import io.jangada.sim.world.Trouble;
+import io.jangada.sim.internal.world.Trouble;
 
 import java.util.ArrayList;
 import java.util.List;

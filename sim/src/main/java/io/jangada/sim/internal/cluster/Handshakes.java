@@ -1,24 +1,24 @@
 package io.jangada.sim.internal.cluster;
 
 import io.jangada.node.Frame;
-import io.jangada.node.Member;
-import io.jangada.node.boot.BootClaim;
-import io.jangada.node.boot.BootGuard;
-import io.jangada.node.boot.ReadmissionPlan;
-import io.jangada.node.boot.Readmissions;
-import io.jangada.node.boot.Ruling;
+import io.jangada.node.internal.boot.BootClaim;
+import io.jangada.node.internal.boot.BootGuard;
+import io.jangada.node.internal.boot.ReadmissionPlan;
+import io.jangada.node.internal.boot.Readmissions;
+import io.jangada.node.internal.boot.Ruling;
 import io.jangada.node.internal.handshake.Handshake;
 import io.jangada.node.internal.handshake.HandshakeErrors;
 import io.jangada.node.internal.handshake.HandshakeLog;
 import io.jangada.node.internal.handshake.Hello;
 import io.jangada.node.internal.handshake.HelloRefusal;
 import io.jangada.node.internal.handshake.InboundConnection;
+import io.jangada.node.internal.member.Member;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Identity;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.sim.chance.Choice;
-import io.jangada.sim.disk.SimDisk;
+import io.jangada.sim.internal.disk.SimDisk;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,14 +1,14 @@
 package io.jangada.sim.internal.cluster;
 
-import io.jangada.node.Member;
 import io.jangada.node.NodeMetrics;
 import io.jangada.node.ReadMode;
 import io.jangada.node.ReadOutcome;
+import io.jangada.node.internal.member.Member;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.sim.chance.Choice;
-import io.jangada.sim.world.HealingGoal;
-import io.jangada.sim.world.MinimumActivity;
+import io.jangada.sim.internal.world.HealingGoal;
+import io.jangada.sim.internal.world.MinimumActivity;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,9 +1,9 @@
 package io.jangada.sim.internal.cluster;
 
 import io.jangada.node.Frame;
-import io.jangada.node.Member;
+import io.jangada.node.internal.member.Member;
 import io.jangada.sim.chance.Choice;
-import io.jangada.sim.world.HostCase;
+import io.jangada.sim.internal.world.HostCase;
 
 /**
  * One group's connections between hosts, with the promise on which quiescence rests: a connection

@@ -3,9 +3,9 @@ package io.jangada.sim.internal.cluster;
 import io.jangada.raft.ServerId;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.check.Violation;
+import io.jangada.sim.internal.world.HostCase;
+import io.jangada.sim.internal.world.Trouble;
 import io.jangada.sim.world.Coverage;
-import io.jangada.sim.world.HostCase;
-import io.jangada.sim.world.Trouble;
 import io.jangada.sim.world.World;
 
 import java.util.ArrayList;

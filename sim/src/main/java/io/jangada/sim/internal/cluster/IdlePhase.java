@@ -3,7 +3,7 @@ package io.jangada.sim.internal.cluster;
 import io.jangada.node.internal.budget.TimerLoad;
 import io.jangada.raft.ServerId;
 import io.jangada.sim.chance.Choice;
-import io.jangada.sim.world.HostCase;
+import io.jangada.sim.internal.world.HostCase;
 
 import java.util.List;
 import java.util.Set;

@@ -1,11 +1,11 @@
 package io.jangada.sim.internal.cluster;
 
-import io.jangada.node.Member;
+import io.jangada.node.internal.member.Member;
 import io.jangada.node.internal.protocol.placement.LeaderPreference;
-import io.jangada.raft.Input;
 import io.jangada.raft.ServerId;
+import io.jangada.raft.internal.Input;
 import io.jangada.sim.chance.Choice;
-import io.jangada.sim.world.HostCase;
+import io.jangada.sim.internal.world.HostCase;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,10 +1,10 @@
 package io.jangada.sim.internal.cluster;
 
-import io.jangada.node.Member;
+import io.jangada.node.internal.member.Member;
 import io.jangada.node.storage.ScrubPolicy;
 import io.jangada.raft.ServerId;
 import io.jangada.sim.chance.Choice;
-import io.jangada.sim.disk.StoredRecord;
+import io.jangada.sim.internal.disk.StoredRecord;
 
 import java.time.Duration;
 import java.util.ArrayList;

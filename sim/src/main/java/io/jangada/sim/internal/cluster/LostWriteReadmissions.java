@@ -2,9 +2,9 @@ package io.jangada.sim.internal.cluster;
 
 import io.jangada.node.Frame;
 import io.jangada.node.internal.sharedlog.LostWrites;
-import io.jangada.node.storage.Opening;
+import io.jangada.node.internal.storage.Opening;
 import io.jangada.sim.chance.Choice;
-import io.jangada.sim.world.HostCase;
+import io.jangada.sim.internal.world.HostCase;
 
 import java.util.List;
 import java.util.Map;

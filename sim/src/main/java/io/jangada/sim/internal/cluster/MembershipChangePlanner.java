@@ -3,7 +3,7 @@ package io.jangada.sim.internal.cluster;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
-import io.jangada.sim.world.Trouble;
+import io.jangada.sim.internal.world.Trouble;
 
 import org.jspecify.annotations.Nullable;
 

@@ -7,7 +7,7 @@ import io.jangada.node.Patcher;
 import io.jangada.node.SeekableImage;
 import io.jangada.raft.Bytes;
 import io.jangada.sim.internal.cluster.SnapshotFailures.Purpose;
-import io.jangada.sim.world.DurableCase;
+import io.jangada.sim.internal.world.DurableCase;
 
 import org.jspecify.annotations.Nullable;
 

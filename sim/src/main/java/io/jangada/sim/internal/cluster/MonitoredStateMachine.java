@@ -7,7 +7,7 @@ import io.jangada.node.StateMachine;
 import io.jangada.node.session.ResultCodec;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
-import io.jangada.sim.check.InvariantOracle;
+import io.jangada.sim.internal.check.InvariantOracle;
 import io.jangada.sim.internal.cluster.SnapshotFailures.Purpose;
 import io.jangada.sim.world.Workload;
 

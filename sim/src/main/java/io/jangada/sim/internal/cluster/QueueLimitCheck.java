@@ -1,7 +1,7 @@
 package io.jangada.sim.internal.cluster;
 
 import io.jangada.node.Config;
-import io.jangada.node.Fill;
+import io.jangada.node.internal.observe.Fill;
 import io.jangada.node.storage.Limits;
 import io.jangada.raft.Settings;
 

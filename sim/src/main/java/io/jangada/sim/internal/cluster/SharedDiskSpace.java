@@ -1,8 +1,8 @@
 package io.jangada.sim.internal.cluster;
 
 import io.jangada.sim.chance.Choice;
-import io.jangada.sim.disk.SimDisk;
-import io.jangada.sim.world.HostCase;
+import io.jangada.sim.internal.disk.SimDisk;
+import io.jangada.sim.internal.world.HostCase;
 
 /**
  * The free space of the disk that holds all directories of a {@link SharedMachine}, which another

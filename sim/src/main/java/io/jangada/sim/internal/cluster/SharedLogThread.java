@@ -1,9 +1,9 @@
 package io.jangada.sim.internal.cluster;
 
-import io.jangada.node.Part;
+import io.jangada.node.internal.runtime.Part;
 import io.jangada.node.internal.thread.WakeSignal;
 import io.jangada.sim.chance.Choice;
-import io.jangada.sim.world.Setup;
+import io.jangada.sim.internal.world.Setup;
 
 import java.util.function.Predicate;
 

@@ -1,18 +1,18 @@
 package io.jangada.sim.internal.cluster;
 
-import io.jangada.node.Part;
-import io.jangada.node.boot.BootGuard;
+import io.jangada.node.internal.boot.BootGuard;
 import io.jangada.node.internal.budget.HostBudget;
 import io.jangada.node.internal.budget.TimerLoad;
+import io.jangada.node.internal.runtime.Part;
 import io.jangada.node.internal.sharedlog.LostWrites;
 import io.jangada.node.internal.sharedlog.SharedLog;
+import io.jangada.node.internal.storage.Opening;
 import io.jangada.node.internal.thread.WakeSignal;
 import io.jangada.node.storage.Disk;
-import io.jangada.node.storage.Opening;
 import io.jangada.sim.chance.Choice;
-import io.jangada.sim.disk.SimDisk;
-import io.jangada.sim.world.HostCase;
-import io.jangada.sim.world.Trouble;
+import io.jangada.sim.internal.disk.SimDisk;
+import io.jangada.sim.internal.world.HostCase;
+import io.jangada.sim.internal.world.Trouble;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,16 +1,16 @@
 package io.jangada.sim.internal.cluster;
 
-import io.jangada.node.Member;
 import io.jangada.node.ReadMode;
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.Readiness;
 import io.jangada.node.Reason;
+import io.jangada.node.internal.member.Member;
 import io.jangada.node.internal.wire.TrafficClass;
 import io.jangada.raft.Message;
-import io.jangada.raft.Output;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Standing;
 import io.jangada.raft.Status;
+import io.jangada.raft.internal.Output;
 
 import java.util.List;
 import java.util.Optional;

@@ -1,33 +1,33 @@
 package io.jangada.sim.internal.cluster;
 
-import io.jangada.node.Chance;
-import io.jangada.node.Clock;
 import io.jangada.node.Config;
 import io.jangada.node.DurableStateMachine;
 import io.jangada.node.DurableStateMachine.Position;
 import io.jangada.node.Frame;
-import io.jangada.node.Member;
-import io.jangada.node.Part;
 import io.jangada.node.ReadMode;
 import io.jangada.node.StateMachine;
 import io.jangada.node.Stop;
 import io.jangada.node.Transport;
-import io.jangada.node.boot.BootGuard;
+import io.jangada.node.internal.boot.BootGuard;
 import io.jangada.node.internal.budget.HostBudget;
 import io.jangada.node.internal.handshake.MembershipView;
+import io.jangada.node.internal.member.Member;
+import io.jangada.node.internal.runtime.Chance;
+import io.jangada.node.internal.runtime.Clock;
+import io.jangada.node.internal.runtime.Part;
+import io.jangada.node.internal.storage.Lane;
+import io.jangada.node.internal.storage.Opening;
+import io.jangada.node.internal.storage.Recovery;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Identity;
-import io.jangada.node.storage.Lane;
-import io.jangada.node.storage.Opening;
-import io.jangada.node.storage.Recovery;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Standing;
 import io.jangada.sim.chance.Choice;
-import io.jangada.sim.disk.SimDisk;
-import io.jangada.sim.world.HostProcess;
-import io.jangada.sim.world.Setup;
-import io.jangada.sim.world.StoreWorkload;
+import io.jangada.sim.internal.disk.SimDisk;
+import io.jangada.sim.internal.world.HostProcess;
+import io.jangada.sim.internal.world.Setup;
+import io.jangada.sim.internal.world.StoreWorkload;
 
 import org.jspecify.annotations.Nullable;
 

@@ -3,8 +3,8 @@ package io.jangada.sim.internal.cluster;
 import io.jangada.node.Frame;
 import io.jangada.node.internal.wire.TrafficClass;
 import io.jangada.sim.chance.Choice;
-import io.jangada.sim.world.Setup;
-import io.jangada.sim.world.Trouble;
+import io.jangada.sim.internal.world.Setup;
+import io.jangada.sim.internal.world.Trouble;
 
 import java.util.EnumMap;
 

@@ -3,21 +3,22 @@ package io.jangada.sim.internal.cluster;
 import io.jangada.node.Config;
 import io.jangada.node.Frame;
 import io.jangada.node.internal.handshake.MembershipView;
-import io.jangada.node.storage.Opening;
-import io.jangada.raft.HardState;
-import io.jangada.raft.Input;
+import io.jangada.node.internal.storage.Opening;
 import io.jangada.raft.Members;
-import io.jangada.raft.Output;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Standing;
+import io.jangada.raft.internal.HardState;
+import io.jangada.raft.internal.Input;
+import io.jangada.raft.internal.Output;
 import io.jangada.sim.chance.Choice;
-import io.jangada.sim.chance.KeyedRandom;
-import io.jangada.sim.check.InvariantOracle;
+import io.jangada.sim.internal.chance.KeyedRandom;
+import io.jangada.sim.internal.check.InvariantOracle;
+import io.jangada.sim.internal.world.ConfiguredWorld;
+import io.jangada.sim.internal.world.HealingGoal;
+import io.jangada.sim.internal.world.Setup;
+import io.jangada.sim.internal.world.Trouble;
+import io.jangada.sim.internal.world.Witness;
 import io.jangada.sim.world.Coverage;
-import io.jangada.sim.world.HealingGoal;
-import io.jangada.sim.world.Setup;
-import io.jangada.sim.world.Trouble;
-import io.jangada.sim.world.Witness;
 import io.jangada.sim.world.Workload;
 import io.jangada.sim.world.World;
 
@@ -98,7 +99,8 @@ public final class SimWorld<R> {
         return switch (fault) {
             case Trouble.Leap ignored -> false;
             case Trouble.Drift(var at, var member, double rate) ->
-                    rate >= World.LEASE_RATE_MIN && rate <= World.LEASE_RATE_MAX;
+                    rate >= ConfiguredWorld.LEASE_RATE_MIN
+                            && rate <= ConfiguredWorld.LEASE_RATE_MAX;
             default -> true;
         };
     }
@@ -145,7 +147,7 @@ public final class SimWorld<R> {
                 oracle.report("I16", sentence);
             }
             if (workload.isUndecided()) {
-                coverage.count(World.UNDECIDED);
+                coverage.count(ConfiguredWorld.UNDECIDED);
             }
         }
         return new World.Run(

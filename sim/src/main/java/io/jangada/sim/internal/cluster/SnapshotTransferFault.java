@@ -6,9 +6,9 @@ import io.jangada.node.internal.wire.PeerMessage;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
-import io.jangada.sim.disk.SimDisk;
+import io.jangada.sim.internal.disk.SimDisk;
+import io.jangada.sim.internal.world.Trouble;
 import io.jangada.sim.world.Coverage;
-import io.jangada.sim.world.Trouble;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package io.jangada.sim.internal.cluster;
 
-import io.jangada.node.Member;
-import io.jangada.node.storage.Opening;
+import io.jangada.node.internal.member.Member;
+import io.jangada.node.internal.storage.Opening;
 
 import java.util.TreeMap;
 

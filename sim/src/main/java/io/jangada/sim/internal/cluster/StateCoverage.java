@@ -1,8 +1,8 @@
 package io.jangada.sim.internal.cluster;
 
-import io.jangada.raft.Input;
 import io.jangada.raft.Standing;
 import io.jangada.raft.Status;
+import io.jangada.raft.internal.Input;
 import io.jangada.sim.world.Coverage;
 
 import org.jspecify.annotations.Nullable;

@@ -1,13 +1,13 @@
 package io.jangada.sim.internal.cluster;
 
-import io.jangada.node.Member;
-import io.jangada.node.Observer;
+import io.jangada.node.internal.member.Member;
+import io.jangada.node.internal.observe.Observer;
 import io.jangada.node.storage.Payload;
-import io.jangada.raft.Input;
-import io.jangada.raft.Output;
-import io.jangada.raft.Raft;
-import io.jangada.raft.RepairInput;
-import io.jangada.sim.world.Witness;
+import io.jangada.raft.internal.Input;
+import io.jangada.raft.internal.Output;
+import io.jangada.raft.internal.Raft;
+import io.jangada.raft.internal.RepairInput;
+import io.jangada.sim.internal.world.Witness;
 
 import java.util.List;
 

@@ -1,10 +1,10 @@
 package io.jangada.sim.internal.extension;
 
 import io.jangada.node.Frame;
-import io.jangada.node.Member;
-import io.jangada.raft.Input;
+import io.jangada.node.internal.member.Member;
 import io.jangada.raft.Message;
 import io.jangada.raft.Status;
+import io.jangada.raft.internal.Input;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.cluster.CoreStep;
 import io.jangada.sim.internal.cluster.Extension;

@@ -1,23 +1,23 @@
 package io.jangada.sim.internal.extension;
 
 import io.jangada.node.Frame;
-import io.jangada.node.Member;
-import io.jangada.node.boot.BootClaim;
-import io.jangada.node.boot.BootGuard;
-import io.jangada.node.boot.ReadmissionPlan;
-import io.jangada.node.boot.Ruling;
+import io.jangada.node.internal.boot.BootClaim;
+import io.jangada.node.internal.boot.BootGuard;
+import io.jangada.node.internal.boot.ReadmissionPlan;
+import io.jangada.node.internal.boot.Ruling;
+import io.jangada.node.internal.member.Member;
+import io.jangada.node.internal.storage.Opening;
+import io.jangada.node.internal.storage.Recovery;
 import io.jangada.node.storage.Identity;
-import io.jangada.node.storage.Opening;
-import io.jangada.node.storage.Recovery;
 import io.jangada.raft.Message;
 import io.jangada.sim.chance.Choice;
-import io.jangada.sim.disk.SimDisk;
 import io.jangada.sim.internal.cluster.DiskFaultModel;
 import io.jangada.sim.internal.cluster.Extension;
 import io.jangada.sim.internal.cluster.Handshakes;
 import io.jangada.sim.internal.cluster.SimHost;
 import io.jangada.sim.internal.cluster.SimWorld;
-import io.jangada.sim.world.Trouble;
+import io.jangada.sim.internal.disk.SimDisk;
+import io.jangada.sim.internal.world.Trouble;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,14 +1,14 @@
 package io.jangada.sim.internal.extension;
 
 import io.jangada.node.Frame;
-import io.jangada.node.storage.Opening;
+import io.jangada.node.internal.storage.Opening;
 import io.jangada.sim.internal.cluster.CoreStep;
 import io.jangada.sim.internal.cluster.DurabilityCheck;
 import io.jangada.sim.internal.cluster.DurableHost;
 import io.jangada.sim.internal.cluster.Extension;
 import io.jangada.sim.internal.cluster.SimHost;
 import io.jangada.sim.internal.cluster.SimWorld;
-import io.jangada.sim.world.MachineStorage;
+import io.jangada.sim.internal.world.MachineStorage;
 
 import java.util.ArrayList;
 import java.util.List;

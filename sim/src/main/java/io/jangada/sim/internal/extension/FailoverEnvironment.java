@@ -4,7 +4,7 @@ import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.cluster.Extension;
 import io.jangada.sim.internal.cluster.SimHost;
 import io.jangada.sim.internal.cluster.SimWorld;
-import io.jangada.sim.world.Setup;
+import io.jangada.sim.internal.world.Setup;
 
 /** Closes connections, and draws how clients use lease reads. Fast failover depends on both. */
 public final class FailoverEnvironment implements Extension {

@@ -2,17 +2,17 @@ package io.jangada.sim.internal.extension;
 
 import io.jangada.node.ClusterVersion;
 import io.jangada.node.Frame;
-import io.jangada.node.Member;
-import io.jangada.node.boot.BootGuard;
-import io.jangada.node.boot.Ruling;
+import io.jangada.node.internal.boot.BootGuard;
+import io.jangada.node.internal.boot.Ruling;
+import io.jangada.node.internal.member.Member;
 import io.jangada.raft.Members;
 import io.jangada.raft.Message;
 import io.jangada.sim.chance.Choice;
-import io.jangada.sim.disk.SimDisk;
 import io.jangada.sim.internal.cluster.Extension;
 import io.jangada.sim.internal.cluster.Handshakes;
 import io.jangada.sim.internal.cluster.SimHost;
 import io.jangada.sim.internal.cluster.SimWorld;
+import io.jangada.sim.internal.disk.SimDisk;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,8 @@
 package io.jangada.sim.internal.extension;
 
-import io.jangada.node.Member;
-import io.jangada.raft.Input;
+import io.jangada.node.internal.member.Member;
 import io.jangada.raft.Status;
+import io.jangada.raft.internal.Input;
 import io.jangada.sim.internal.cluster.CoreStep;
 import io.jangada.sim.internal.cluster.Extension;
 import io.jangada.sim.internal.cluster.SimHost;

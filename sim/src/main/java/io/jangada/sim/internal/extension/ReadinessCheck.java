@@ -1,12 +1,12 @@
 package io.jangada.sim.internal.extension;
 
-import io.jangada.node.Member;
+import io.jangada.node.internal.member.Member;
 import io.jangada.raft.ServerId;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.cluster.Extension;
 import io.jangada.sim.internal.cluster.SimHost;
 import io.jangada.sim.internal.cluster.SimWorld;
-import io.jangada.sim.world.HealingGoal;
+import io.jangada.sim.internal.world.HealingGoal;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,13 +1,13 @@
 package io.jangada.sim.internal.extension;
 
-import io.jangada.node.boot.BootGuard;
-import io.jangada.node.boot.Ruling;
+import io.jangada.node.internal.boot.BootGuard;
+import io.jangada.node.internal.boot.Ruling;
 import io.jangada.raft.Members;
 import io.jangada.sim.chance.Choice;
-import io.jangada.sim.disk.SimDisk;
 import io.jangada.sim.internal.cluster.Handshakes;
 import io.jangada.sim.internal.cluster.SimHost;
 import io.jangada.sim.internal.cluster.SimWorld;
+import io.jangada.sim.internal.disk.SimDisk;
 
 import java.util.List;
 

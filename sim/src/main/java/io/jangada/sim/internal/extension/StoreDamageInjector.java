@@ -1,19 +1,19 @@
 package io.jangada.sim.internal.extension;
 
 import io.jangada.node.Frame;
-import io.jangada.node.Member;
+import io.jangada.node.internal.member.Member;
 import io.jangada.node.internal.wire.PeerCodec;
 import io.jangada.node.internal.wire.PeerMessage;
 import io.jangada.node.internal.wire.RepairMessage;
-import io.jangada.raft.Input;
 import io.jangada.raft.ServerId;
+import io.jangada.raft.internal.Input;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.cluster.CoreStep;
 import io.jangada.sim.internal.cluster.Extension;
 import io.jangada.sim.internal.cluster.SimHost;
 import io.jangada.sim.internal.cluster.SimWorld;
 import io.jangada.sim.internal.cluster.StoreDamage;
-import io.jangada.sim.world.HealingGoal;
+import io.jangada.sim.internal.world.HealingGoal;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package io.jangada.sim.internal.extension;
 
-import io.jangada.node.Member;
+import io.jangada.node.internal.member.Member;
 import io.jangada.raft.Members;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.cluster.DurabilityCheck;

@@ -9,7 +9,7 @@ import io.jangada.raft.Entries;
 import io.jangada.raft.Message;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Sizes;
-import io.jangada.sim.check.InvariantOracle;
+import io.jangada.sim.internal.check.InvariantOracle;
 
 import org.junit.jupiter.api.Test;
 

@@ -2,7 +2,7 @@ package io.jangada.sim.internal.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.sim.chance.KeyedRandom;
+import io.jangada.sim.internal.chance.KeyedRandom;
 
 import org.junit.jupiter.api.Test;
 

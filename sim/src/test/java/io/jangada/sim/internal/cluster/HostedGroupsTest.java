@@ -2,11 +2,11 @@ package io.jangada.sim.internal.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.sim.load.KeyValueLoad;
-import io.jangada.sim.seed.Draw;
+import io.jangada.sim.internal.load.KeyValueLoad;
+import io.jangada.sim.internal.seed.Scene;
+import io.jangada.sim.internal.seed.SceneGenerator;
+import io.jangada.sim.internal.world.Trouble;
 import io.jangada.sim.seed.Family;
-import io.jangada.sim.seed.Scene;
-import io.jangada.sim.world.Trouble;
 
 import org.junit.jupiter.api.Test;
 
@@ -16,7 +16,7 @@ final class HostedGroupsTest {
     /** A replica whose clock is behind would wait that long at the host's rate limits. */
     @Test
     void replicasOfAHostReadTheSameTime() {
-        Scene scene = Draw.scene(Family.MIX, 3, 60_000_000_000L);
+        Scene scene = SceneGenerator.scene(Family.MIX, 3, 60_000_000_000L);
         HostedGroups hosts = new HostedGroups();
         var first = new SimWorld<>(1, scene.setup(), List.of(), new KeyValueLoad(scene.load()));
         var second = new SimWorld<>(2, scene.setup(), List.of(), new KeyValueLoad(scene.load()));

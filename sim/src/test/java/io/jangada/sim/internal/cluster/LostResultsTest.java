@@ -2,10 +2,10 @@ package io.jangada.sim.internal.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.sim.load.KeyValueLoad;
-import io.jangada.sim.seed.Draw;
+import io.jangada.sim.internal.load.KeyValueLoad;
+import io.jangada.sim.internal.seed.Scene;
+import io.jangada.sim.internal.seed.SceneGenerator;
 import io.jangada.sim.seed.Family;
-import io.jangada.sim.seed.Scene;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -18,7 +18,7 @@ final class LostResultsTest {
     @CsvSource({"true, 10, true", "true, 11, false", "false, 10, false"})
     void resultIsLostOnlyIfItWasDiscardedAndTheHostCorrupted(
             boolean corrupted, long index, boolean lost) {
-        Scene scene = Draw.scene(Family.CRASH, 1, 1_000_000_000L);
+        Scene scene = SceneGenerator.scene(Family.CRASH, 1, 1_000_000_000L);
         var world = new SimWorld<>(1, scene.setup(), List.of(), new KeyValueLoad(scene.load()));
         SimHost<?> host = world.hosts().getFirst();
         host.corrupted = corrupted;

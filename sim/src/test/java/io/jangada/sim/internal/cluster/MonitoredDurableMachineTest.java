@@ -6,11 +6,11 @@ import io.jangada.kv.Result;
 import io.jangada.node.DurableStateMachine;
 import io.jangada.node.DurableStateMachine.Position;
 import io.jangada.raft.Bytes;
-import io.jangada.sim.load.KeyValueLoad;
-import io.jangada.sim.seed.Draw;
+import io.jangada.sim.internal.load.KeyValueLoad;
+import io.jangada.sim.internal.seed.Scene;
+import io.jangada.sim.internal.seed.SceneGenerator;
+import io.jangada.sim.internal.world.MachineStorage;
 import io.jangada.sim.seed.Family;
-import io.jangada.sim.seed.Scene;
-import io.jangada.sim.world.MachineStorage;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -59,7 +59,7 @@ final class MonitoredDurableMachineTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void openedStateCountsAsDurableOnlyIfTheMachineSaysSo(boolean durable) {
-        Scene scene = Draw.scene(Family.CRASH, 1, 20 * SECOND);
+        Scene scene = SceneGenerator.scene(Family.CRASH, 1, 20 * SECOND);
         var world = new SimWorld<>(1, scene.setup(), List.of(), new KeyValueLoad(scene.load()));
         world.hosts().forEach(SimHost::start);
         world.runUntil(20 * world.electionTimeout());

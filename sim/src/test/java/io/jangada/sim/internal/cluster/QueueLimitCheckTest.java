@@ -3,7 +3,7 @@ package io.jangada.sim.internal.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.node.Config;
-import io.jangada.node.Fill;
+import io.jangada.node.internal.observe.Fill;
 import io.jangada.node.storage.Limits;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;

@@ -2,7 +2,7 @@ package io.jangada.simtools.explore.invariant;
 
 import io.jangada.node.internal.wire.PeerMessage;
 import io.jangada.raft.Message;
-import io.jangada.raft.Output;
+import io.jangada.raft.internal.Output;
 import io.jangada.simtools.explore.model.ClusterModelState;
 import io.jangada.simtools.explore.model.InitialState;
 import io.jangada.simtools.explore.model.ModelFeature;

@@ -6,9 +6,9 @@ import io.jangada.node.internal.wire.PeerMessage;
 import io.jangada.node.internal.wire.RepairMessage;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
-import io.jangada.raft.Check;
 import io.jangada.raft.Entries;
 import io.jangada.raft.Message;
+import io.jangada.raft.internal.Check;
 
 import java.util.Arrays;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.jangada.simtools.explore.model;
 
-import io.jangada.node.Observer;
 import io.jangada.node.boot.LogPosition;
+import io.jangada.node.internal.observe.Observer;
 import io.jangada.node.internal.protocol.ExportStatus;
 import io.jangada.node.internal.protocol.Facts;
 import io.jangada.node.internal.protocol.Protocol;
@@ -10,25 +10,25 @@ import io.jangada.node.internal.protocol.ProtocolOutput;
 import io.jangada.node.internal.protocol.ProtocolSettings;
 import io.jangada.node.internal.protocol.RuleTimer;
 import io.jangada.node.internal.protocol.admission.Admission;
+import io.jangada.node.internal.storage.DamagedEntry;
 import io.jangada.node.internal.wire.PeerMessage;
 import io.jangada.node.internal.wire.ProgressMessage;
 import io.jangada.node.internal.wire.RepairMessage;
-import io.jangada.node.storage.DamagedEntry;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Entries;
-import io.jangada.raft.HardState;
-import io.jangada.raft.Input;
 import io.jangada.raft.Malformed;
 import io.jangada.raft.Message;
-import io.jangada.raft.Output;
-import io.jangada.raft.Raft;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Settings;
 import io.jangada.raft.Sizes;
 import io.jangada.raft.Snapshot;
 import io.jangada.raft.Standing;
-import io.jangada.raft.Start;
-import io.jangada.raft.Timeouts;
+import io.jangada.raft.internal.HardState;
+import io.jangada.raft.internal.Input;
+import io.jangada.raft.internal.Output;
+import io.jangada.raft.internal.Raft;
+import io.jangada.raft.internal.Start;
+import io.jangada.raft.internal.Timeouts;
 
 import org.jspecify.annotations.Nullable;
 

@@ -3,8 +3,8 @@ package io.jangada.simtools.explore.model;
 import io.jangada.node.Frame;
 import io.jangada.node.internal.wire.PeerCodec;
 import io.jangada.node.internal.wire.PeerMessage;
-import io.jangada.raft.Codec;
 import io.jangada.raft.Message;
+import io.jangada.raft.internal.Codec;
 
 import java.util.List;
 

@@ -1,6 +1,6 @@
 package io.jangada.simtools.explore.model;
 
-import io.jangada.raft.Output;
+import io.jangada.raft.internal.Output;
 
 import org.jspecify.annotations.Nullable;
 

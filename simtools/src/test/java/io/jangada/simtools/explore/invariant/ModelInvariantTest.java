@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.raft.Members;
 import io.jangada.raft.Message;
-import io.jangada.raft.Output;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Snapshot;
 import io.jangada.raft.Standing;
+import io.jangada.raft.internal.Output;
 import io.jangada.simtools.explore.model.ClusterModelState;
 import io.jangada.simtools.explore.model.HistoryVariables;
 import io.jangada.simtools.explore.model.ModelBounds;

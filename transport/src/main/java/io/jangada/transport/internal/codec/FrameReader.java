@@ -3,11 +3,11 @@ package io.jangada.transport.internal.codec;
 import io.jangada.node.Frame;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
-import io.jangada.raft.Codec;
 import io.jangada.raft.Malformed;
 import io.jangada.raft.Message;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Sizes;
+import io.jangada.raft.internal.Codec;
 import io.jangada.transport.TransportLimits;
 
 import java.util.ArrayList;

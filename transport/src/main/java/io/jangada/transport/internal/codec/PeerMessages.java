@@ -1,11 +1,11 @@
 package io.jangada.transport.internal.codec;
 
 import io.jangada.raft.Bytes;
-import io.jangada.raft.Codec;
 import io.jangada.raft.Malformed;
 import io.jangada.raft.Members;
+import io.jangada.raft.internal.Codec;
 import io.jangada.transport.Addresses;
-import io.jangada.transport.Joining;
+import io.jangada.transport.internal.socket.Joining;
 
 import java.util.List;
 

@@ -1,8 +1,7 @@
 package io.jangada.transport.internal.connection;
 
-import io.jangada.node.Clock;
+import io.jangada.node.internal.runtime.Clock;
 import io.jangada.raft.ServerId;
-import io.jangada.transport.Traffic;
 import io.jangada.transport.internal.socket.ChunkCounter;
 
 import java.util.concurrent.atomic.AtomicInteger;

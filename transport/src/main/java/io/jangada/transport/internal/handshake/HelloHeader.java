@@ -2,8 +2,8 @@ package io.jangada.transport.internal.handshake;
 
 import io.jangada.node.ClusterVersion;
 import io.jangada.node.VersionSupport;
-import io.jangada.node.boot.BootClaim;
-import io.jangada.node.boot.BootHistory;
+import io.jangada.node.internal.boot.BootClaim;
+import io.jangada.node.internal.boot.BootHistory;
 import io.jangada.node.internal.codec.CodecSupport;
 import io.jangada.node.internal.handshake.HandshakeErrors;
 import io.jangada.node.internal.handshake.Hello;

@@ -6,7 +6,6 @@ import io.jangada.node.internal.log.LogText;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Malformed;
 import io.jangada.transport.Address;
-import io.jangada.transport.Joining;
 import io.jangada.transport.PeerTls;
 import io.jangada.transport.internal.codec.Headers;
 import io.jangada.transport.internal.codec.PeerMessages;

@@ -2,18 +2,18 @@ package io.jangada.transport.internal.mux;
 
 import io.jangada.node.Frame;
 import io.jangada.node.Transport;
-import io.jangada.node.boot.BootGuard;
+import io.jangada.node.internal.boot.BootGuard;
 import io.jangada.raft.Bytes;
-import io.jangada.raft.Check;
 import io.jangada.raft.ServerId;
+import io.jangada.raft.internal.Check;
 import io.jangada.testing.Await;
 import io.jangada.transport.Address;
 import io.jangada.transport.Incarnations;
 import io.jangada.transport.PeerTls;
 import io.jangada.transport.TestTransport;
-import io.jangada.transport.Traffic;
 import io.jangada.transport.TransportSettings;
 import io.jangada.transport.internal.connection.PeerTransport;
+import io.jangada.transport.internal.connection.Traffic;
 import io.jangada.transport.internal.socket.TransportHost;
 
 import org.jspecify.annotations.Nullable;

@@ -1,12 +1,12 @@
 package io.jangada.node.internal.protocol.admission;
 
-import io.jangada.node.boot.Boot;
-import io.jangada.node.boot.BootClaim;
-import io.jangada.node.boot.BootGuard;
-import io.jangada.node.boot.BootHistory;
 import io.jangada.node.boot.LogPosition;
-import io.jangada.node.boot.Readmission;
-import io.jangada.node.boot.Ruling;
+import io.jangada.node.internal.boot.Boot;
+import io.jangada.node.internal.boot.BootClaim;
+import io.jangada.node.internal.boot.BootGuard;
+import io.jangada.node.internal.boot.BootHistory;
+import io.jangada.node.internal.boot.Readmission;
+import io.jangada.node.internal.boot.Ruling;
 import io.jangada.raft.ServerId;
 
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,0 @@
-/** Tests of the retry policy in virtual time. */
-@NullMarked
-package io.jangada.client.retry;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,24 @@
+package io.jangada.node.internal.disk;
+
+import java.io.IOException;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
+
+/** Keeps a member's files from other users, where the file system can. */
+public final class FilePermissions {
+    private FilePermissions() {}
+
+    public static FileAttribute<?>[] ownerOnly(Path existing, String permissions)
+            throws IOException {
+        FileStore store = Files.getFileStore(existing);
+        if (!store.supportsFileAttributeView("posix")) {
+            return new FileAttribute<?>[0];
+        }
+        return new FileAttribute<?>[] {
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions))
+        };
+    }
+}

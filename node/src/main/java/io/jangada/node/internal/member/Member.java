@@ -1,0 +1,793 @@
+package io.jangada.node.internal.member;
+
+import io.jangada.node.ChangeOutcome;
+import io.jangada.node.CloseSessionOutcome;
+import io.jangada.node.ClusterVersion;
+import io.jangada.node.Config;
+import io.jangada.node.DurableStateMachine;
+import io.jangada.node.FollowerStatus;
+import io.jangada.node.ImageOutcome;
+import io.jangada.node.Node;
+import io.jangada.node.NodeListener;
+import io.jangada.node.NodeMetrics;
+import io.jangada.node.OpenSessionOutcome;
+import io.jangada.node.Outcome;
+import io.jangada.node.QueryOutcome;
+import io.jangada.node.ReadMode;
+import io.jangada.node.ReadOutcome;
+import io.jangada.node.Readiness;
+import io.jangada.node.Reason;
+import io.jangada.node.SaveSnapshotOutcome;
+import io.jangada.node.SessionOutcome;
+import io.jangada.node.StateMachine;
+import io.jangada.node.Stats;
+import io.jangada.node.Stop;
+import io.jangada.node.TransferOutcome;
+import io.jangada.node.Transport;
+import io.jangada.node.VersionSupport;
+import io.jangada.node.internal.apply.Applier;
+import io.jangada.node.internal.apply.DurableMachineAdapter;
+import io.jangada.node.internal.apply.IndexWaiters;
+import io.jangada.node.internal.apply.NodeState;
+import io.jangada.node.internal.apply.QueryRunner;
+import io.jangada.node.internal.apply.SnapshotGuard;
+import io.jangada.node.internal.boot.BootGuard;
+import io.jangada.node.internal.budget.HostBudget;
+import io.jangada.node.internal.budget.MemberBudget;
+import io.jangada.node.internal.context.MemberContext;
+import io.jangada.node.internal.driver.CatchUpWorker;
+import io.jangada.node.internal.driver.CommitHint;
+import io.jangada.node.internal.driver.Driver;
+import io.jangada.node.internal.driver.JournalEvents;
+import io.jangada.node.internal.driver.LatencyReporter;
+import io.jangada.node.internal.driver.ReadinessRules;
+import io.jangada.node.internal.driver.StartupGate;
+import io.jangada.node.internal.observe.Fill;
+import io.jangada.node.internal.observe.Observer;
+import io.jangada.node.internal.observe.SessionObserver;
+import io.jangada.node.internal.progress.FollowerTracker;
+import io.jangada.node.internal.queue.DriverInbox;
+import io.jangada.node.internal.queue.DriverLog;
+import io.jangada.node.internal.queue.MessageSender;
+import io.jangada.node.internal.queue.PendingProposal;
+import io.jangada.node.internal.queue.PendingProposals;
+import io.jangada.node.internal.queue.PendingReads;
+import io.jangada.node.internal.queue.ProposalCompletion;
+import io.jangada.node.internal.queue.SnapshotImport;
+import io.jangada.node.internal.runtime.Chance;
+import io.jangada.node.internal.runtime.Clock;
+import io.jangada.node.internal.runtime.Part;
+import io.jangada.node.internal.session.ByteQueue;
+import io.jangada.node.internal.snapshot.SnapshotExporter;
+import io.jangada.node.internal.snapshot.SnapshotWorker;
+import io.jangada.node.internal.storage.Journal;
+import io.jangada.node.internal.storage.Lane;
+import io.jangada.node.internal.storage.Opening;
+import io.jangada.node.internal.timing.PhaseListeners;
+import io.jangada.node.internal.wire.Fragment;
+import io.jangada.node.internal.wire.ProposalId;
+import io.jangada.node.session.RequestId;
+import io.jangada.node.session.SessionId;
+import io.jangada.node.session.SessionStats;
+import io.jangada.node.storage.MachinePosition;
+import io.jangada.node.storage.ScrubPolicy;
+import io.jangada.raft.Bytes;
+import io.jangada.raft.Members;
+import io.jangada.raft.ServerId;
+import io.jangada.raft.Standing;
+import io.jangada.raft.Status;
+import io.jangada.raft.internal.PeerStatus;
+import io.jangada.raft.internal.Probes;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * One Raft member without threads: a set of passive {@link Part}s that do nothing until their
+ * {@code turn()} is called. {@link Node} runs each part on its own thread, and the simulator runs
+ * them one at a time on virtual time. Most applications should use {@link Node}.
+ *
+ * <p>The request methods are thread-safe. Each part must be run by one thread at a time.
+ *
+ * @param <R> the result type of the state machine
+ */
+public final class Member<R> {
+    /**
+     * Callbacks that wake the thread of a {@link Part} after work was queued for it. Any thread may
+     * call them, and they must not block.
+     */
+    public record Wakes(Runnable driver, Runnable apply, Runnable snapshot, Consumer<Lane> disk) {
+        /** No callbacks, for a caller that polls all parts. */
+        public static final Wakes NONE = new Wakes(() -> {}, () -> {}, () -> {}, ignored -> {});
+    }
+
+    /** Hooks that observe a member without affecting it: coverage counters and a step observer. */
+    public record Instruments(Probes probes, Observer observer) {
+        /** No instrumentation. */
+        public static final Instruments NONE = new Instruments(Probes.NONE, Observer.NONE);
+    }
+
+    /** A larger command is split if the cluster version allows it, even if it fits an entry. */
+    private static final int UNSPLIT_BYTES_MAX = 4 << 20;
+
+    /** At the default rate limit, this is enough to write and verify about 18 GiB. */
+    private static final Duration SAVE_SNAPSHOT_TIMEOUT = Duration.ofMinutes(10);
+
+    /** A longer timeout is shortened to this, so that its deadline cannot overflow. */
+    private static final Duration TIMEOUT_MAX = Duration.ofDays(365);
+
+    /** How long a member applies commands, or runs queries, before it yields a shared thread. */
+    private static final long SHARED_TURN_NANOS = 5_000_000;
+
+    // Node adds the parts that need real threads to these two.
+    public final MemberContext<R> context;
+    public final Driver<R> driver;
+
+    private final Config config;
+    private final Clock clock;
+    private final Wakes wakes;
+    private final Journal journal;
+    private final DriverInbox inbox;
+    private final PendingProposals<R> proposals;
+    private final PendingReads reads;
+    private final Applier<R> applier;
+    private final QueryRunner queries;
+    private final IndexWaiters indexWaiters;
+    private final NodeMetrics metrics;
+    private final SnapshotWorker snapshotWorker;
+    private final StartupGate startupGate;
+    private final ReadinessRules readiness;
+    private final CatchUpWorker catchUp;
+    private final SessionProposer<R> sessions;
+
+    /**
+     * Assembles a member. Its applier wakes the driver only if the driver waits, so {@link #status}
+     * may show an applied index that is one tick old. It does not start {@code transport}; the
+     * caller does that with {@link #receiver}.
+     *
+     * @param hostBudget what the member shares with the others of its host, or null if it is alone
+     */
+    public Member(
+            Config config,
+            Opening.Recovered storage,
+            BootGuard guard,
+            StateMachine<R> machine,
+            Transport transport,
+            Clock clock,
+            Chance chance,
+            Stop stop,
+            Wakes wakes,
+            Instruments instruments,
+            VersionSupport versions,
+            @Nullable HostBudget hostBudget) {
+        NodeState state = new NodeState(versions, config.snapshots());
+        MemberBudget budget = new MemberBudget(hostBudget);
+        long turnNanos =
+                budget.isShared() ? Math.min(config.tick(), SHARED_TURN_NANOS) : config.tick();
+        this.config = config;
+        this.clock = clock;
+        this.wakes = wakes;
+        this.journal = storage.journal();
+        this.inbox =
+                new DriverInbox(
+                        config.framesMax(),
+                        config.frameBytesMax(),
+                        config.core().electionTimeoutMin() / 1_000_000,
+                        wakes.driver(),
+                        budget.unwritten);
+        inbox.publishGuard(guard);
+        inbox.publishVersions(versions, state::clusterVersion);
+        this.proposals =
+                new PendingProposals<>(
+                        config.proposalsMax(), config.proposalBytesMax(), budget.proposals);
+        this.reads = new PendingReads(config.readsMax());
+        long boot = chance.bits();
+        SnapshotGuard snapshotGuard = new SnapshotGuard(inbox, wakes.snapshot());
+        this.applier =
+                new Applier<>(
+                        adapt(machine, journal, state),
+                        proposals,
+                        reads,
+                        config.self(),
+                        boot,
+                        inbox,
+                        snapshotGuard,
+                        state,
+                        clock,
+                        turnNanos,
+                        wakes.apply());
+        this.queries = new QueryRunner(applier, config.readsMax(), clock, turnNanos);
+        this.indexWaiters = new IndexWaiters(applier, config.readsMax());
+        LatencyReporter latencies = new LatencyReporter(clock);
+        journal.start(new JournalEvents(inbox, latencies, wakes.disk(), budget), clock::now);
+        SnapshotExporter exporter =
+                machine instanceof DurableStateMachine
+                        ? new SnapshotExporter(
+                                journal.disk(),
+                                journal.snapshots().chunkBytes(),
+                                config.snapshots().bytesPerSecond(),
+                                budget.newSnapshotShare(),
+                                inbox,
+                                wakes.snapshot())
+                        : null;
+        this.snapshotWorker =
+                new SnapshotWorker(
+                        journal.snapshots(),
+                        snapshotGuard,
+                        config.snapshots(),
+                        clock,
+                        inbox,
+                        wakes.snapshot(),
+                        exporter,
+                        budget);
+        if (machine instanceof DurableStateMachine<R> durable
+                && applier.stored().index() == 0
+                && durable.canImport(ClusterVersion.LATEST)) {
+            SnapshotImport shared = new SnapshotImport(wakes.apply(), wakes.snapshot());
+            applier.allowImport(shared, durable);
+            snapshotWorker.allowImport(shared);
+        }
+        this.context =
+                new MemberContext<>(
+                        config,
+                        boot,
+                        clock,
+                        journal,
+                        transport,
+                        new MessageSender(transport, journal, inbox, config),
+                        inbox,
+                        proposals,
+                        reads,
+                        applier,
+                        snapshotWorker,
+                        stop,
+                        budget,
+                        new DriverLog());
+        this.driver =
+                new Driver<>(
+                        context,
+                        storage,
+                        chance,
+                        instruments,
+                        latencies,
+                        List.of(queries.queue(), indexWaiters.queue(), applier.backups().queue()));
+        this.metrics = new MemberMetrics(driver, context, queries);
+        this.startupGate = new StartupGate(driver.versions().settled());
+        this.readiness =
+                new ReadinessRules(driver, startupGate, guard, this::stats, context.inbox());
+        this.catchUp =
+                new CatchUpWorker(
+                        driver,
+                        startupGate,
+                        new CommitHint(journal.disk(), storage.identity()),
+                        () -> read(ReadMode.READ_INDEX),
+                        budget.idle.hintPauseNanos());
+        this.sessions = new SessionProposer<>(this, applier.entries().sessions().hasCodec());
+        budget.open();
+        journal.setScrubPolicy(ScrubPolicy.DEFAULT);
+    }
+
+    private static <R> StateMachine<R> adapt(
+            StateMachine<R> machine, Journal journal, NodeState state) {
+        requireFits(machine, journal);
+        MachinePosition stored = journal.machinePosition();
+        return machine instanceof DurableStateMachine<R> durable && stored != null
+                ? new DurableMachineAdapter<>(
+                        durable,
+                        new DurableStateMachine.Position(stored.index(), stored.term()),
+                        state)
+                : machine;
+    }
+
+    /** Checks that the storage was opened for this kind of state machine. */
+    static void requireFits(StateMachine<?> machine, Journal journal) {
+        String name = machine.getClass().getName();
+        MachinePosition stored = journal.machinePosition();
+        if (machine instanceof DurableStateMachine) {
+            if (stored == null) {
+                throw new IllegalArgumentException(
+                        name
+                                + " is a DurableStateMachine, so pass its open method to"
+                                + " Recovery.open");
+            }
+        } else if (journal.recoveredFromCheckpoint() || (stored != null && stored.index() > 0)) {
+            throw new IllegalArgumentException(
+                    "the data directory belongs to a DurableStateMachine, but "
+                            + name
+                            + " is none");
+        }
+    }
+
+    /** See {@link Node#propose(Bytes)}. */
+    public CompletableFuture<Outcome<R>> propose(Bytes command) {
+        CompletableFuture<Outcome<R>> outcome = new CompletableFuture<>();
+        ProposalCompletion<R> completion = reply -> outcome.complete(reply.toOutcome());
+        submit(
+                List.of(
+                        new PendingProposal<>(
+                                command,
+                                command.size(),
+                                false,
+                                PhaseListeners.take(),
+                                completion)));
+        return outcome;
+    }
+
+    /** See {@link Node#openSession}. */
+    public CompletableFuture<OpenSessionOutcome> openSession(Duration idleTimeout) {
+        return sessions.open(idleTimeout);
+    }
+
+    /** See {@link Node#propose(RequestId, Bytes)}. */
+    public CompletableFuture<SessionOutcome<R>> propose(RequestId id, Bytes command) {
+        return propose(id, command, command);
+    }
+
+    /** See {@link Node#propose(RequestId, Bytes, Bytes)}. */
+    public CompletableFuture<SessionOutcome<R>> propose(
+            RequestId id, Bytes command, Bytes identity) {
+        return sessions.propose(id, command, identity);
+    }
+
+    /** See {@link Node#closeSession}. */
+    public CompletableFuture<CloseSessionOutcome> closeSession(SessionId id) {
+        return sessions.close(id);
+    }
+
+    /** See {@link Node#sessionStats}. */
+    public SessionStats sessionStats() {
+        return applier.entries().sessions().stats();
+    }
+
+    /** Sets the observer of session requests, in place of any earlier one. */
+    public void observeSessions(SessionObserver observer) {
+        applier.entries().sessions().observe(observer);
+    }
+
+    /**
+     * Returns the session table in an unspecified format, for comparison: members that have applied
+     * the same index return equal bytes. Call it on the apply thread, as in {@link
+     * StateMachine#applied}, or between two turns of the {@link #applier}.
+     */
+    public Bytes encodeSessions() {
+        return ByteQueue.join(applier.state().sessions().encode());
+    }
+
+    /** Queues the proposals, or fails them at once. All proposals enter the member here. */
+    void submit(List<PendingProposal<R>> batch) {
+        long deadline = clock.now() + config.requestTimeout();
+        Reason refused = rejectionReason();
+        List<PendingProposal<R>> admitted = new ArrayList<>(batch.size());
+        for (PendingProposal<R> pending : batch) {
+            if (pending.inSession && !sessions.tryAdmit(pending)) {
+                continue;
+            }
+            pending.deadline = deadline;
+            pending.fragmented =
+                    pending.command.size() > Math.min(UNSPLIT_BYTES_MAX, entryCommandBytesMax())
+                            && clusterVersion() >= Fragment.CLUSTER_VERSION;
+            if (isTooLarge(pending)) {
+                pending.fail(Reason.TOO_LARGE);
+            } else if (refused != null) {
+                pending.fail(refused);
+            } else {
+                admitted.add(pending);
+            }
+        }
+        if (proposals.offerAll(admitted)) {
+            wakes.driver().run();
+        }
+    }
+
+    /** The largest command that fits into one log entry. */
+    private int entryCommandBytesMax() {
+        return journal.payloadBytesMax() - ProposalId.BYTES;
+    }
+
+    private boolean isTooLarge(PendingProposal<R> pending) {
+        return pending.applicationBytes > config.commandBytesMax()
+                || (!pending.fragmented && pending.command.size() > entryCommandBytesMax());
+    }
+
+    /** Why this member takes no proposal now, or null if it takes them. */
+    private @Nullable Reason rejectionReason() {
+        if (isDiskFull()) {
+            return Reason.NO_SPACE;
+        }
+        if (driver.isBehind()) {
+            return Reason.BEHIND;
+        }
+        return isApplierBehind() || context.budget().isHostOverloaded() ? Reason.BUSY : null;
+    }
+
+    private boolean isApplierBehind() {
+        return driver.commits().commitIndex() - applier.lastApplied() > config.applyLagMax();
+    }
+
+    /** See {@link Node#isBusy}. */
+    public boolean isBusy() {
+        return isApplierBehind() || context.budget().isHostOverloaded() || proposals.isBusy();
+    }
+
+    /** See {@link Node#read(ReadMode)}. */
+    public CompletableFuture<ReadOutcome> read(ReadMode mode) {
+        return startRead(mode, PendingReads.Kind.APPLIED);
+    }
+
+    /** See {@link Node#readDirect}. */
+    public CompletableFuture<ReadOutcome> readDirect(ReadMode mode) {
+        return startRead(mode, PendingReads.Kind.DIRECT);
+    }
+
+    private CompletableFuture<ReadOutcome> startRead(ReadMode mode, PendingReads.Kind kind) {
+        if (driver.isBehind()) {
+            return CompletableFuture.completedFuture(new ReadOutcome.Refused(Reason.BEHIND));
+        }
+        CompletableFuture<ReadOutcome> read = startupGate.track(reads.offer(mode, kind));
+        wakes.driver().run();
+        return read;
+    }
+
+    /** See {@link Node#read(ReadMode, Supplier)}. */
+    public <T extends @Nullable Object> CompletableFuture<QueryOutcome<T>> read(
+            ReadMode mode, Supplier<T> query) {
+        Objects.requireNonNull(query, "query");
+        long deadline = clock.now() + config.requestTimeout();
+        // The apply thread completes the read, and then finds the query within the same turn.
+        return read(mode)
+                .thenCompose(outcome ->
+                        outcome instanceof ReadOutcome.Refused refused
+                                ? CompletableFuture.<QueryOutcome<T>>completedFuture(
+                                        new QueryOutcome.Refused<>(refused.why()))
+                                : queries.submit(query, deadline));
+    }
+
+    /** See {@link Node#query}. */
+    public <T extends @Nullable Object> CompletableFuture<QueryOutcome<T>> query(
+            Supplier<T> query) {
+        Objects.requireNonNull(query, "query");
+        return queries.submit(query, clock.now() + config.requestTimeout());
+    }
+
+    /** See {@link Node#awaitApplied(long)}. */
+    public CompletableFuture<ReadOutcome> awaitApplied(long index) {
+        return awaitApplied(index, Duration.ofNanos(config.requestTimeout()));
+    }
+
+    /** See {@link Node#awaitApplied(long, Duration)}. */
+    public CompletableFuture<ReadOutcome> awaitApplied(long index, Duration timeout) {
+        if (index < 0) {
+            throw new IllegalArgumentException("index must not be negative, was " + index);
+        }
+        long deadline = deadlineAfter(timeout);
+        return isStopped()
+                ? CompletableFuture.completedFuture(new ReadOutcome.Refused(Reason.STOPPED))
+                : indexWaiters.await(index, deadline);
+    }
+
+    /** See {@link Node#saveSnapshot()}. */
+    public CompletableFuture<SaveSnapshotOutcome> saveSnapshot() {
+        return saveSnapshot(SAVE_SNAPSHOT_TIMEOUT);
+    }
+
+    /** See {@link Node#saveSnapshot(Duration)}. */
+    public CompletableFuture<SaveSnapshotOutcome> saveSnapshot(Duration timeout) {
+        return driver.snapshotSaver()
+                .requests()
+                .submit(applier.lastApplied(), deadlineAfter(timeout));
+    }
+
+    private long deadlineAfter(Duration timeout) {
+        return clock.now() + toNanos(timeout);
+    }
+
+    static long toNanos(Duration timeout) {
+        if (!timeout.isPositive()) {
+            throw new IllegalArgumentException("timeout must be positive, was " + timeout);
+        }
+        return (timeout.compareTo(TIMEOUT_MAX) < 0 ? timeout : TIMEOUT_MAX).toNanos();
+    }
+
+    /** See {@link Node#followers}. */
+    public List<FollowerStatus> followers() {
+        if (isStopped()) {
+            return List.of();
+        }
+        FollowerTracker.View view = driver.published().followers().view();
+        return view.peers().stream().map(peer -> describe(peer, view)).toList();
+    }
+
+    private static FollowerStatus describe(
+            FollowerTracker.Follower follower, FollowerTracker.View view) {
+        PeerStatus peer = follower.log();
+        return new FollowerStatus(
+                peer.peer(),
+                peer.matchIndex(),
+                view.lastLogIndex() - peer.matchIndex(),
+                peer.heard(),
+                view.members().isVoter(peer.peer()),
+                follower.appliedIndex(),
+                view.commitIndex());
+    }
+
+    /** See {@link Node#addListener}. */
+    public void addListener(NodeListener listener) {
+        driver.published().listeners().add(listener);
+    }
+
+    /** See {@link Node#removeListener}. */
+    public void removeListener(NodeListener listener) {
+        driver.published().listeners().remove(listener);
+    }
+
+    /** See {@link Node#hasCaughtUp}. */
+    public boolean hasCaughtUp() {
+        return startupGate.isOpen() && !driver.isRefused();
+    }
+
+    /** See {@link Node#readiness}. It relies on the part {@link #catchUpWorker}. */
+    public Readiness readiness() {
+        return readiness.current();
+    }
+
+    /** See {@link Node#loadLocalState}. It relies on the part {@link #catchUpWorker}. */
+    public Readiness loadLocalState() {
+        Readiness now = readiness();
+        if (now.cause() == Readiness.Cause.STOPPED || now.cause() == Readiness.Cause.REPAIRING) {
+            return now;
+        }
+        return startupGate.isOpen() ? Readiness.READY : driver.published().localState().load();
+    }
+
+    /** See {@link Node#confirmLeadership}. */
+    public CompletableFuture<Boolean> confirmLeadership() {
+        Status before = status();
+        if (before.role() != Standing.LEADER) {
+            return CompletableFuture.completedFuture(false);
+        }
+        CompletableFuture<ReadOutcome> round = reads.offerWithoutApply();
+        wakes.driver().run();
+        return round.thenApply(outcome ->
+                outcome instanceof ReadOutcome.Ready
+                        && status().role() == Standing.LEADER
+                        && status().currentTerm() == before.currentTerm());
+    }
+
+    /** See {@link Node#snapshot}. */
+    public CompletableFuture<ImageOutcome> snapshot() {
+        return snapshot(SAVE_SNAPSHOT_TIMEOUT);
+    }
+
+    /** See {@link Node#snapshot(Duration)}. */
+    CompletableFuture<ImageOutcome> snapshot(Duration captureTimeout) {
+        return applier.backups()
+                .submit(clock.now() + config.requestTimeout(), toNanos(captureTimeout));
+    }
+
+    /** See {@link Node#changeMembers}. */
+    public CompletableFuture<ChangeOutcome> changeMembers(Members expected, Members next) {
+        CompletableFuture<ChangeOutcome> done = new CompletableFuture<>();
+        inbox.report(new DriverInbox.ChangeRequested(expected, next, done));
+        if (driver.isStopped()) {
+            done.complete(new ChangeOutcome.Unknown(Reason.STOPPED));
+        }
+        return done;
+    }
+
+    /** See {@link Node#members}. */
+    public Members members() {
+        return driver.published().members();
+    }
+
+    /** See {@link Node#clusterVersion}. */
+    public int clusterVersion() {
+        return applier.state().clusterVersion();
+    }
+
+    /** See {@link Node#memberVersions}. */
+    public SortedMap<ServerId, VersionSupport> memberVersions() {
+        return driver.versions().advertisedBy(members());
+    }
+
+    /** See {@link Node#isRemoved}. */
+    public boolean isRemoved(ServerId id) {
+        return inbox.isRemoved(id) && !members().all().contains(id);
+    }
+
+    /** See {@link Node#transferLeadership}. */
+    public CompletableFuture<TransferOutcome> transferLeadership(@Nullable ServerId to) {
+        CompletableFuture<TransferOutcome> done = new CompletableFuture<>();
+        inbox.report(new DriverInbox.TransferRequested(to, done));
+        if (driver.isStopped()) {
+            // The event may have been queued after the driver failed all pending requests.
+            done.complete(new TransferOutcome.Failed(Reason.STOPPED));
+        }
+        return done;
+    }
+
+    /** Reports that a part has failed; the driver then stops the whole member. */
+    void fail(String what, Throwable cause) {
+        inbox.report(new DriverInbox.FatalError(what, cause));
+    }
+
+    /** Returns the receiver to pass to {@link Transport#start}. */
+    public Transport.Receiver receiver() {
+        return inbox;
+    }
+
+    /**
+     * Returns the part that runs the Raft protocol. Run it every {@link Config#tick}, or when its
+     * {@link Part#patience} says so.
+     */
+    public Part driver() {
+        return driver;
+    }
+
+    /** Returns the part that does one kind of the write-ahead log's I/O. */
+    public Part disk(Lane lane) {
+        return new Part() {
+            @Override
+            public boolean turn() {
+                return journal.turn(lane);
+            }
+
+            @Override
+            public long patience(long usual) {
+                return journal.patience(lane, usual);
+            }
+        };
+    }
+
+    /** Returns the part that applies committed entries. It makes all calls to the state machine. */
+    public Part applier() {
+        return new Part() {
+            @Override
+            public boolean turn() {
+                driver.monitor().apply().onTurnStarted();
+                boolean worked = applier.turn();
+                indexWaiters.completeApplied();
+                worked |= queries.runQueued();
+                driver.onApplierTurnEnded();
+                return worked;
+            }
+
+            @Override
+            public long patience(long usual) {
+                return applier.patience(usual);
+            }
+        };
+    }
+
+    /**
+     * Returns the part that writes, sends, downloads and reads snapshots. Run it when it is woken,
+     * and when its {@link Part#patience} says so.
+     */
+    public Part snapshotWorker() {
+        return snapshotWorker;
+    }
+
+    /**
+     * Returns the part that makes the first read after a start, and then notes the commit index on
+     * disk. Run it when its {@link Part#patience} says so, and after the driver has called {@code
+     * wake}. A member works without it, but then catches up only with the application's first read.
+     */
+    public Part catchUpWorker(Runnable wake) {
+        catchUp.setWake(wake);
+        return catchUp;
+    }
+
+    /** Returns the part that writes the flight recorder's buffered records to its file. */
+    public Part flightRecorder() {
+        return driver.recorder();
+    }
+
+    /** See {@link Node#status}. */
+    public Status status() {
+        return driver.published().status();
+    }
+
+    /** Like {@link #status}, with the applier's own index. */
+    public Status currentStatus() {
+        Status status = driver.published().status();
+        long applied = Math.min(applier.lastApplied(), status.commitIndex());
+        return applied <= status.lastApplied()
+                ? status
+                : new Status(
+                        status.self(),
+                        status.role(),
+                        status.currentTerm(),
+                        status.leader(),
+                        status.firstLogIndex(),
+                        status.snapshotIndex(),
+                        status.lastLogIndex(),
+                        status.durableIndex(),
+                        status.commitIndex(),
+                        applied);
+    }
+
+    /**
+     * Returns whether the member has stopped permanently, after a fatal error or after {@link
+     * #close}.
+     */
+    public boolean isStopped() {
+        return driver.isStopped();
+    }
+
+    /** See {@link Node#isDiskFull}. */
+    public boolean isDiskFull() {
+        return context.isDiskFull();
+    }
+
+    /** See {@link Node#setScrubPolicy}. */
+    public void setScrubPolicy(ScrubPolicy policy) {
+        journal.setScrubPolicy(Objects.requireNonNull(policy, "policy"));
+    }
+
+    /** See {@link Node#metrics}. */
+    public NodeMetrics metrics() {
+        return metrics;
+    }
+
+    /** See {@link Node#stats}. */
+    public Stats stats() {
+        return new Stats(
+                proposals.pending(),
+                proposals.failedCount(),
+                driver.leader().changes(),
+                applier.entries().duplicates(),
+                inbox.dropped(),
+                journal.bytes(),
+                snapshotWorker.downloadProgress().bytes(),
+                snapshotWorker.downloadProgress().totalBytes(),
+                driver.commits().restoreCount(),
+                snapshotWorker.corruptSnapshots());
+    }
+
+    /**
+     * Returns the current queue depths. Only a thread that runs all parts may call this, between
+     * two turns.
+     */
+    public Fill queueDepths() {
+        return new Fill(
+                proposals.pending(),
+                proposals.bytes(),
+                reads.pending(),
+                inbox.controlFrames(),
+                inbox.appendFrames(),
+                inbox.appendBytes(),
+                inbox.chunkFrames(),
+                inbox.chunkBytes(),
+                driver.commits().unappliedBytes(),
+                journal.queuedBytes(),
+                journal.recentBytes(),
+                applier.entries().trackedBoots());
+    }
+
+    /**
+     * Fails all pending requests with {@link Reason#STOPPED} and closes the files. Call it after
+     * the last turn of every part.
+     *
+     * @throws UncheckedIOException if the write-ahead log cannot be closed
+     */
+    public void close() {
+        catchUp.writeHint();
+        driver.stopAndFailRequests();
+        snapshotWorker.close();
+        driver.recorder().turn();
+        try {
+            journal.close();
+        } catch (IOException failure) {
+            throw new UncheckedIOException("the write-ahead log could not be closed", failure);
+        }
+    }
+}

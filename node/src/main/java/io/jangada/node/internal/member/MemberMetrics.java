@@ -1,0 +1,125 @@
+package io.jangada.node.internal.member;
+
+import io.jangada.node.LatencyListener;
+import io.jangada.node.NodeMetrics;
+import io.jangada.node.internal.apply.QueryRunner;
+import io.jangada.node.internal.context.MemberContext;
+import io.jangada.node.internal.driver.Driver;
+import io.jangada.node.internal.queue.DriverInbox;
+
+import java.util.Optional;
+
+/** Reads the metrics from the parts of a member. */
+final class MemberMetrics implements NodeMetrics {
+    private final Driver<?> driver;
+    private final MemberContext<?> parts;
+    private final QueryRunner queries;
+    private final DriverInbox inbox;
+
+    MemberMetrics(Driver<?> driver, MemberContext<?> parts, QueryRunner queries) {
+        this.driver = driver;
+        this.parts = parts;
+        this.queries = queries;
+        this.inbox = parts.inbox();
+    }
+
+    @Override
+    public boolean isRunning() {
+        return !driver.isStopped();
+    }
+
+    @Override
+    public long pendingProposalBytes() {
+        return parts.proposals().bytes();
+    }
+
+    @Override
+    public int pendingReads() {
+        return parts.reads().pending();
+    }
+
+    @Override
+    public int pendingQueries() {
+        return queries.queue().size();
+    }
+
+    @Override
+    public int inboxFrames() {
+        return inbox.controlFrames() + inbox.appendFrames() + inbox.chunkFrames();
+    }
+
+    @Override
+    public long walQueuedBytes() {
+        return parts.journal().queuedBytes();
+    }
+
+    @Override
+    public long bufferedBytes() {
+        return parts.journal().recentBytes() + inbox.appendBytes() + inbox.chunkBytes();
+    }
+
+    @Override
+    public long snapshotsWritten() {
+        return driver.snapshotSaver().completedWrites();
+    }
+
+    @Override
+    public long snapshotFailures() {
+        return parts.snapshotWorker().guard().failures();
+    }
+
+    @Override
+    public Optional<Throwable> lastSnapshotFailure() {
+        return Optional.ofNullable(parts.snapshotWorker().guard().lastFailure());
+    }
+
+    @Override
+    public long snapshotBytes() {
+        return parts.snapshotWorker().newestBytes();
+    }
+
+    @Override
+    public int damagedEntries() {
+        return driver.repairs().damagedCount();
+    }
+
+    @Override
+    public long damagedEntriesFound() {
+        return driver.repairs().foundCount();
+    }
+
+    @Override
+    public long entriesRepaired() {
+        return driver.repairs().repairedCount();
+    }
+
+    @Override
+    public boolean awaitsRepairSnapshot() {
+        return driver.repairs().awaitsSnapshot();
+    }
+
+    @Override
+    public boolean isRepairSnapshotPromised() {
+        return driver.repairs().isSnapshotPromised();
+    }
+
+    @Override
+    public long scrubbedBytes() {
+        return parts.journal().scrubbedBytes();
+    }
+
+    @Override
+    public long scrubPasses() {
+        return parts.journal().scrubPasses();
+    }
+
+    @Override
+    public void addLatencyListener(LatencyListener listener) {
+        driver.published().latencies().add(listener);
+    }
+
+    @Override
+    public void removeLatencyListener(LatencyListener listener) {
+        driver.published().latencies().remove(listener);
+    }
+}

@@ -1,0 +1,116 @@
+package io.jangada.node.internal.member;
+
+import io.jangada.node.CloseSessionOutcome;
+import io.jangada.node.OpenSessionOutcome;
+import io.jangada.node.ReadMode;
+import io.jangada.node.ReadOutcome;
+import io.jangada.node.Reason;
+import io.jangada.node.SessionOutcome;
+import io.jangada.node.internal.codec.PeerCodecs;
+import io.jangada.node.internal.queue.PendingProposal;
+import io.jangada.node.internal.session.ProposalReply;
+import io.jangada.node.internal.timing.PhaseListeners;
+import io.jangada.node.internal.wire.SessionCommand;
+import io.jangada.node.session.RequestId;
+import io.jangada.node.session.SessionError;
+import io.jangada.node.session.SessionId;
+import io.jangada.raft.Bytes;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+
+/** Turns the session methods of a {@link Member} into proposals. Thread-safe. */
+record SessionProposer<R>(Member<R> member, boolean hasCodec) {
+
+    CompletableFuture<OpenSessionOutcome> open(Duration idleTimeout) {
+        return submit(SessionCommand.Open.of(idleTimeout), 0)
+                .thenApply(reply ->
+                        switch (reply) {
+                            case ProposalReply.Opened<R>(var id) ->
+                                    new OpenSessionOutcome.Opened(id);
+                            case ProposalReply.Answered<R>(SessionOutcome.Rejected<R>(var error)) ->
+                                    new OpenSessionOutcome.Rejected(error);
+                            default -> new OpenSessionOutcome.Failed(failureOf(reply));
+                        });
+    }
+
+    CompletableFuture<SessionOutcome<R>> propose(RequestId id, Bytes command, Bytes identity) {
+        return submit(SessionCommand.Request.of(id, command, identity), command.size())
+                .thenApply(SessionProposer::outcomeOf);
+    }
+
+    CompletableFuture<CloseSessionOutcome> close(SessionId id) {
+        return submit(new SessionCommand.Close(Objects.requireNonNull(id, "id")), 0)
+                .thenApply(reply ->
+                        switch (reply) {
+                            case ProposalReply.Closed<R>() -> new CloseSessionOutcome.Closed();
+                            case ProposalReply.Answered<R>(SessionOutcome.Rejected<R>(var error)) ->
+                                    new CloseSessionOutcome.Rejected(error);
+                            default -> new CloseSessionOutcome.Failed(failureOf(reply));
+                        });
+    }
+
+    private static <R> SessionOutcome<R> outcomeOf(ProposalReply<R> reply) {
+        return ((ProposalReply.Answered<R>) reply).outcome();
+    }
+
+    private static <R> Reason failureOf(ProposalReply<R> reply) {
+        return ((SessionOutcome.Failed<R>) outcomeOf(reply)).reason();
+    }
+
+    private CompletableFuture<ProposalReply<R>> submit(SessionCommand command, int commandBytes) {
+        CompletableFuture<ProposalReply<R>> reply = new CompletableFuture<>();
+        member.submit(
+                List.of(
+                        new PendingProposal<R>(
+                                command.encode(),
+                                commandBytes,
+                                true,
+                                PhaseListeners.take(),
+                                reply::complete)));
+        return reply;
+    }
+
+    /**
+     * Returns whether a session command may be proposed now. Otherwise this class answers it, or
+     * submits it again later.
+     *
+     * <p>A member that has just started is at the initial cluster version until it has applied its
+     * log, so only a linearizable read can show that the cluster is too old for sessions.
+     */
+    boolean tryAdmit(PendingProposal<R> pending) {
+        if (hasCodec && !isVersionRaised()) {
+            var unused = member.read(ReadMode.READ_INDEX).thenAccept(read -> resume(pending, read));
+            return false;
+        }
+        if (!hasCodec || wouldStopPeer()) {
+            pending.answer(ProposalReply.rejected(SessionError.UNSUPPORTED));
+            return false;
+        }
+        return true;
+    }
+
+    private void resume(PendingProposal<R> pending, ReadOutcome read) {
+        if (read instanceof ReadOutcome.Refused(var why)) {
+            pending.fail(why == Reason.TIMED_OUT ? Reason.NO_LEADER : why);
+        } else if (isVersionRaised()) {
+            member.submit(List.of(pending));
+        } else {
+            pending.answer(ProposalReply.rejected(SessionError.UNSUPPORTED));
+        }
+    }
+
+    private boolean isVersionRaised() {
+        return member.clusterVersion() >= SessionCommand.CLUSTER_VERSION;
+    }
+
+    /** While sessions exist, a peer without a result codec stops whatever this member proposes. */
+    private boolean wouldStopPeer() {
+        PeerCodecs codecs = member.context.inbox().codecs();
+        return codecs != null
+                && member.sessionStats().sessions() == 0
+                && codecs.isResultCodecMissing();
+    }
+}

@@ -1,0 +1,17 @@
+package io.jangada.node.internal.storage;
+
+import io.jangada.raft.internal.HardState;
+
+/** A journal listener that ignores everything except a failure, which fails the test. */
+public final class QuietListener implements Journal.Listener {
+    @Override
+    public void persisted(long write) {}
+
+    @Override
+    public void saved(HardState hardState) {}
+
+    @Override
+    public void failed(String what, Throwable cause) {
+        throw new AssertionError(what, cause);
+    }
+}

@@ -1,0 +1,11 @@
+/**
+ * Records the requests and responses of clients, and checks that they are linearizable (I16, I17).
+ * Start at {@link io.jangada.sim.internal.history.ClientHistory}. {@link
+ * io.jangada.sim.internal.history.RevisionOrderChecker} is a fast check by revision, and {@link
+ * io.jangada.sim.internal.history.Wgl} is a full search. Both are pure and single-threaded, with no
+ * clock and no randomness.
+ */
+@NullMarked
+package io.jangada.sim.internal.history;
+
+import org.jspecify.annotations.NullMarked;

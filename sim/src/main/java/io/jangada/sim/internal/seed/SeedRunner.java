@@ -1,0 +1,49 @@
+package io.jangada.sim.internal.seed;
+
+import io.jangada.sim.check.Violation;
+import io.jangada.sim.seed.Family;
+import io.jangada.sim.world.World;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the simulation of each seed. The mutation tests call it by reflection in another class
+ * loader, so one entry point takes only JDK types.
+ *
+ * <p>Internal to Jangada: not part of the simulator's API for embedders.
+ */
+public final class SeedRunner {
+    /** The default length of the fault phase, in nanoseconds. */
+    public static final long FAULT_PHASE_NANOS = 60_000_000_000L;
+
+    private SeedRunner() {}
+
+    /** Runs one seed of a family with the key-value workload. */
+    public static World.Run run(Family family, long seed) {
+        RunPlan plan = SeedSelection.of(family).plans(seed).getFirst();
+        return plan.world(SceneGenerator.scene(family, seed, FAULT_PHASE_NANOS)).run();
+    }
+
+    /**
+     * Runs {@code seeds} seeds, starting at {@code firstSeed}, until one fails. Returns null if
+     * none does, and otherwise the violation in the form {@code I8 seed 17: sentence}.
+     *
+     * @param selection see {@link SeedSelection#parse}
+     */
+    public static @Nullable String run(String selection, long firstSeed, int seeds) {
+        SeedSelection chosen = SeedSelection.parse(selection);
+        for (long seed = firstSeed; seed < firstSeed + seeds; seed++) {
+            for (RunPlan plan : chosen.plans(seed)) {
+                Violation violation =
+                        plan.world(SceneGenerator.scene(chosen.family(), seed, FAULT_PHASE_NANOS))
+                                .run()
+                                .violation();
+                if (violation != null) {
+                    return "%s seed %d: %s"
+                            .formatted(violation.invariant(), seed, violation.sentence());
+                }
+            }
+        }
+        return null;
+    }
+}

@@ -1,0 +1,84 @@
+package io.jangada.sim.internal.world;
+
+import io.jangada.node.SnapshotPolicy;
+import io.jangada.node.storage.Limits;
+import io.jangada.raft.Settings;
+
+/**
+ * The configuration of a simulated cluster. All times are nanoseconds of virtual time.
+ *
+ * @param members the number of machines
+ * @param voters how many of them form the initial cluster; the others start without a configuration
+ * @param core the Raft settings
+ * @param limits the settings of the write-ahead log
+ * @param applyLagMax the most committed but unapplied entries before proposals are rejected
+ * @param proposalsMax the most proposals that can wait at a member; a power of two
+ * @param troubled the length of the fault phase, after which all faults stop
+ * @param narrow whether all queue limits are as low as possible
+ * @param snapshots when snapshots are taken
+ * @param pace the latencies of threads, disks and links
+ */
+public record Setup(
+        int members,
+        int voters,
+        Settings core,
+        Limits limits,
+        long applyLagMax,
+        int proposalsMax,
+        long troubled,
+        boolean narrow,
+        SnapshotPolicy snapshots,
+        Pace pace) {
+
+    /** Returns whether there are spare machines for membership changes. */
+    public boolean changes() {
+        return voters < members;
+    }
+
+    /** Returns a copy with {@code count} machines, and at most that many initial voters. */
+    public Setup withMembers(int count) {
+        return with(count, troubled, pace);
+    }
+
+    /** Returns a copy whose fault phase lasts {@code nanos} nanoseconds. */
+    public Setup lasting(long nanos) {
+        return with(members, nanos, pace);
+    }
+
+    /** Returns a copy with these latencies. */
+    public Setup withPace(Pace other) {
+        return with(members, troubled, other);
+    }
+
+    private Setup with(int count, long nanos, Pace other) {
+        return new Setup(
+                count,
+                Math.min(count, voters),
+                core,
+                limits,
+                applyLagMax,
+                proposalsMax,
+                nanos,
+                narrow,
+                snapshots,
+                other);
+    }
+
+    /**
+     * The latency ranges of a cluster, in nanoseconds. Each event draws its latency log-uniformly
+     * between a minimum, which must be positive, and the corresponding maximum.
+     *
+     * @param threadMin the minimum delay until a woken thread runs
+     * @param diskMin the minimum latency of one write with its fsync, or of one read
+     * @param netMin the minimum latency of one message between members
+     * @param ordered whether the messages of one connection keep their order, as with TCP
+     */
+    public record Pace(
+            long threadMin,
+            long threadMax,
+            long diskMin,
+            long diskMax,
+            long netMin,
+            long netMax,
+            boolean ordered) {}
+}

@@ -1,0 +1,9 @@
+/**
+ * Configures a run: {@link ConfiguredWorld} is one run, {@link Setup} its cluster, and {@link
+ * Trouble} its faults. The hosts, the network and virtual time are in {@code
+ * io.jangada.sim.internal.cluster}.
+ */
+@NullMarked
+package io.jangada.sim.internal.world;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.jangada.sim.disk;
-
-import org.jspecify.annotations.NullMarked;

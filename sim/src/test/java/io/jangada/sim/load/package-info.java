@@ -1,4 +1,0 @@
-@NullMarked
-package io.jangada.sim.load;
-
-import org.jspecify.annotations.NullMarked;

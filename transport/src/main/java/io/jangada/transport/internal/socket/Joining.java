@@ -1,0 +1,36 @@
+package io.jangada.transport.internal.socket;
+
+import io.jangada.raft.Members;
+import io.jangada.transport.Address;
+import io.jangada.transport.Addresses;
+import io.jangada.transport.PeerTls;
+import io.jangada.transport.TransportSettings;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.time.Duration;
+
+/**
+ * The information needed to join a cluster. A server that was added, but does not know its id yet,
+ * fetches it from an existing member.
+ *
+ * @param initialCluster the cluster's initial membership as text; see {@link TransportSettings}
+ * @param members the latest configuration that the responding member knows to be committed
+ * @param addresses the peer URLs of those members
+ */
+public record Joining(long clusterId, String initialCluster, Members members, Addresses addresses) {
+    /**
+     * Fetches the information from the member at {@code address}, blocking until it responds.
+     *
+     * @param tls the TLS configuration; required if the address uses TLS
+     * @throws IOException if the member is unreachable, declines, does not respond within {@code
+     *     timeout}, or sends a malformed response
+     * @throws IllegalStateException if the application's gRPC libraries are too old or do not fit
+     *     together
+     */
+    public static Joining fetch(Address address, @Nullable PeerTls tls, Duration timeout)
+            throws IOException {
+        return SeedCalls.fetchMembers(address, tls, timeout, ShadedPeerSockets::new);
+    }
+}
