@@ -45,7 +45,8 @@ class DatabaseTest {
             assertThat(apply(put("1"))).isInstanceOf(Result.PutResult.class);
         }
         assertThat(apply(new Compact(3001))).isInstanceOf(Result.CompactResult.class);
-        assertThat(database.maintain()).as("more to remove after one step").isTrue();
+        database.applied(3001);
+assertThat(database.maintain()).as("more to remove after one step").isTrue();
         while (database.maintain()) {}
         assertThat(database.store().collectGarbage(0)).as("more to remove").isFalse();
     }
@@ -107,6 +108,7 @@ class DatabaseTest {
             }
             apply(DeleteRange.of(Span.ALL));
             apply(new Compact(database.store().revision()));
+database.applied(1);
         }
         int left = 0;
         while (database.store().collectGarbage(1)) {
@@ -128,6 +130,7 @@ class DatabaseTest {
             assertThat(apply(Put.of(Key.of("a"), Value.copyOf(ByteBuffer.wrap(large)))))
                     .isInstanceOf(Result.PutResult.class);
             apply(new Compact(database.store().revision()));
+database.applied(1);
         }
         int left = 0;
         while (database.store().collectGarbage(1)) {

@@ -122,14 +122,14 @@ class EventOrderTest {
         write(database, "b", "a");
 
         assertThat(clusterVersionOfSnapshot(database)).isEqualTo(1);
-        assertThat(watch(database)).containsExactly("b", "a");
+assertThat(watch(database)).containsExactly("a", "b");
     }
 
     @Test
-    void membersThatDisagreedAgreeOnceVersionIsRaised() {
+    void restoredMemberAgreesBeforeAndAfterTheVersionIsRaised() {
         write(database, "b", "a");
         Database restored = restore(database.snapshot());
-        assertThat(watch(restored)).isNotEqualTo(watch(database));
+        assertThat(watch(restored)).isEqualTo(watch(database));
 
         for (Database member : List.of(database, restored)) {
             member.clusterVersionRaised(2);

@@ -8,7 +8,7 @@ import io.jangada.kubernetes.EntryDecision.Resume;
 import io.jangada.kubernetes.EntryDecision.Wait;
 import io.jangada.kubernetes.PodVolume.Data;
 import io.jangada.raft.ServerId;
-import io.jangada.transport.internal.socket.Joining;
+import io.jangada.transport.internal.codec.Joining;
 
 import org.jspecify.annotations.Nullable;
 

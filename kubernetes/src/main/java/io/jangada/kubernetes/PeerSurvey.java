@@ -1,7 +1,7 @@
 package io.jangada.kubernetes;
 
 import io.jangada.embedded.internal.host.SeedClient;
-import io.jangada.transport.internal.socket.Joining;
+import io.jangada.transport.internal.codec.Joining;
 
 import java.util.List;
 import java.util.Map;

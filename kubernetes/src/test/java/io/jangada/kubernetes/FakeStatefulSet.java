@@ -4,7 +4,7 @@ import io.jangada.raft.Malformed;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.transport.Addresses;
-import io.jangada.transport.internal.socket.Joining;
+import io.jangada.transport.internal.codec.Joining;
 
 import org.jspecify.annotations.Nullable;
 

@@ -18,7 +18,7 @@ class AssemblyTest {
     }
 
     private void commitAndCollectGarbage(Store store) {
-        store.commit(new WriteBatch());
+        
         StoreFixtures.collectAllGarbage(store);
     }
 

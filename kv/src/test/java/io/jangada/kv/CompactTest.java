@@ -1,5 +1,6 @@
 package io.jangada.kv;
 
+import io.jangada.kv.engine.WriteBatch;
 import static io.jangada.kv.StoreFixtures.apply;
 import static io.jangada.kv.StoreFixtures.collectAllGarbage;
 import static io.jangada.kv.StoreFixtures.delete;
@@ -108,6 +109,7 @@ class CompactTest {
         puts(store, "a", "1", "2", "3", "4", "5");
         puts(store, "b", "1", "2", "3", "4", "5");
         apply(store, new Compact(11));
+store.commit(new WriteBatch());
         int calls = 1;
         while (store.collectGarbage(1)) {
             calls++;

@@ -97,7 +97,6 @@ final class EngineTwinTest {
             }
             closeHeld();
             commit();
-            twin.commit(new WriteBatch());
             collectAllGarbage(twin);
             collectAllGarbage(disk);
             for (int i = 0; i < 10; i++) {

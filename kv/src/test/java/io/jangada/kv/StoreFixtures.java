@@ -1,5 +1,6 @@
 package io.jangada.kv;
 
+import io.jangada.kv.engine.WriteBatch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.kv.Compare.Relation;
@@ -89,7 +90,9 @@ public final class StoreFixtures {
         return pairs(read(store, range).kvs());
     }
 
-    static void collectAllGarbage(Store store) {
+    /** Commits first, because a store collects only what a committed compaction has discarded. */
+static void collectAllGarbage(Store store) {
+store.commit(new WriteBatch());
         while (store.collectGarbage(16)) {}
     }
 

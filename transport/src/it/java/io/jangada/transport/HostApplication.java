@@ -1,5 +1,6 @@
 package io.jangada.transport;
 
+import io.jangada.transport.internal.socket.SeedCalls;
 import io.jangada.node.Config;
 import io.jangada.node.Node;
 import io.jangada.node.Outcome;
@@ -13,7 +14,7 @@ import io.jangada.tls.Names;
 import io.jangada.tls.Tls;
 import io.jangada.tls.Trust;
 import io.jangada.transport.internal.connection.PeerTransport;
-import io.jangada.transport.internal.socket.Joining;
+import io.jangada.transport.internal.codec.Joining;
 import io.jangada.transport.internal.socket.ShadedPeerSockets;
 import io.jangada.transport.internal.socket.TransportHost;
 
@@ -162,11 +163,11 @@ final class HostApplication {
     }
 
     private void useOtherPeerCalls() throws Exception {
-        Joining joining = await(() -> Joining.fetch(address(TWO), tls, TIMEOUT));
+        Joining joining = await(() -> SeedCalls.fetchMembers(address(TWO), tls, TIMEOUT, ShadedPeerSockets::new));
         System.out.println("voters: " + joining.members().voters().size());
 
         try {
-            System.out.println(Joining.fetch(address(THREE), tls, TIMEOUT));
+            System.out.println(SeedCalls.fetchMembers(address(THREE), tls, TIMEOUT, ShadedPeerSockets::new));
         } catch (IOException unknownHost) {
             System.out.println(unknownHost.getMessage());
         }

@@ -17,7 +17,6 @@ import java.util.function.LongFunction;
 
 /** Tests sending to a peer that never reads one of its connections. */
 class BlockedConnectionTest {
-    private static final Set<ConnectionType> NONE = EnumSet.noneOf(ConnectionType.class);
 
     private TransportSettings settingsA = TestTransport.settings(1, 1, 2, 1);
     private TransportSettings settingsB = settingsA;
@@ -46,7 +45,7 @@ class BlockedConnectionTest {
     @Test
     void blockedAppendsAreDroppedAndDoNotDelayHeartbeats()
             throws IOException, InterruptedException {
-        try (FakePeer b = new FakePeer(settingsB, EnumSet.of(ConnectionType.APPEND), NONE);
+        try (FakePeer b = new FakePeer(settingsB, EnumSet.of(ConnectionType.APPEND));
                 TestTransport a = new TestTransport(settingsA).start()) {
             a.awaitConnected();
             fillQueue(a, index -> TestTransport.append(index, 100_000));
@@ -84,7 +83,7 @@ class BlockedConnectionTest {
     @Test
     void blockedChunksAreDroppedAndDoNotDelayOtherFrames()
             throws IOException, InterruptedException {
-        try (FakePeer b = new FakePeer(settingsB, EnumSet.of(ConnectionType.SNAPSHOT), NONE);
+        try (FakePeer b = new FakePeer(settingsB, EnumSet.of(ConnectionType.SNAPSHOT));
                 TestTransport a = new TestTransport(settingsA).start()) {
             a.awaitConnected();
             b.nextStream(ConnectionType.SNAPSHOT);

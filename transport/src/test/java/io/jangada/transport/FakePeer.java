@@ -33,16 +33,15 @@ final class FakePeer implements AutoCloseable {
     final Map<ConnectionType, BlockingQueue<Frame>> received = new ConcurrentHashMap<>();
     final Map<ConnectionType, BlockingQueue<InboundStream>> streams = new ConcurrentHashMap<>();
     private final Set<ConnectionType> unread;
-    private volatile Set<ConnectionType> unknown;
     private final ServerId from;
     private final TestTransport member;
     private final TransportSockets sockets = new ShadedPeerSockets();
     private final SocketHandle server;
 
-    FakePeer(TransportSettings settings, Set<ConnectionType> unread, Set<ConnectionType> unknown)
+    FakePeer(TransportSettings settings, Set<ConnectionType> unread)
             throws IOException {
         this.unread = unread;
-        this.unknown = unknown;
+        
         from = settings.peers().firstKey();
         for (ConnectionType type : ConnectionType.values()) {
             received.put(type, new LinkedBlockingQueue<>());
@@ -61,10 +60,9 @@ final class FakePeer implements AutoCloseable {
 
     private StreamListener handleVerdict(InboundStream call, HelloExchange.Verdict verdict) {
         return switch (verdict) {
-            case HelloExchange.Accepted(var header) when !unknown.contains(header.type()) ->
-                    accept(call, header.type());
             case HelloExchange.Accepted(var header) ->
-                    refuse(call, "lane " + header.type().code() + " is unknown");
+                    accept(call, header.type());
+            
             case HelloExchange.Refused refused -> refuse(call, refused.refusal().description());
             case HelloExchange.Provisional provisional -> refuse(call, provisional + " is unknown");
         };
@@ -110,11 +108,6 @@ final class FakePeer implements AutoCloseable {
     /** Waits for the next stream of this connection type. */
     InboundStream nextStream(ConnectionType type) throws InterruptedException {
         return TestTransport.required(of(streams, type).poll(20, TimeUnit.SECONDS));
-    }
-
-    /** Accepts every connection type from now on. */
-    void acceptAll() {
-        unknown = EnumSet.noneOf(ConnectionType.class);
     }
 
     @Override

@@ -62,7 +62,7 @@ class SnapshotConnectionTest {
 
     @Test
     void brokenSnapshotConnectionIsNotReportedAsLoss() throws IOException, InterruptedException {
-        try (FakePeer b = new FakePeer(settingsB, NONE, NONE);
+        try (FakePeer b = new FakePeer(settingsB, NONE);
                 TestTransport a = new TestTransport(settingsA).start()) {
             a.awaitConnected();
             b.nextStream(ConnectionType.SNAPSHOT)
@@ -73,25 +73,6 @@ class SnapshotConnectionTest {
             Await.until(() -> a.send(2, chunkRequest(1)));
             assertThat(b.next(ConnectionType.SNAPSHOT)).isEqualTo(chunkRequest(1));
             assertThat(a.traffic().activeOut()).isEqualTo(2);
-        }
-    }
-
-    @Test
-    void sendsChunksOnAppendConnectionWhilePeerRefusesSnapshotConnection()
-            throws IOException, InterruptedException {
-        try (FakePeer b = new FakePeer(settingsB, NONE, EnumSet.of(ConnectionType.SNAPSHOT));
-                TestTransport a = new TestTransport(settingsA).start()) {
-            a.awaitConnected();
-            Await.until(() -> a.send(2, TestTransport.chunk(0, 100)));
-            assertThat(b.next(ConnectionType.APPEND)).isEqualTo(TestTransport.chunk(0, 100));
-            assertThat(a.lost).isEmpty();
-            b.acceptAll();
-            b.nextStream(ConnectionType.SNAPSHOT);
-            Await.until(() -> {
-                a.send(2, TestTransport.chunk(0, 100));
-                return !TestTransport.required(b.received.get(ConnectionType.SNAPSHOT)).isEmpty();
-            });
-            assertThat(a.lost).isEmpty();
         }
     }
 }

@@ -1,5 +1,7 @@
 package io.jangada.transport;
 
+import io.jangada.transport.internal.socket.ShadedPeerSockets;
+import io.jangada.transport.internal.socket.SeedCalls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,7 +12,7 @@ import io.jangada.testing.FreePorts;
 import io.jangada.transport.internal.codec.ConnectionType;
 import io.jangada.transport.internal.connection.Traffic;
 import io.jangada.transport.internal.handshake.PeerDirectory;
-import io.jangada.transport.internal.socket.Joining;
+import io.jangada.transport.internal.codec.Joining;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -268,13 +270,12 @@ class TransportMembershipTest {
     @Test
     void joinRequestToIpv6AddressFailsWithIoException() throws IOException {
         assertThatThrownBy(() ->
-                        Joining.fetch(
+                        SeedCalls.fetchMembers(
                                 Address.plain(
                                         new java.net.InetSocketAddress(
                                                 java.net.InetAddress.ofLiteral("::1"), ports[1])),
                                 null,
-                                Duration.ofSeconds(5)))
-                .isInstanceOf(IOException.class);
+                                Duration.ofSeconds(5), ShadedPeerSockets::new)).isInstanceOf(IOException.class);
     }
 
     @Test
@@ -406,14 +407,14 @@ class TransportMembershipTest {
         TestTransport a = create(1);
         Duration timeout = Duration.ofSeconds(10);
         a.start();
-        assertThatThrownBy(() -> Joining.fetch(TestTransport.loopback(ports[1]), null, timeout))
+        assertThatThrownBy(() -> SeedCalls.fetchMembers(TestTransport.loopback(ports[1]), null, timeout, ShadedPeerSockets::new))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("does not know a configuration yet");
         a.transport.members(Members.NONE, 3, Members.NONE);
-        assertThatThrownBy(() -> Joining.fetch(TestTransport.loopback(ports[1]), null, timeout))
+        assertThatThrownBy(() -> SeedCalls.fetchMembers(TestTransport.loopback(ports[1]), null, timeout, ShadedPeerSockets::new))
                 .hasMessageContaining("does not know a configuration yet");
         a.transport.members(members(1, 2), 5, members(1, 2, 3));
-        Joining joinInfo = Joining.fetch(TestTransport.loopback(ports[1]), null, timeout);
+        Joining joinInfo = SeedCalls.fetchMembers(TestTransport.loopback(ports[1]), null, timeout, ShadedPeerSockets::new);
         assertThat(joinInfo.clusterId()).isEqualTo(TestTransport.CLUSTER);
         assertThat(joinInfo.initialCluster()).isEqualTo(TestTransport.INITIAL);
         assertThat(joinInfo.members()).isEqualTo(members(1, 2));
@@ -425,8 +426,8 @@ class TransportMembershipTest {
     @Test
     void joinRequestToClosedPortReportsUnavailable() {
         assertThatThrownBy(() ->
-                        Joining.fetch(
-                                TestTransport.loopback(ports[4]), null, Duration.ofSeconds(20)))
+                        SeedCalls.fetchMembers(
+                                TestTransport.loopback(ports[4]), null, Duration.ofSeconds(20), ShadedPeerSockets::new))
                 .isInstanceOf(IOException.class)
                 .hasMessageStartingWith("UNAVAILABLE");
     }

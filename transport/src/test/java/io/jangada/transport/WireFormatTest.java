@@ -28,7 +28,7 @@ import io.jangada.transport.internal.codec.PeerMessages;
 import io.jangada.transport.internal.codec.ProtoReader;
 import io.jangada.transport.internal.handshake.HelloHeader;
 import io.jangada.transport.internal.handshake.RefusalTrailers;
-import io.jangada.transport.internal.socket.Joining;
+import io.jangada.transport.internal.codec.Joining;
 import io.jangada.transport.internal.wire.Answer;
 import io.jangada.transport.internal.wire.BootRuling;
 import io.jangada.transport.internal.wire.Boots;

@@ -270,7 +270,7 @@ public final class DurableCounter implements DurableStateMachine<Long> {
         restoredVersion = clusterVersion;
         return Loader.whole(bytes -> {
             String[] fields = bytes.text().split(" ", -1);
-            if (fields[1].chars().distinct().count() > 1) {
+            if (fields.length > 1 && fields[1].chars().distinct().count() > 1) {
                 throw new IllegalArgumentException("chunks of different snapshots were mixed");
             }
             counter.sum = Long.parseLong(fields[0]);

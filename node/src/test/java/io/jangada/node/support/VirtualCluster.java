@@ -133,7 +133,7 @@ public final class VirtualCluster {
 
         private BootGuard openGuard(Opening.Recovered storage) {
             try {
-                return BootGuard.open(disk, storage.identity(), random::nextLong, () -> now);
+                return BootGuard.open(disk, storage.identity(), bootIds::nextLong, () -> now);
             } catch (IOException failure) {
                 throw new UncheckedIOException(failure);
             }
@@ -306,6 +306,7 @@ public final class VirtualCluster {
     }
 
     private final Random random;
+private final Random bootIds = new Random(1);
     private final Members members;
     private final PriorityQueue<Delivery> network =
             new PriorityQueue<>(

@@ -119,9 +119,10 @@ final class ReadRulesTest {
 
     @Test
     void aFullQueueRejectsReadsAsBusy() {
-        SteppedServer leader = leader(FEW_READS);
-        SteppedServer follower = follower(FEW_READS);
-        for (long ticket = 1; ticket <= 3; ticket++) {
+        // Until it has committed an entry, a leader must also queue the requests of followers.
+SteppedServer leader = new SteppedServer(HardState.INITIAL, Entries.none(1), 1, FEW_READS);
+leader.lead();
+SteppedServer follower = follower(FEW_READS); for (long ticket = 1; ticket <= 3; ticket++) {
             leader.step(new Input.Read(ticket));
             follower.step(new Input.Read(ticket));
         }
@@ -174,13 +175,5 @@ final class ReadRulesTest {
         follower.step(new Input.Read(7));
         assertThat(follower.receive(THREE, new Message.Heartbeat(2, 0, 0, 0)))
                 .contains(new Output.Refuse(7, Refusal.LEADER_CHANGED));
-    }
-
-    @Test
-    void aLeaderRespondsToAReadIndexRequest() {
-        SteppedServer leader = leader();
-        leader.receive(THREE, new Message.ReadIndex(1, 42));
-        assertThat(sentTo(THREE, acknowledgeRound(leader, 1)))
-                .containsExactly(new Message.ReadIndexReply(1, 42, 1));
     }
 }

@@ -4,7 +4,7 @@ import io.jangada.embedded.internal.host.SeedClient;
 import io.jangada.kubernetes.PeerSurvey;
 import io.jangada.kubernetes.StatefulSetConfig;
 import io.jangada.transport.Address;
-import io.jangada.transport.internal.socket.Joining;
+import io.jangada.transport.internal.codec.Joining;
 
 import java.time.Duration;
 import java.util.List;

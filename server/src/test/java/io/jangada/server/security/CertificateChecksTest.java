@@ -15,7 +15,7 @@ import io.jangada.tls.Trust;
 import io.jangada.tls.internal.Authority;
 import io.jangada.transport.Address;
 import io.jangada.transport.PeerTls;
-import io.jangada.transport.internal.socket.Joining;
+import io.jangada.transport.internal.codec.Joining;
 import io.jangada.transport.internal.socket.SeedCalls;
 import io.jangada.transport.internal.socket.ShadedPeerSockets;
 import io.jangada.transport.internal.socket.TransportSockets;

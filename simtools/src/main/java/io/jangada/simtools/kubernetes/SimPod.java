@@ -15,7 +15,7 @@ import io.jangada.kubernetes.StatefulSetConfig;
 import io.jangada.node.internal.storage.Opening;
 import io.jangada.raft.ServerId;
 import io.jangada.sim.internal.disk.SimDisk;
-import io.jangada.transport.internal.socket.Joining;
+import io.jangada.transport.internal.codec.Joining;
 
 import org.jspecify.annotations.Nullable;
 

@@ -33,7 +33,7 @@ import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.cluster.Handshakes;
 import io.jangada.simtools.backup.BackupLoad;
 import io.jangada.transport.Addresses;
-import io.jangada.transport.internal.socket.Joining;
+import io.jangada.transport.internal.codec.Joining;
 
 import org.jspecify.annotations.Nullable;
 

@@ -75,7 +75,7 @@ final class KnownMutantsTest {
                                 "diff",
                                 "--no-color",
                                 "--no-ext-diff",
-                                "--no-renames",
+                                "--find-renames", "-l0",
                                 "--no-prefix",
                                 "--unified=20",
                                 commit,

@@ -3,7 +3,7 @@ package io.jangada.embedded.internal.host;
 import io.jangada.raft.ServerId;
 import io.jangada.transport.Address;
 import io.jangada.transport.PeerTls;
-import io.jangada.transport.internal.socket.Joining;
+import io.jangada.transport.internal.codec.Joining;
 import io.jangada.transport.internal.socket.SeedCalls;
 
 import org.jspecify.annotations.Nullable;

@@ -21,7 +21,7 @@ import io.jangada.raft.Malformed;
 import io.jangada.raft.ServerId;
 import io.jangada.transport.Address;
 import io.jangada.transport.TransportLimits;
-import io.jangada.transport.internal.socket.Joining;
+import io.jangada.transport.internal.codec.Joining;
 
 import org.jspecify.annotations.Nullable;
 

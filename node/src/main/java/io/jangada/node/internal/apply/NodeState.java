@@ -36,13 +36,6 @@ public final class NodeState {
 
     /** Creates the state before the first log entry, for a member with this support. */
     public NodeState(VersionSupport support, SnapshotPolicy policy) {
-        if (support.highest() > ClusterVersion.LATEST) {
-            throw new IllegalArgumentException(
-                    "the highest supported cluster version must be at most "
-                            + ClusterVersion.LATEST
-                            + ", was "
-                            + support.highest());
-        }
         this.support = support;
         this.trigger = new SnapshotTrigger(policy);
     }

@@ -281,8 +281,8 @@ public final class NodeRuntime<R> extends Node<R> {
             Stop stop,
             VersionSupport versions)
             throws IOException {
-        Members members = config.members();
-        PartScheduler scheduler = System::nanoTime;
+        requireImplemented(versions);
+Members members = config.members(); PartScheduler scheduler = System::nanoTime;
         Chance chance = scheduler.newChance();
         Identity identity =
                 Identity.expected(1, config.self(), chance.bits(), members.voters().toString());
@@ -331,8 +331,8 @@ public final class NodeRuntime<R> extends Node<R> {
             Stop stop,
             Function<ServerId, String> names,
             VersionSupport versions) {
-        NodeRuntime<R> node =
-                new NodeRuntime<>(
+        requireImplemented(versions);
+NodeRuntime<R> node = new NodeRuntime<>(
                         config, storage, guard, machine, transport, scheduler, stop, names,
                         versions);
         try {
@@ -343,6 +343,13 @@ public final class NodeRuntime<R> extends Node<R> {
         }
         return node;
     }
+
+/** Only the simulator runs members of a release that does not exist yet. */
+private static void requireImplemented(VersionSupport versions) {
+if (versions.highest() > ClusterVersion.LATEST) {
+throw new IllegalArgumentException("the highest supported cluster version must be at most %d, was %d".formatted(ClusterVersion.LATEST, versions.highest()));
+}
+}
 
     /** What a member with this state machine could decode. */
     public static CodecSupport codecSupportOf(StateMachine<?> machine) {

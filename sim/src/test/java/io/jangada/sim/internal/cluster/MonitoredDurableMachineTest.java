@@ -61,7 +61,9 @@ final class MonitoredDurableMachineTest {
     void openedStateCountsAsDurableOnlyIfTheMachineSaysSo(boolean durable) {
         Scene scene = SceneGenerator.scene(Family.CRASH, 1, 20 * SECOND);
         var world = new SimWorld<>(1, scene.setup(), List.of(), new KeyValueLoad(scene.load()));
-        world.hosts().forEach(SimHost::start);
+        world.add(world.handshakes());
+world.handshakes().begin();
+world.hosts().forEach(SimHost::start);
         world.runUntil(20 * world.electionTimeout());
         assertThat(world.oracle().committed()).isPositive();
         var position = new Position(1, world.oracle().committedTerm(1));

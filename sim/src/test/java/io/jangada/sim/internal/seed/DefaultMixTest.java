@@ -57,23 +57,10 @@ final class DefaultMixTest {
                         SessionCase.TABLES_COMPARED.label());
     }
 
-    @Test
-    void legacyProfileHasNone() {
-        assertThat(run("calm profile=legacy").counts())
-                .doesNotContainKeys(
-                        EARLY,
-                        SHORTCUT,
-                        "boot accepted",
-                        DurableCase.STARTED_FROM_STORED_STATE.label(),
-                        SessionCase.TABLES_COMPARED.label());
-    }
-
-    @Test
-    void oldReleaseKeepsStoresOnTheHeap() {
-        assertThat(run("calm variant=old-release").counts())
-                .containsKey(SHORTCUT)
-                .doesNotContainKey(DurableCase.STARTED_FROM_STORED_STATE.label());
-    }
+@Test
+void oldReleaseKeepsTheClusterVersionFromRising() {
+assertThat(run("calm variant=old-release").counts()).containsKey(SHORTCUT).doesNotContainKey(SessionCase.TABLES_COMPARED.label());
+}
 
     @Test
     void defaultSeedsDrawEveryVariantThatIsNotScripted() {
@@ -87,9 +74,8 @@ final class DefaultMixTest {
     }
 
     @Test
-    void refusesVariantOfAnotherProfileOrWorkload() {
-        assertThatThrownBy(() -> SeedSelection.parse("mix profile=legacy variant=log-damage"))
-                .hasMessageStartingWith("--variant requires");
+    void refusesVariantOfAnotherWorkload() {
+        
         assertThatThrownBy(() -> SeedSelection.parse("mix repair variant=old-release"))
                 .hasMessageStartingWith("--variant requires");
         assertThatThrownBy(() -> SeedSelection.parse("mix variant=flood"))

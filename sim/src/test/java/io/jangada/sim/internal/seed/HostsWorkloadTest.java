@@ -50,10 +50,4 @@ final class HostsWorkloadTest {
         assertThat(mix.plansInSeries(15)).isEqualTo(mix.plans(15));
         assertThat(SeedSelection.parse("mix database").plansInSeries(14)).hasSize(1);
     }
-
-    @Test
-    void refusesTheLegacyProfile() {
-        assertThatThrownBy(() -> SeedSelection.parse("mix hosts profile=legacy"))
-                .hasMessage("the workload hosts requires the profile shipped");
-    }
 }

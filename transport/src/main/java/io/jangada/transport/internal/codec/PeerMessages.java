@@ -5,7 +5,6 @@ import io.jangada.raft.Malformed;
 import io.jangada.raft.Members;
 import io.jangada.raft.internal.Codec;
 import io.jangada.transport.Addresses;
-import io.jangada.transport.internal.socket.Joining;
 
 import java.util.List;
 

@@ -6,7 +6,7 @@ import io.jangada.node.Transport.Receiver;
 import io.jangada.node.internal.handshake.Handshake;
 import io.jangada.node.internal.handshake.HandshakeErrors;
 import io.jangada.node.internal.handshake.HelloRefusal;
-import io.jangada.node.internal.log.LogText;
+import io.jangada.node.internal.advice.LogText;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Malformed;
 import io.jangada.raft.ServerId;

@@ -1,7 +1,7 @@
 package io.jangada.transport.internal.mux;
 
 import io.grpc.Status;
-import io.jangada.node.internal.log.LogText;
+import io.jangada.node.internal.advice.LogText;
 import io.jangada.raft.Bytes;
 import io.jangada.transport.Address;
 import io.jangada.transport.internal.codec.ConnectionType;

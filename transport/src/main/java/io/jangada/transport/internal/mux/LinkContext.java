@@ -2,7 +2,7 @@ package io.jangada.transport.internal.mux;
 
 import io.grpc.Metadata;
 import io.grpc.Status;
-import io.jangada.node.internal.log.LogText;
+import io.jangada.node.internal.advice.LogText;
 import io.jangada.raft.ServerId;
 import io.jangada.transport.TransportSettings;
 import io.jangada.transport.internal.codec.ConnectionType;

@@ -1,7 +1,7 @@
 package io.jangada.transport.internal.mux;
 
 import io.grpc.Metadata;
-import io.jangada.node.internal.log.LogText;
+import io.jangada.node.internal.advice.LogText;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Malformed;
 import io.jangada.transport.internal.codec.ConnectionType;

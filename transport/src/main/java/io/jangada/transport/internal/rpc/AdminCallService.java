@@ -6,7 +6,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
-import io.jangada.node.internal.log.LogText;
+import io.jangada.node.internal.advice.LogText;
 import io.jangada.raft.Bytes;
 import io.jangada.transport.internal.codec.BytesMarshaller;
 import io.jangada.transport.internal.socket.GrpcServer;

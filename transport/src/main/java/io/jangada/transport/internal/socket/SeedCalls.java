@@ -1,8 +1,10 @@
 package io.jangada.transport.internal.socket;
 
+import io.jangada.transport.internal.codec.Joining;
+
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.jangada.node.internal.log.LogText;
+import io.jangada.node.internal.advice.LogText;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Malformed;
 import io.jangada.transport.Address;

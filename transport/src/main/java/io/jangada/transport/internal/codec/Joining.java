@@ -1,4 +1,4 @@
-package io.jangada.transport.internal.socket;
+package io.jangada.transport.internal.codec;
 
 import io.jangada.raft.Members;
 import io.jangada.transport.Address;
@@ -20,17 +20,4 @@ import java.time.Duration;
  * @param addresses the peer URLs of those members
  */
 public record Joining(long clusterId, String initialCluster, Members members, Addresses addresses) {
-    /**
-     * Fetches the information from the member at {@code address}, blocking until it responds.
-     *
-     * @param tls the TLS configuration; required if the address uses TLS
-     * @throws IOException if the member is unreachable, declines, does not respond within {@code
-     *     timeout}, or sends a malformed response
-     * @throws IllegalStateException if the application's gRPC libraries are too old or do not fit
-     *     together
-     */
-    public static Joining fetch(Address address, @Nullable PeerTls tls, Duration timeout)
-            throws IOException {
-        return SeedCalls.fetchMembers(address, tls, timeout, ShadedPeerSockets::new);
-    }
 }

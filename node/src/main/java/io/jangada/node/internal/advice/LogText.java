@@ -1,4 +1,4 @@
-package io.jangada.node.internal.log;
+package io.jangada.node.internal.advice;
 
 import java.util.regex.Pattern;
 
