@@ -68,14 +68,6 @@ class CanStopTest extends ClusterTestBase {
                         });
     }
 
-    /** Release 0.6.0 responds to none of the check's requests. */
-    private void makeOlder(long id) {
-        cluster.node(id)
-                .member
-                .transport()
-                .setRequestHandler((_, _, callback) -> callback.accept(null));
-    }
-
     @Test
     void refusesWhileAnotherVoterCannotWriteAndAllowsToStopThatOne() throws IOException {
         startThree();
@@ -111,23 +103,7 @@ class CanStopTest extends ClusterTestBase {
         cluster.add(1, 1);
 
         awaitMissing(1, 2, 3, "cannot complete a linearizable read", "is not ready");
-        makeOlder(3);
-        awaitMissing(1, 2, 3, "has not applied a new entry");
-    }
-
-    @Test
-    void judgesOlderFollowersByTheirLeader() throws IOException {
-        startThree();
-        makeOlder(2);
-        makeOlder(3);
-        awaitAllowed(1, 1);
-
-        hangDisk(3);
-        awaitMissing(1, 2, 3, "has not written a new entry");
-        release();
-
-        lead(2);
-        awaitMissing(1, 3, 2, "move the leadership");
+        
     }
 
     @Test

@@ -214,7 +214,7 @@ final class EngineStoreTest {
         puts(store, "a", LARGE, "2");
         commit();
         apply(store, new Compact(3));
-        collectAllGarbage(store);
+        while (store.collectGarbage(16)) {}
         restart();
 
         assertThat(pairs(store, read("a").at(2))).containsExactly("a=" + LARGE);
@@ -229,7 +229,7 @@ final class EngineStoreTest {
         apply(store, new Compact(4));
         commit();
         puts(store, "a", "uncommitted");
-        collectAllGarbage(store);
+        while (store.collectGarbage(16)) {}
         restart();
 
         assertThat(engine.keys(Table.KEYS)).containsExactly(Records.headKey(Key.of("b")));

@@ -127,16 +127,13 @@ final class LargeBackupIT {
     }
 
     /** The store stays small, but what compaction discards meanwhile exceeds the heap. */
-    @ParameterizedTest
-    @ValueSource(ints = {1, 2})
-    void stalledBackupDoesNotFillTheHeap(int clusterVersion) throws IOException {
+    @Test
+void stalledBackupDoesNotFillTheHeap() throws IOException {
         Path file = folder.resolve("backup.db");
         try (TestProcess member =
-                        start("data", "-Xmx128m", "--max-cluster-version=" + clusterVersion);
+                        start("data", "-Xmx128m");
                 Client client = client()) {
-            Await.until(
-                    "the cluster has its version",
-                    () -> client.versionedStatus(clientUrl).clusterVersion() == clusterVersion);
+            
             for (int i = 0; i < 20; i++) {
                 var _ = client.put(Operation.Put.of(bytes(i, 8), bytes(i, 500_000)));
             }

@@ -51,7 +51,7 @@ final class HelmValuesIT {
                     replicaCount=5                       | replicaCount
                     resources.limits.memory=null         | memory
                     resources.limits.memory=2048m        | memory
-                    maxClusterVersion=0                  | maxClusterVersion
+                    maxClusterVersion=1                  | maxClusterVersion
                     backup.keep=0                        | keep
                     continuousBackup.to=/tmp             | continuousBackup/to
                     continuousBackup.to=/backups         | set continuousBackup.existingClaim

@@ -20,7 +20,7 @@ final class MissingLibraryIT {
     @TempDir private Path folder;
 
     @Test
-    void refusesToStartUnlessItHoldsClusterVersion1() {
+    void refusesToStartAndNamesTheLibrary() {
         String nowhere = folder.resolve("missing").toString();
         List<String> options =
                 List.of("-Djava.library.path=" + nowhere, "-Djava.io.tmpdir=" + nowhere);
@@ -38,10 +38,6 @@ final class MissingLibraryIT {
         TestProcess.ExitResult refused = TestProcess.run(folder, command);
 
         assertThat(refused.status()).as(refused.out()).isEqualTo(JangadaCommand.NOT_STARTED);
-        assertThat(refused.out()).contains("native library", "--max-cluster-version 1");
-        command.add("--max-cluster-version=1");
-        try (TestProcess member = TestProcess.start(folder.resolve("log"), command)) {
-            member.awaitLine("ready to serve client requests");
-        }
+        assertThat(refused.out()).contains("native library");
     }
 }

@@ -48,7 +48,7 @@ final class DamageMatrixIT {
                 Topology.THREE_WITH_ONE_DOWN,
                 List.of(
                         new Cell(DataFileKind.BOOTSTRAP, FileDamage.FLIPPED_BIT),
-                        new Cell(DataFileKind.DERIVED, FileDamage.BAD_SECTOR),
+                        new Cell(DataFileKind.BOOTSTRAP_COPY, FileDamage.BAD_SECTOR),
                         new Cell(DataFileKind.VOTE, FileDamage.TRUNCATED),
                         new Cell(DataFileKind.TABLE, FileDamage.MISSING)));
     }

@@ -62,7 +62,6 @@ final class DamageScenario implements AutoCloseable {
     private final Path folder;
     private final Path data;
     private final Topology topology;
-    private final boolean inMemory;
     private final List<Integer> peerPorts;
     private final List<String> flags =
             new ArrayList<>(List.of("--snapshot-count=10", "--snapshot-catchup-entries=0"));
@@ -71,18 +70,14 @@ final class DamageScenario implements AutoCloseable {
     private final Random random = new Random(1);
     private InProcessMember victim;
 
-    /**
-     * @param inMemory whether to stay at cluster version 1, where snapshots hold the store
-     */
-    DamageScenario(Path folder, Topology topology, boolean inMemory) {
+    
+    DamageScenario(Path folder, Topology topology) {
         this.folder = folder;
         this.data = folder.resolve("m0");
         this.topology = topology;
-        this.inMemory = inMemory;
+        
         this.peerPorts = FreePorts.free(topology == Topology.ONE ? 1 : 3);
-        if (inMemory) {
-            flags.add("--max-cluster-version=1");
-        }
+        
         victim = start(0);
         IntStream.range(1, peerPorts.size()).forEach(index -> peers.add(start(index)));
         Await.until(
@@ -104,7 +99,7 @@ final class DamageScenario implements AutoCloseable {
                     return Stream.of(data.resolve("member").toFile().list())
                             .noneMatch(name ->
                                     name.matches("segment-0*1")
-                                            || (!inMemory && name.startsWith("snapshot-")));
+                                            );
                 });
     }
 
@@ -356,18 +351,15 @@ final class DamageScenario implements AutoCloseable {
     @SuppressWarnings("SystemOut")
     static void main(String[] arguments) throws IOException {
         DamageScenario scenario = null;
-        boolean inMemory = false;
+        
         for (String cell : List.of(arguments).subList(2, arguments.length)) {
             String[] parts = cell.split(":", 2);
             DataFileKind kind = DataFileKind.valueOf(parts[0]);
-            if (scenario == null || inMemory != (kind == DataFileKind.SNAPSHOT)) {
-                if (scenario != null) {
-                    scenario.close();
-                }
-                inMemory = kind == DataFileKind.SNAPSHOT;
+            if (scenario == null) {
+                
                 scenario =
                         new DamageScenario(
-                                Path.of(arguments[0]), Topology.valueOf(arguments[1]), inMemory);
+                                Path.of(arguments[0]), Topology.valueOf(arguments[1]));
             }
             try {
                 System.out.println(

@@ -16,7 +16,7 @@ enum DataFileKind {
     BOOTSTRAP("`cluster`", "member/cluster"),
     SEGMENT("`segment-…`", "member/segment-\\w+"),
     CHECKPOINT("`checkpoint-…`", "member/checkpoint-[-\\w]+"),
-    SNAPSHOT("`snapshot-…`", "member/snapshot-[-\\w]+"),
+    
     MANIFEST("`manifest-…`", "member/manifest-[-\\w]+"),
     TABLE("`store/…/*.sst`", "member/store/engine-\\d+/\\d+\\.sst"),
     ENGINE_MANIFEST("`store/…/MANIFEST-…`", "member/store/engine-\\d+/MANIFEST-\\d+"),
@@ -25,12 +25,11 @@ enum DataFileKind {
             "the other files of `store/`",
             "member/store/(reserve|engine-\\d+/(DAMAGED|IDENTITY|LOCK|LOG.*|OPTIONS-\\d+|\\d+\\.log))"),
     HINTS("`blackbox`, `commit`, `lock`", "member/(blackbox|commit|lock)"),
-    DERIVED("`../cluster`, `../peers`", "cluster|peers"),
-    INCARNATION("`../incarnation`", "incarnation"),
+    BOOTSTRAP_COPY("`cluster.copy`", "member/cluster\\.copy"),
     ALARM("`alarm`", "member/alarm"),
-    ALARM_MIRROR("`../alarm`", "alarm"),
+    ALARM_MIRROR("`alarm.copy`", "member/alarm\\.copy"),
     REPAIRED("`repaired-…`", "member/repaired-\\w+"),
-    REMOVED("`../removed`", "removed");
+    REMOVED("`removed`", "member/removed");
 
     /** Unfinished files, and what the repair of an earlier cell leaves behind. */
     private static final String LEFTOVER =
@@ -51,7 +50,7 @@ enum DataFileKind {
 
     /** Whether the row stands for several files that hold no state, which are damaged together. */
     boolean isGroup() {
-        return this == ENGINE_OTHER || this == HINTS || this == DERIVED;
+        return this == ENGINE_OTHER || this == HINTS;
     }
 
     /** Whether only a member with peers writes such a file. */

@@ -37,7 +37,6 @@ import java.util.regex.Pattern;
 @Tag("long")
 final class MemoryBudgetIT {
     private static final long MIB = 1 << 20;
-    private static final String HOLD = "--max-cluster-version=1";
     private static final String SMALLEST = "--memory-budget-bytes=" + 256 * MIB;
     private static final String READY = "ready to serve client requests";
 
@@ -126,35 +125,6 @@ final class MemoryBudgetIT {
     }
 
     @Test
-    @Tag("slow")
-    void storeInMemoryKeepsTheLargeHeapUntilItIsOnDisk() throws IOException {
-        limitMemory(1024);
-        TestProcess member =
-                ready(start(0, 1, SMALLEST, HOLD, "--quota-backend-bytes=" + (1L << 33)));
-        assertThat(heapMib(member)).isEqualTo(512);
-        assertThat(member.log())
-                .contains("--quota-backend-bytes is lowered to " + 512 * MIB * 2 / 5);
-        fill(1200, randomValue(100_000)); // twice the heap of the budget
-        member.close();
-
-        member = ready(start(0, 1, SMALLEST));
-        assertThat(heapMib(member)).isEqualTo(512);
-        Await.sparingly(
-                "the heap is given back",
-                () ->
-                        MetricsScraper.read(
-                                        endpoint(0), "jvm_memory_committed_bytes{area=\"heap\"}")
-                                < 200 * MIB);
-        assertThat(MetricsScraper.read(endpoint(0), "etcd_server_quota_backend_bytes"))
-                .isEqualTo(2048 * MIB);
-        member.close();
-
-        member = ready(start(0, 1, SMALLEST));
-        assertThat(heapMib(member)).isEqualTo(64);
-        assertThat(count()).isEqualTo(1200);
-    }
-
-    @Test
     void memberThatHasCommittedNothingRestartsWithTheHeapOfItsBudget() {
         TestProcess member = start(0, 2);
         Await.until("the directory exists", () -> Files.exists(folder.resolve("m0/member/boots")));
@@ -164,69 +134,6 @@ final class MemoryBudgetIT {
         member = ready(start(0, 2));
 
         assertThat(heapMib(member)).isEqualTo(200);
-    }
-
-    @Test
-    void newMemberGetsTheLargeHeapIfAnotherHoldsTheVersion() throws IOException {
-        limitMemory(1024);
-        TestProcess member = start(0, 2);
-        ready(start(1, 2, HOLD));
-        member.awaitLine("because another member keeps the cluster version at 1");
-        Await.until("a second start", () -> heapMib(member) == 512);
-        Await.sparingly("a write succeeds", this::tryWrite);
-    }
-
-    @Test
-    @Tag("slow")
-    void newMemberGetsTheLargeHeapIfItsStoreGrowsBeforeTheVersionRises() throws IOException {
-        limitMemory(1024);
-        start(1, 3, "-Xmx512m");
-        // A stopped member holds the version, and cannot tell the new one so.
-        TestProcess holder = ready(start(2, 3, "-Xmx256m", HOLD));
-        holder.close();
-        processes.remove(holder);
-        TestProcess member = ready(start(0, 3, SMALLEST));
-        assertThat(heapMib(member)).isEqualTo(64);
-        for (int i = 0; i < 80; i++) {
-            Await.sparingly("a write succeeds", this::tryWrite);
-        }
-        assertThat(member.log()).contains("is not on disk yet");
-        assertThat(heapMib(member)).isEqualTo(512);
-    }
-
-    @Test
-    @Tag("slow")
-    void memberThatJoinsAtVersion1GetsTheLargeHeapForItsSnapshot() throws IOException {
-        limitMemory(1024);
-        ready(start(0, 1, HOLD, "--snapshot-bytes=" + 16 * MIB, "--snapshot-catchup-entries=0"));
-        fill(1000, randomValue(100_000));
-        assertThat(client.addMember(List.of(peer(1)), true).member().learner()).isTrue();
-        TestProcess joiner = ready(start(1, 2, SMALLEST, "--initial-cluster-state=existing"));
-        assertThat(heapMib(joiner)).isEqualTo(512);
-    }
-
-    /** The log is still complete, so the member replays its entries of version 1 on the heap. */
-    @Test
-    @Tag("slow")
-    void memberGetsTheLargeHeapToRebuildACorruptStoreFromItsLog() throws IOException {
-        limitMemory(1024);
-        start(1, 2, "-Xmx256m");
-        TestProcess member = ready(start(0, 2, HOLD));
-        fill(300, randomValue(100_000));
-        member.close();
-        member = ready(start(0, 2));
-        Await.sparingly(
-                "the store is on disk",
-                () -> MetricsScraper.read(endpoint(0), "jangada_store_durable_index") > 0);
-        member.signal("TERM");
-        assertThat(member.awaitExit()).isZero();
-        StoreFiles.deleteManifest(folder.resolve("m0"));
-
-        member = ready(start(0, 2, SMALLEST));
-
-        assertThat(member.log()).contains("; moved it to ", "is not on disk yet");
-        assertThat(heapMib(member)).isEqualTo(512);
-        assertThat(count()).isEqualTo(300);
     }
 
     private boolean tryWrite() {

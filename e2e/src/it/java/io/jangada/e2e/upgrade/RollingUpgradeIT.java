@@ -34,17 +34,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Upgrades three members of each real earlier release one at a time, under load. One goes back.
- * Each release costs a build, so all but the last are slow tests.
- */
+/** Upgrades three members of the real previous release one at a time, under load. One goes back. */
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 @Tag("long")
 final class RollingUpgradeIT {
-    private static final String HOLD = "--max-cluster-version=" + ClusterVersion.INITIAL;
-    private static final String REQUEST_LIMIT = "--max-request-bytes=8000000";
-    private static final int PREVIOUS_VALUE_BYTES_MAX = 3_990_000;
-    private static final int LARGE_VALUE_BYTES = 5_000_000;
 
     /** Members take a snapshot after about fifty writes, and keep no log before it. */
     private final EndToEndCluster cluster =
@@ -54,39 +47,9 @@ final class RollingUpgradeIT {
 
     private final Client client = cluster.client().withTimeout(Await.TIMEOUT);
 
-    /**
-     * The cluster version rises and the stores move to disk when the hold is lifted, and 0.4.0 is
-     * then refused.
-     */
-    @Test
-    @Tag("slow")
-    void upgradesFrom040AndGoesBackUntilTheVersionRises() throws Throwable {
-        runUnderLoad(
-                V0_4_0,
-                workload -> {
-                    mixReleases(V0_4_0, workload);
-                    finishWithTheHold(workload);
-                    goBackTo(V0_4_0, workload);
-                    liftTheHold(workload);
-                    refuse040();
-                });
-    }
-
     @Test
     void upgradesFrom070AndGoesBack() throws Throwable {
         upgradeAndGoBack(V0_7_0);
-    }
-
-    @Test
-    @Tag("slow")
-    void upgradesFrom060AndGoesBack() throws Throwable {
-        upgradeAndGoBack(V0_6_0);
-    }
-
-    @Test
-    @Tag("slow")
-    void upgradesFrom050AndGoesBack() throws Throwable {
-        upgradeAndGoBack(V0_5_0);
     }
 
     private void upgradeAndGoBack(PreviousRelease previous) throws Throwable {
@@ -163,11 +126,9 @@ final class RollingUpgradeIT {
         assertThat(metric(0, "jangada_snapshots_restored_total")).isPositive();
         assertThat(status(0).jangadaVersion()).isEqualTo(ReportedVersions.JANGADA);
         assertThat(status(1).jangadaVersion())
-                .isEqualTo(previous == V0_4_0 ? "" : previous.version());
+                .isEqualTo(previous.version());
         moveLeaderTo(1);
-        if (previous != V0_4_0) { // Such a leader reports nothing.
-            awaitStopAllowed(0);
-        }
+        awaitStopAllowed(0);
         workload.sendOtherCommands(0);
         workload.assertSameHashes();
 
@@ -191,22 +152,6 @@ final class RollingUpgradeIT {
                 () -> client.async().canStop(cluster.endpoint(0), id).join().isAllowed());
     }
 
-    /** The old members hold the version, until the last one is replaced by one with the flag. */
-    private void finishWithTheHold(UpgradeWorkload workload) {
-        cluster.member(0)
-                .awaitLine("stays at 1: m2 (" + Long.toHexString(id(2)) + ") runs release 0.4.0");
-        putLargeValue(0, PREVIOUS_VALUE_BYTES_MAX);
-        assertThatThrownBy(() -> putLargeValue(0, LARGE_VALUE_BYTES))
-                .hasMessageContaining("too large");
-        workload.sendOtherCommands(1);
-        workload.assertSameHashes();
-
-        stop(2);
-        startNew(2, HOLD);
-        workload.sendOtherCommands(2);
-        assertClusterVersion(ClusterVersion.INITIAL);
-    }
-
     /** The previous release reads the log, the snapshots and a backup that this build wrote. */
     private void goBackTo(PreviousRelease previous, UpgradeWorkload workload) throws IOException {
         moveLeaderTo(1);
@@ -227,66 +172,11 @@ final class RollingUpgradeIT {
         workload.assertSameHashes();
     }
 
-    private void liftTheHold(UpgradeWorkload workload) {
-        stop(1);
-        startNew(1);
-        workload.sendOtherCommands(1);
-        assertClusterVersion(ClusterVersion.INITIAL);
-        for (int member = 0; member < EndToEndCluster.MEMBERS; member++) {
-            assertThat(
-                            cluster.data(member)
-                                    .resolve("store")
-                                    .toFile()
-                                    .list((_, name) -> name.startsWith("engine-")))
-                    .isNullOrEmpty();
-        }
-
-        stop(2);
-        startNew(2);
-        awaitStoresOnDisk();
-        cluster.member(0).awaitLine("the cluster version rose from 1 to 2");
-        putLargeValue(0, LARGE_VALUE_BYTES);
-        workload.sendOtherCommands(1);
-        workload.assertSameHashes();
-    }
-
-    /** Release 0.4.0 neither runs on a member's data nor joins, and it damages nothing. */
-    private void refuse040() {
-        awaitNewSnapshot(2);
-        stop(2);
-        TestProcess.ExitResult refused =
-                TestProcess.run(
-                        cluster.directory(),
-                        cluster.command(2, cluster.data(2), V0_4_0.command("server")));
-        assertThat(refused.status())
-                .as(refused.out())
-                .isIn(JangadaCommand.NOT_STARTED, JangadaCommand.HALTED);
-        startNew(2);
-        assertClusterVersion(2);
-
-        try (JoiningMember joiner = new JoiningMember("old", cluster.directory())) {
-            long id = joiner.add(client, true).id();
-            joiner.start(V0_4_0.command("server"), cluster.initialCluster());
-            String reason =
-                    "member %x is too old: the cluster is at version 2, but release 0.4.0 supports only cluster version 1"
-                            .formatted(id);
-            joiner.program().awaitLine(reason);
-            cluster.member(cluster.awaitLeader()).awaitLine(reason);
-        }
-    }
-
-    /** Writes a value of this size and deletes it, so that it does not stay in every snapshot. */
-    private void putLargeValue(int member, int bytes) {
-        Client through = client.pinnedTo(cluster.endpoint(member));
-        through.put("large", "x".repeat(bytes));
-        through.delete("large");
-    }
-
     private void awaitStoresOnDisk() {
         for (int member = 0; member < EndToEndCluster.MEMBERS; member++) {
             int i = member;
             Await.sparingly("the version rises on m" + i, () -> status(i).clusterVersion() == 2);
-            // A member that was behind receives a store on disk as a snapshot, and moves none.
+            
             Await.sparingly(
                     "the store of m" + i + " is on disk",
                     () -> metric(i, "jangada_store_on_disk") == 1);
@@ -321,13 +211,7 @@ final class RollingUpgradeIT {
                 () -> metric(member, "jangada_log_first_index") > index + 1);
     }
 
-    private void startNew(int member, String... flags) {
-        List<String> command =
-                new ArrayList<>(cluster.command(member, cluster.data(member), server));
-        command.add(REQUEST_LIMIT);
-        command.addAll(List.of(flags));
-        start(member, command);
-    }
+private void startNew(int member) { start(member, cluster.command(member, cluster.data(member), server)); }
 
     private void startPrevious(PreviousRelease previous, int member) {
         start(member, cluster.command(member, cluster.data(member), previous.command("server")));

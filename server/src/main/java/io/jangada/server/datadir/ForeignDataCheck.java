@@ -191,7 +191,7 @@ public final class ForeignDataCheck {
                                 .formatted(journal, adviceForEmbedder));
             }
         }
-        if (Files.exists(directory.resolve(IDENTITY)) && isBesideClusterFile(directory)) {
+        if (Files.exists(directory.resolve(IDENTITY)) && isMemberFolder(directory)) {
             throw new StartupException(
                     "%s is a subdirectory of a data directory; give the data directory itself, %s"
                             .formatted(directory, parent(directory)));
@@ -204,9 +204,9 @@ public final class ForeignDataCheck {
         }
     }
 
-    private static boolean isBesideClusterFile(Path journal) {
+    private static boolean isMemberFolder(Path journal) {
         return journal.toAbsolutePath().normalize().endsWith(DataDirectory.MEMBER)
-                && Files.isRegularFile(parent(journal).resolve(DataDirectory.CLUSTER));
+                && Stream.of(journal, parent(journal)).anyMatch(folder -> Files.isRegularFile(folder.resolve(DataDirectory.CLUSTER)));
     }
 
     private static Path parent(Path directory) {
@@ -215,7 +215,7 @@ public final class ForeignDataCheck {
 
     /** A server records its initial cluster as {@code name=URL}; the library records member ids. */
     private static boolean isEmbedderJournal(Path journal) {
-        if (!Files.isRegularFile(journal.resolve(IDENTITY)) || isBesideClusterFile(journal)) {
+        if (!Files.isRegularFile(journal.resolve(IDENTITY)) || isMemberFolder(journal)) {
             return false;
         }
         try (Disk disk = ReadOnlyDisk.open(journal, (_, _) -> {})) {

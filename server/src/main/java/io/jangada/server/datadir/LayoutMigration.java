@@ -52,7 +52,13 @@ final class LayoutMigration {
     private final Path member;
     private final Path store;
 
-    LayoutMigration(Path directory) {
+    private final Runnable beforeStep;
+
+LayoutMigration(Path directory) { this(directory, () -> {}); }
+
+/** @param beforeStep runs before each rename and deletion, where a test ends the migration */
+LayoutMigration(Path directory, Runnable beforeStep) {
+this.beforeStep = beforeStep;
         this.directory = directory;
         this.member = directory.resolve(DataDirectory.MEMBER);
         this.store = directory.resolve(ServerDirectory.STORE);
@@ -160,7 +166,7 @@ final class LayoutMigration {
 
     private void moveIn(boolean storeMoves) throws IOException {
         if (hasStoreLink()) {
-            Files.delete(store);
+            delete(store);
         } else if (storeMoves && ServerDirectory.hasInnerStore(directory)) {
             setAside(List.of()); // A copy that followed the link has the store twice.
         } else if (storeMoves) {
@@ -169,8 +175,8 @@ final class LayoutMigration {
         moveText(RemovalMarker.FILE, member.resolve(RemovalMarker.FILE));
         moveText(CorruptAlarmFile.FILE, MirroredText.of(directory, CorruptAlarmFile.FILE).mirror());
         moveText(DataDirectory.CLUSTER, MirroredText.of(directory, DataDirectory.CLUSTER).mirror());
-        Files.deleteIfExists(directory.resolve(RESTORED));
-        Files.deleteIfExists(directory.resolve(INCARNATION));
+        delete(directory.resolve(RESTORED));
+        delete(directory.resolve(INCARNATION));
         // The file of the peers stays until the boot guard is open.
     }
 
@@ -183,13 +189,13 @@ final class LayoutMigration {
             move(source, target);
         } catch (AtomicMoveNotSupportedException _) { // member/ is a disk of its own
             DurableText.write(target, String.valueOf(MirroredText.tryRead(source)));
-            Files.delete(source);
+            delete(source);
         }
     }
 
     private void removeOuterFiles() throws IOException {
         if (hasStoreLink()) {
-            Files.delete(store);
+            delete(store);
         }
         boolean derived = Files.exists(directory.resolve(INCARNATION));
         if (hasOuterStore()
@@ -198,7 +204,7 @@ final class LayoutMigration {
             setAside(OUTER_FILES);
         }
         for (String name : OUTER_FILES) {
-            Files.deleteIfExists(directory.resolve(name));
+            delete(directory.resolve(name));
         }
         DurableText.force(directory);
     }
@@ -232,7 +238,13 @@ final class LayoutMigration {
         return REPLACED + number;
     }
 
-    private static void move(Path from, Path to) throws IOException {
+    private void delete(Path file) throws IOException {
+beforeStep.run();
+Files.deleteIfExists(file);
+}
+
+private void move(Path from, Path to) throws IOException {
+beforeStep.run();
         Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
         DurableText.force(to.toAbsolutePath().resolveSibling(""));
         DurableText.force(from.toAbsolutePath().resolveSibling(""));

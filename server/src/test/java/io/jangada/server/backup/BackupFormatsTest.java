@@ -75,20 +75,18 @@ final class BackupFormatsTest {
                         "--max-cluster-version=" + clusterVersion);
         assertThat(result.err()).isEmpty();
         assertThat(result.exit()).isZero();
-        return TestMember.start(data, "--max-cluster-version=1");
+        return TestMember.start(data, TestMember.HELD_AT_VERSION_1);
     }
 
     @Test
-    void heldClusterSendsWhatThePreviousReleaseRestores() throws Exception {
+    void heldClusterSendsTheFormatOfVersion1() throws Exception {
         Path backup;
-        try (TestMember member = TestMember.start(folder.resolve("a"), "--max-cluster-version=1")) {
+        try (TestMember member = TestMember.start(folder.resolve("a"), TestMember.HELD_AT_VERSION_1)) {
             assertThat(formatOf(member, null)).isEqualTo("jangada 1");
             assertThat(formatOf(member, "etcd")).isEqualTo("etcd");
             backup = save(member.channel(), null);
         }
-        try (TestMember member = restore(backup, 1)) {
-            assertThat(member.replica().clusterVersion()).isOne();
-        }
+        try (TestMember member = restore(backup, 2)) { assertThat(member.replica().clusterVersion()).isEqualTo(2); }
     }
 
     @Test

@@ -197,7 +197,7 @@ final class EtcdMigrationTest {
                                 .formatted(ranges.getLast().size(), last))
                 .contains("History: from revision " + compacted + "; leases: 1; users: 0;");
         // With this flag the version would stay at 1, had the restore not started it at 2.
-        try (TestMember member = TestMember.start(restored(), "--max-cluster-version=1");
+        try (TestMember member = TestMember.start(restored(), TestMember.HELD_AT_VERSION_1);
                 Client client = member.client().build()) {
             assertThat(member.replica().clusterVersion()).isEqualTo(2);
             assertThat(events(client, compacted, last)).isEqualTo(events);

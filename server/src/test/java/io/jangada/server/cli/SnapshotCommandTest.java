@@ -69,7 +69,7 @@ final class SnapshotCommandTest {
     static void save() throws Exception {
         backup = shared.resolve("backup.db");
         try (TestMember member =
-                TestMember.start(shared.resolve("data"), "--max-cluster-version=1")) {
+                TestMember.start(shared.resolve("data"), TestMember.HELD_AT_VERSION_1)) {
             for (int i = 0; i < KEYS; i++) {
                 put(member, "k" + i);
             }
@@ -258,36 +258,22 @@ final class SnapshotCommandTest {
         }
     }
 
-    @Test
-    void restoreRaisesTheClusterVersionUnlessItIsHeld() throws Exception {
-        int port = FreePorts.free();
-        assertThat(restore(backup, "raised", port).out())
-                .contains("starts at cluster version 2", "restore with --max-cluster-version 1");
-        assertThat(restore(backup, "held", port, "--max-cluster-version=1").out())
-                .doesNotContain("cluster version");
-        long raisedId;
-        try (TestMember member = start("raised", port, "--max-cluster-version=1")) {
-            assertThat(member.replica().clusterVersion()).isEqualTo(2);
-            raisedId = list(member).getHeader().getClusterId();
-        }
-        try (TestMember member = start("held", port, "--max-cluster-version=1")) {
-            assertThat(member.replica().clusterVersion()).isOne();
-            assertThat(range(member, 0).getCount()).isEqualTo(KEYS);
-            assertThat(list(member).getHeader().getClusterId())
-                    .as("members that start at different versions must not form one cluster")
-                    .isNotEqualTo(raisedId);
-        }
-    }
+@Test
+void restoreRaisesTheClusterVersion() throws Exception {
+int port = FreePorts.free();
+assertThat(restore(backup, "raised", port).exit()).isZero();
+try (TestMember member = start("raised", port, TestMember.HELD_AT_VERSION_1)) {
+assertThat(member.replica().clusterVersion()).isEqualTo(2);
+assertThat(range(member, 0).getCount()).isEqualTo(KEYS);
+}
+}
 
-    @Test
-    void refusesClusterVersionThatCannotHoldTheBackup() {
-        Path etcd = Path.of("../backup/src/test/resources/etcd/etcd-3.6.14.db");
-        assertThat(restore(etcd, "a", 1, "--max-cluster-version=1").err())
-                .contains(etcd + " needs cluster version 2, but --max-cluster-version is 1");
-        assertThat(restore(backup, "a", 1, "--max-cluster-version=4").err())
-                .contains("--max-cluster-version must be from 1 to 3, was 4");
-        assertThat(folder.resolve("a")).doesNotExist();
-    }
+@ParameterizedTest
+@ValueSource(ints = {1, 4})
+void refusesAClusterVersionThatItCannotStartAt(int version) {
+assertThat(restore(backup, "a", 1, "--max-cluster-version=" + version).err()).contains("--max-cluster-version must be from 2 to 3, was " + version);
+assertThat(folder.resolve("a")).doesNotExist();
+}
 
     @Test
     void bumpedRevisionIsCompacted() throws Exception {

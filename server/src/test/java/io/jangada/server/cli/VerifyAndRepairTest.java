@@ -1,5 +1,7 @@
 package io.jangada.server.cli;
 
+import com.google.common.io.RecursiveDeleteOption;
+import com.google.common.io.MoreFiles;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -41,8 +43,6 @@ import java.util.zip.CheckedInputStream;
 @Tag("long")
 final class VerifyAndRepairTest {
     private static final String EXISTING = "--initial-cluster-state=existing";
-
-    private static final String IN_MEMORY = "--max-cluster-version=1";
     private static final String SNAPSHOTS = "--snapshot-count=8";
     private static final String COMPACTING = "--snapshot-catchup-entries=0";
 
@@ -53,9 +53,7 @@ final class VerifyAndRepairTest {
      */
     private void run(int keys, String... flags) throws Exception {
         try (TestMember member = TestMember.start(data, flags)) {
-            if (!List.of(flags).contains(IN_MEMORY)) {
-                member.awaitLatestClusterVersion();
-            }
+            member.awaitLatestClusterVersion();
             KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(member.channel());
             for (int i = 1; i <= keys; i++) {
                 kv.put(
@@ -69,6 +67,11 @@ final class VerifyAndRepairTest {
             }
         }
     }
+
+/** Leaves the writes only in the log, as a crash before the store's first flush does. */
+private static void loseStore(Path directory) throws IOException {
+MoreFiles.deleteRecursively(directory.resolve("member/store"), RecursiveDeleteOption.ALLOW_INSECURE);
+}
 
     private long count(String... flags) throws Exception {
         List<String> all = new ArrayList<>(List.of(flags));
@@ -140,7 +143,7 @@ final class VerifyAndRepairTest {
 
     @Test
     void verifySummarizesIntactDirectoryWithoutChangingIt() throws Exception {
-        run(20, SNAPSHOTS, COMPACTING, IN_MEMORY);
+        run(20, SNAPSHOTS, COMPACTING);
         Map<String, String> before = contents();
         CommandResult result = CommandResult.run("verify", "--black-box", data.toString());
         assertThat(result.err()).isEmpty();
@@ -305,7 +308,7 @@ final class VerifyAndRepairTest {
     @Test
     void damagedEntryIsLeftToThePeersUnlessTheRepairIsForced() throws Exception {
         List<Integer> ports = List.of(FreePorts.free(), FreePorts.free());
-        String[] flags = {"--election-timeout=1000", IN_MEMORY};
+        String[] flags = {"--election-timeout=1000"};
         try (TestMember first = TestMember.launch(data, ports, 0, flags);
                 TestMember second = TestMember.launch(data, ports, 1, flags)) {
             first.awaitReady();
@@ -317,7 +320,8 @@ final class VerifyAndRepairTest {
             }
         }
         String member = data.resolve("m0").toString();
-        Path _ = corrupt(Path.of(member), "segment-", "key-011");
+loseStore(Path.of(member));
+Path _ = corrupt(Path.of(member), "segment-", "key-011");
         Map<String, String> before = contents();
 
         CommandResult verify = CommandResult.run("verify", "-w", "json", member);
@@ -397,8 +401,7 @@ final class VerifyAndRepairTest {
 
     @Test
     void reportsAndRepairsCorruptionInSingleMemberCluster() throws Exception {
-        run(20, IN_MEMORY);
-        Path file = corrupt("segment-", "key-011");
+        run(20); loseStore(data); Path file = corrupt("segment-", "key-011");
         CommandResult result = CommandResult.run("verify", data.toString());
         assertThat(result.exit()).isEqualTo(1);
         assertThat(result.out())
@@ -441,9 +444,10 @@ final class VerifyAndRepairTest {
     /** The repair discards the forced configuration entry, and the member stays the only voter. */
     @Test
     void forcedMemberStaysAloneAfterRepair() throws Exception {
-        run(20, IN_MEMORY);
-        assertThat(count("--force-new-cluster", IN_MEMORY)).isEqualTo(20);
-        assertThat(count(IN_MEMORY)).isEqualTo(20);
+        run(20);
+        assertThat(count("--force-new-cluster")).isEqualTo(20);
+        assertThat(count()).isEqualTo(20);
+loseStore(data);
         Path _ = corrupt("segment-", "key-011");
         CommandResult done = CommandResult.run("repair", "--yes", data.toString());
         assertThat(done.exit()).as(done.err()).isZero();

@@ -1,6 +1,7 @@
 package io.jangada.server.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.server.datadir.ConfigLoader;
 
@@ -51,11 +52,7 @@ final class TracingConfigTest {
                 "--distributed-tracing-sampling-rate=-1",
                 "--distributed-tracing-sampling-rate=1000001"
             })
-    void malformedValueOnlyTurnsTracingOff(String flag) throws StartupException {
-        ServerConfig config = load("--enable-distributed-tracing", flag);
-        assertThat(config.tracing()).isNull();
-        assertThat(config.warnings())
-                .anyMatch(line -> line.endsWith("; tracing is off"))
-                .noneMatch(line -> line.contains("hunter2"));
+    void refusesAMalformedValue(String flag) {
+assertThatThrownBy(() -> load("--enable-distributed-tracing", flag)).isInstanceOf(StartupException.class).hasMessageStartingWith(flag.substring(0, flag.indexOf('='))).hasMessageNotContaining("hunter2");
     }
 }

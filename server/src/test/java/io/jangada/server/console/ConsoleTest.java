@@ -209,7 +209,7 @@ final class ConsoleTest {
     @Test
     void timelineShowsSnapshotsButNotHashes() throws Exception {
         try (TestMember member =
-                TestMember.start(directory, "--max-cluster-version=1", "--snapshot-count=50")) {
+                TestMember.start(directory, "--snapshot-count=50")) {
             api(member, "maintenance/hash", "{}");
             assertThat(call(member, "state", "").body()).doesNotContain("SNAPSHOT_TAKEN");
 

@@ -13,7 +13,7 @@ import java.util.Arrays;
 
 final class CorruptAlarmFileTest {
     @ParameterizedTest
-    @ValueSource(strings = {"alarm", "member/alarm"})
+    @ValueSource(strings = {"member/alarm", "member/alarm.copy"})
     void survivesAnyDamageToOneCopy(String name, @TempDir Path data) throws IOException {
         CorruptAlarmFile alarm = new CorruptAlarmFile(data);
         alarm.write(4711);

@@ -119,10 +119,9 @@ final class DataDirectoryTest {
     @Test
     void opensDirectoryWithoutClusterFileWithItsOriginalFlags() throws Exception {
         ClusterRecord bootstrap = open(config("a", TWO)).record();
-        Path file = folder.resolve("data").resolve("cluster");
-        Files.delete(file);
-        Files.delete(folder.resolve("data/member/cluster"));
-        Files.delete(folder.resolve("data/incarnation"));
+        Path file = folder.resolve("data/member/cluster");
+Files.delete(file);
+Files.delete(folder.resolve("data/member/cluster.copy"));
         assertThatThrownBy(() -> open(config("b", TWO)))
                 .isInstanceOf(StartupException.class)
                 .hasMessageContaining(
@@ -149,8 +148,8 @@ final class DataDirectoryTest {
                                         new ServerId(5),
                                         "a b",
                                         List.of("http://x:1", "http://y:2"))));
-        Path file = Files.createDirectories(folder.resolve("data")).resolve("cluster");
-        new ServerDirectory(folder.resolve("data")).writeRecord(joined);
+        Path file = Files.createDirectories(folder.resolve("data")).resolve("member/cluster");
+new ServerDirectory(folder.resolve("data")).writeRecord(joined);
         assertThat(ServerRecords.read(file)).isEqualTo(joined);
         ClusterRecord bootstrap = open(config("b", TWO)).record();
         assertThat(bootstrap).isEqualTo(joined);
@@ -174,7 +173,7 @@ final class DataDirectoryTest {
             }
         }
         assertThat(permissions)
-                .containsKeys("", "cluster", "member/identity", "member/store/engine-1");
+                .containsKeys("", "member/cluster", "member/identity", "member/store/engine-1");
         // RocksDB sets the mode of its own files; their directory keeps others out.
         permissions.keySet().removeIf(name -> name.startsWith("member/store/engine-1/"));
         assertThat(permissions.values()).containsOnly("drwx------", "-rw-------");
@@ -195,8 +194,8 @@ final class DataDirectoryTest {
     @Test
     void reportsCorruptClusterFileWithoutAnotherCopy() throws Exception {
         open(config("a", TWO));
-        Files.delete(folder.resolve("data/member/cluster"));
-        Path file = Files.createDirectories(folder.resolve("data")).resolve("cluster");
+        Files.delete(folder.resolve("data/member/cluster.copy"));
+Path file = folder.resolve("data/member/cluster");
         Files.writeString(file, "jangada cluster 2\n");
         assertThatThrownBy(() -> open(config("a", TWO)))
                 .hasMessage(file + " has an unsupported format version: \"jangada cluster 2\"");

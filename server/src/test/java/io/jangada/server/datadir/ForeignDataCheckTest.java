@@ -215,7 +215,7 @@ final class ForeignDataCheckTest {
     @Test
     void serverDirectoryWithoutClusterFileIsStillVerified() throws Exception {
         TestHosts.open(config(data())).close();
-        Files.delete(data().resolve("cluster"));
+        Files.delete(data().resolve("member/cluster"));
         assertThat(CommandResult.run("verify", data().toString()).out()).endsWith("  sound\n");
 
         Files.delete(data().resolve("member/identity"));

@@ -1,5 +1,13 @@
 package io.jangada.server.datadir;
 
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.CancellationException;
+import java.util.Map;
+import java.nio.file.LinkOption;
+import java.nio.file.Files;
+import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -45,18 +53,10 @@ final class ReleasedDataTest {
     private final String peerUrl = "http://127.0.0.1:" + FreePorts.free();
 
     @Test
-    void opensADirectoryOfVersion1() throws Exception {
-        Fixtures.unpack("server-0.4.0.tar.gz", folder);
-        assertThat(folder.resolve("a/member")).isDirectoryContaining("glob:**/snapshot-*");
-        assertComplete(folder.resolve("a"), 32, "--max-cluster-version=1");
-        assertThat(folder.resolve("a/store")).doesNotExist();
-    }
-
-    @Test
-    void movesTheDataDirectorysStoreToDisk() throws Exception {
-        Fixtures.unpack("server-0.4.0.tar.gz", folder);
+    void opensADirectoryOfVersion1() throws Exception { Fixtures.unpack("server-0.4.0.tar.gz", folder);
+assertThat(folder.resolve("a/member")).isDirectoryContaining("glob:**/snapshot-*");
         assertComplete(folder.resolve("a"), 32);
-        assertThat(folder.resolve("a/store")).isDirectoryContaining("glob:**/engine-*");
+        assertThat(folder.resolve("a/member/store")).isDirectoryContaining("glob:**/engine-*");
         assertComplete(folder.resolve("a"), 33);
     }
 
@@ -76,8 +76,43 @@ final class ReleasedDataTest {
 
         assertThat(CommandResult.run("verify", data.toString()).out()).endsWith("sound\n");
         assertComplete(data, 32);
-        assertComplete(data, 33);
-    }
+assertThat(data.toFile().list()).containsExactly("member");
+assertComplete(data, 33); }
+
+@ParameterizedTest
+@ValueSource(strings = {"0.4.0", "0.5.0", "0.6.0", "0.7.0"})
+void migrationOfTheLayoutSurvivesAKillBeforeAnyStep(String release) throws Exception {
+Path whole = unpack(release, "whole");
+AtomicInteger steps = new AtomicInteger();
+new LayoutMigration(whole, steps::incrementAndGet).run();
+assertThat(steps).hasPositiveValue();
+
+for (int step = 0; step < steps.get(); step++) {
+Path data = unpack(release, "killed-" + step);
+AtomicInteger left = new AtomicInteger(step);
+LayoutMigration killed = new LayoutMigration(data, () -> {
+if (left.getAndDecrement() == 0) { throw new CancellationException(); }
+});
+assertThatThrownBy(killed::run).isInstanceOf(CancellationException.class);
+assertThat(CommandResult.run("verify", data.toString()).out()).as("step %d", step).endsWith("sound\n");
+
+new LayoutMigration(data).run();
+assertThat(sizes(data)).as("step %d", step).isEqualTo(sizes(whole));
+}
+assertComplete(whole, 32);
+}
+
+private Path unpack(String release, String name) throws IOException {
+Fixtures.unpack("server-" + release + ".tar.gz", Files.createDirectory(folder.resolve(name)));
+return folder.resolve(name).resolve("a");
+}
+
+/** The size of each file, except the locks, which name the process that took them last. */
+private static Map<Path, Long> sizes(Path data) throws IOException {
+try (Stream<Path> files = Files.walk(data)) {
+return files.filter(file -> !Files.isDirectory(file, LinkOption.NOFOLLOW_LINKS) && !file.endsWith("lock")).collect(Collectors.toMap(data::relativize, file -> file.toFile().length()));
+}
+}
 
     @ParameterizedTest
     @CsvSource({
@@ -201,8 +236,8 @@ final class ReleasedDataTest {
         return TestMember.start(data, flags.toArray(String[]::new));
     }
 
-    private void assertComplete(Path data, long nextRevision, String... flags) throws Exception {
-        try (TestMember member = start(data, flags);
+    private void assertComplete(Path data, long nextRevision) throws Exception {
+        try (TestMember member = start(data);
                 Client root = member.client().user("root", "root-password").build();
                 Client ann = member.client().user("ann", "ann-password").build();
                 Client anonymous = member.client().build()) {

@@ -126,17 +126,6 @@ final class StoreDirectoryTest {
     }
 
     @Test
-    void createsNoStoreDirectoryAtClusterVersion1() throws Exception {
-        try (TestMember member = start(data, "--max-cluster-version=1");
-                Client client = member.client().build()) {
-            client.put("key", "value");
-
-            assertThat(MetricsScrape.of(member).value("jangada_store_on_disk")).isZero();
-        }
-        assertThat(data.resolve("store")).doesNotExist();
-    }
-
-    @Test
     void refusesTheStoreOfAnotherClusterOrDataDirectory() throws Exception {
         Path twin = folder.resolve("twin");
         Path other = folder.resolve("other");

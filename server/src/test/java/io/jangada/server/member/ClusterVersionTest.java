@@ -29,7 +29,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /** {@code --max-cluster-version}, and how a member reports the cluster version. */
 final class ClusterVersionTest {
-    private static final String HOLD = "--max-cluster-version=1";
+    private static final String HOLD = TestMember.HELD_AT_VERSION_1;
     private static final String ID = " \\([0-9a-f]+\\) ";
 
     @TempDir private Path folder;
@@ -106,22 +106,22 @@ final class ClusterVersionTest {
     }
 
     @Test
-    void holdCanComeFromTheEnvironmentOrTheConfigurationFile() throws Exception {
+    void limitCanComeFromTheEnvironmentOrTheConfigurationFile() throws Exception {
         Path file = folder.resolve("config.yml");
         Files.writeString(
-                file, "data-dir: " + folder.resolve("data") + "\nmax-cluster-version: 1\n");
+                file, "data-dir: " + folder.resolve("data") + "\nmax-cluster-version: 3\n");
 
         assertThat(maxClusterVersion(Map.of())).isEqualTo(2);
-        assertThat(maxClusterVersion(Map.of("ETCD_MAX_CLUSTER_VERSION", "1"))).isOne();
-        assertThat(maxClusterVersion(Map.of(), "--config-file=" + file)).isOne();
+        assertThat(maxClusterVersion(Map.of("ETCD_MAX_CLUSTER_VERSION", "3"))).isEqualTo(3);
+        assertThat(maxClusterVersion(Map.of(), "--config-file=" + file)).isEqualTo(3);
     }
 
     @Test
     void rejectsAVersionThatThisReleaseDoesNotHave() {
-        for (String version : List.of("0", "4")) {
+        for (String version : List.of("1", "4")) {
             assertThatThrownBy(
                             () -> maxClusterVersion(Map.of(), "--max-cluster-version=" + version))
-                    .hasMessage("--max-cluster-version must be between 1 and 3, was " + version);
+                    .hasMessage("--max-cluster-version must be between 2 and 3, was " + version);
         }
         assertThatThrownBy(() -> maxClusterVersion(Map.of(), "--max-cluster-version=0.4.0"))
                 .hasMessageContainingAll("--max-cluster-version", "0.4.0");

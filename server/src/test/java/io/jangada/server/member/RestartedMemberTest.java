@@ -255,7 +255,6 @@ final class RestartedMemberTest {
     private static void writeEnoughForACheckpoint(TestMember member) throws Exception {
         member.awaitReady();
         member.awaitLatestClusterVersion();
-        Await.until(() -> member.replica().status().snapshotIndex() > 0);
         KVGrpc.KVFutureStub kv = KVGrpc.newFutureStub(member.channel());
         PutRequest put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build();
         for (int sent = 0; sent < MemberServer.CHECKPOINT_ENTRIES_MIN + 500; sent += 100) {

@@ -117,12 +117,12 @@ final class StatusLoginTest {
         }
     }
 
-    /** At cluster version 1, a member without a snapshot has its users only in its log. */
+    
     @ParameterizedTest
     @CsvSource({
-        "true, --max-cluster-version=1",
+        "true, " + TestMember.HELD_AT_VERSION_1,
         "true, --log-level=info",
-        "false, --max-cluster-version=1"
+        "false, " + TestMember.HELD_AT_VERSION_1
     })
     void memberRestartedWithoutQuorumKnowsWhetherALoginIsNeeded(boolean enabled, String flag)
             throws Exception {

@@ -46,7 +46,7 @@ final class ReadmissionServiceTest {
 
     @Test
     void namesTheReplacementBelowClusterVersionTwo() throws Exception {
-        try (TestMember member = TestMember.start(directory, "--max-cluster-version=1");
+        try (TestMember member = TestMember.start(directory, TestMember.HELD_AT_VERSION_1);
                 Client client = member.client().build()) {
             long learner = addLearner(client);
 

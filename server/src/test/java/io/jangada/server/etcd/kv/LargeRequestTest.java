@@ -70,7 +70,7 @@ final class LargeRequestTest {
     @Test
     void clusterVersionOneKeepsTheOldLimitAndSaysWhy() throws Exception {
         try (TestMember member =
-                TestMember.start(folder, LIMIT, PATIENT, "--max-cluster-version=1")) {
+                TestMember.start(folder, LIMIT, PATIENT, TestMember.HELD_AT_VERSION_1)) {
             put(member, 3_999_900);
             TestMember.assertRejected(
                     () -> put(member, 4_000_000),

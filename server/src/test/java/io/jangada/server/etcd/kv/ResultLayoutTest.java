@@ -58,11 +58,9 @@ final class ResultLayoutTest {
         thread.shutdownNow();
     }
 
-    private static Store filled(boolean onDisk) {
+    private static Store filled() {
         Store store =
-                onDisk
-                        ? Store.open(new MemoryEngineDirectory().create(), 1 << 20)
-                        : Store.inMemory();
+                Store.open(new MemoryEngineDirectory().create(), 1 << 20);
         Result _ = store.apply(new LeaseGrant(LEASE, 100), Long.MAX_VALUE);
         Random random = new Random(1);
         for (int i = 0; i < 200; i++) {
@@ -81,10 +79,9 @@ final class ResultLayoutTest {
         return store;
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void everyKindOfResultIsEncodedAsAWhole(boolean onDisk) throws Exception {
-        Store store = filled(onDisk);
+    @Test
+void everyKindOfResultIsEncodedAsAWhole() throws Exception {
+        Store store = filled();
         Range sorted = ALL.sort(new Range.Sort(Range.Order.DESCENDING, Range.Target.VERSION));
         Range none = Range.of(Span.of(Key.of("absent")));
         for (Range range :
@@ -120,7 +117,7 @@ final class ResultLayoutTest {
                                                 some,
                                                 ALL),
                                         List.of()));
-        assertThat(ResultMemory.hasStoredPairs(txn)).isEqualTo(onDisk);
+        assertThat(ResultMemory.hasStoredPairs(txn)).isTrue();
         assertSameEncoding(ResultLayout.of(HEADER, txn), ResponseMapper.txn(HEADER, txn));
 
         Result.PutResult put = (Result.PutResult) apply(store, withPrevious);
@@ -134,7 +131,7 @@ final class ResultLayoutTest {
     @Test
     void loadsASmallPairAgainWithoutTheStore() {
         StoredPairs stored =
-                (StoredPairs) ((Result.RangeResult) filled(true).range(ALL, streaming())).kvs();
+                (StoredPairs) ((Result.RangeResult) filled().range(ALL, streaming())).kvs();
         MessageLayout.Elements pairs = new ResultLayout.ReadAheadPairs(stored);
         Message first = pairs.load(0);
         stored.close();
@@ -144,7 +141,7 @@ final class ResultLayoutTest {
 
     @Test
     void measuresAListWithoutTheStore() {
-        Result.RangeResult result = (Result.RangeResult) filled(true).range(ALL, streaming());
+        Result.RangeResult result = (Result.RangeResult) filled().range(ALL, streaming());
         var whole = ResponseMapper.range(HEADER, result);
         StoredPairs.release(result);
 

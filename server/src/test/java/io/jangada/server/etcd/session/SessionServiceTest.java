@@ -525,7 +525,7 @@ final class SessionServiceTest {
 
     @Test
     void clusterVersionOneRefusesSessions() throws Exception {
-        launch("--max-cluster-version=1");
+        launch(TestMember.HELD_AT_VERSION_1);
         var _ = kv(channel).put(put("a", "1"));
         Rejection tooOld =
                 Rejection.ofAttempt(
