@@ -1,7 +1,8 @@
 package io.jangada.bench;
 
-import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import static java.util.Map.entry;
 
 import io.jangada.bench.cluster.BenchCluster;
 import io.jangada.bench.cluster.RunDirectory;

@@ -2,17 +2,12 @@
  * Benchmarks that measure Jangada and a comparable system in the same run. {@link Main} is the
  * entry point, and bench/DESIGN.md describes the methods.
  *
- * <p>{@code ClusterBench} drives two {@code BenchCluster}s of three processes with the same
- * {@code ClosedLoopLoad}. {@code LibraryBench} drives two {@code LibraryProcess}es, each of which
- * runs a {@code LibraryCluster} under a {@code LibraryLoad}. The {@code micro} package has JMH
- * benchmarks of single components.
+ * <p>{@code ClusterBench} drives two {@code BenchCluster}s of three processes with the same {@code
+ * ClosedLoopLoad}. {@code LibraryBench} drives two {@code LibraryProcess}es, each of which runs a
+ * {@code LibraryCluster} under a {@code LibraryLoad}. The {@code micro} package has JMH benchmarks
+ * of single components.
  */
 @NullMarked
 package io.jangada.bench;
 
-import io.jangada.testing.cluster.MemberHosts;
-import io.jangada.testing.cluster.LoggedProcess;
-import io.jangada.bench.cluster.Learner;
-import io.jangada.bench.cluster.RunDirectory;
-import io.jangada.bench.cluster.ServerProduct;
 import org.jspecify.annotations.NullMarked;

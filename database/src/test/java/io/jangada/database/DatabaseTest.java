@@ -46,7 +46,7 @@ class DatabaseTest {
         }
         assertThat(apply(new Compact(3001))).isInstanceOf(Result.CompactResult.class);
         database.applied(3001);
-assertThat(database.maintain()).as("more to remove after one step").isTrue();
+        assertThat(database.maintain()).as("more to remove after one step").isTrue();
         while (database.maintain()) {}
         assertThat(database.store().collectGarbage(0)).as("more to remove").isFalse();
     }
@@ -108,7 +108,7 @@ assertThat(database.maintain()).as("more to remove after one step").isTrue();
             }
             apply(DeleteRange.of(Span.ALL));
             apply(new Compact(database.store().revision()));
-database.applied(1);
+            database.applied(1);
         }
         int left = 0;
         while (database.store().collectGarbage(1)) {
@@ -130,7 +130,7 @@ database.applied(1);
             assertThat(apply(Put.of(Key.of("a"), Value.copyOf(ByteBuffer.wrap(large)))))
                     .isInstanceOf(Result.PutResult.class);
             apply(new Compact(database.store().revision()));
-database.applied(1);
+            database.applied(1);
         }
         int left = 0;
         while (database.store().collectGarbage(1)) {

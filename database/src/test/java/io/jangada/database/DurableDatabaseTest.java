@@ -246,14 +246,14 @@ final class DurableDatabaseTest {
         assertHasStateAt(250);
     }
 
-@Test
-void restoresSnapshotOfClusterVersion1() {
-restore(log.stateAt(RAISE - 1), 1);
-database.commit(new Position(RAISE - 1, RandomLog.TERM));
-assertHasStateAt(RAISE - 1);
-log.apply(database, RAISE + 20);
-assertHasStateAt(RAISE + 20);
-}
+    @Test
+    void restoresSnapshotOfClusterVersion1() {
+        restore(log.stateAt(RAISE - 1), 1);
+        database.commit(new Position(RAISE - 1, RandomLog.TERM));
+        assertHasStateAt(RAISE - 1);
+        log.apply(database, RAISE + 20);
+        assertHasStateAt(RAISE + 20);
+    }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})

@@ -122,7 +122,7 @@ class EventOrderTest {
         write(database, "b", "a");
 
         assertThat(clusterVersionOfSnapshot(database)).isEqualTo(1);
-assertThat(watch(database)).containsExactly("a", "b");
+        assertThat(watch(database)).containsExactly("a", "b");
     }
 
     @Test

@@ -103,7 +103,6 @@ class CanStopTest extends ClusterTestBase {
         cluster.add(1, 1);
 
         awaitMissing(1, 2, 3, "cannot complete a linearizable read", "is not ready");
-        
     }
 
     @Test

@@ -66,7 +66,7 @@ final class VerifyTest {
         assertThat(mendable.canStart()).isTrue();
 
         flipBit(directory.resolve("cluster"), 20);
-        Files.writeString(directory.resolve("peers"), "garbage");
+
         Counter older =
                 new Counter() {
                     @Override
@@ -81,7 +81,6 @@ final class VerifyTest {
         assertThat(damaged.canStart()).isFalse();
         assertThat(damaged.toString())
                 .contains("cluster is corrupt", "remove the member")
-                .contains("peers is corrupt", "will be skipped")
                 .contains("cannot be loaded", "a version of the application that reads")
                 .endsWith("damaged");
     }

@@ -3,7 +3,6 @@ package io.jangada.kv;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.jangada.kv.engine.WriteBatch;
 import io.jangada.kv.internal.mvcc.SizeAccounting;
 
 import org.junit.jupiter.api.Test;
@@ -18,7 +17,7 @@ class AssemblyTest {
     }
 
     private void commitAndCollectGarbage(Store store) {
-        
+
         StoreFixtures.collectAllGarbage(store);
     }
 

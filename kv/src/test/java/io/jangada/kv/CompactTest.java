@@ -1,6 +1,5 @@
 package io.jangada.kv;
 
-import io.jangada.kv.engine.WriteBatch;
 import static io.jangada.kv.StoreFixtures.apply;
 import static io.jangada.kv.StoreFixtures.collectAllGarbage;
 import static io.jangada.kv.StoreFixtures.delete;
@@ -14,6 +13,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.kv.Result.CompactResult;
+import io.jangada.kv.engine.WriteBatch;
 
 import org.junit.jupiter.api.Test;
 
@@ -109,7 +109,7 @@ class CompactTest {
         puts(store, "a", "1", "2", "3", "4", "5");
         puts(store, "b", "1", "2", "3", "4", "5");
         apply(store, new Compact(11));
-store.commit(new WriteBatch());
+        store.commit(new WriteBatch());
         int calls = 1;
         while (store.collectGarbage(1)) {
             calls++;

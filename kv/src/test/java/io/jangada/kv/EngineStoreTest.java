@@ -243,7 +243,7 @@ final class EngineStoreTest {
             assertThatThrownBy(() -> store.commit(batch))
                     .isInstanceOf(IllegalArgumentException.class);
         }
-        
+
         assertThatThrownBy(() -> Store.open(engine, -1))
                 .hasMessage("cacheBytes must not be negative, was -1");
     }

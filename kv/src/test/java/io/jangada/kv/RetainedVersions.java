@@ -1,41 +1,51 @@
 package io.jangada.kv;
 
-import java.util.Objects;
-import io.jangada.kv.internal.record.CorruptionLatch;
-import io.jangada.kv.internal.record.StoredVersion;
-import io.jangada.kv.internal.record.Records;
 import io.jangada.kv.engine.Table;
 import io.jangada.kv.engine.WriteBatch;
 import io.jangada.kv.internal.mvcc.KeyVersion;
 import io.jangada.kv.internal.mvcc.KeyVersions;
 import io.jangada.kv.internal.mvcc.RevisionPin;
 import io.jangada.kv.internal.mvcc.VersionReader;
+import io.jangada.kv.internal.record.CorruptionLatch;
+import io.jangada.kv.internal.record.Records;
+import io.jangada.kv.internal.record.StoredVersion;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
-/** Lists the versions that a store really keeps in its engine, independently of its own accounting. */
+/**
+ * Lists the versions that a store really keeps in its engine, independently of its own accounting.
+ */
 final class RetainedVersions {
 
     private RetainedVersions() {}
 
-/** Every version of every key, deletions too, oldest first. Commits the store. */
-static List<KeyValue> versions(Store store) {
-store.commit(new WriteBatch());
-List<KeyValue> versions = new ArrayList<>();
-try (RevisionPin pin = store.history().pin()) {
-VersionReader reader = pin.view().versions();
-for (KeyVersions history : reader.in(Span.from(Key.EMPTY))) {
-KeyVersion head = Objects.requireNonNull(history.at(Long.MAX_VALUE));
-Key key = head.key();
-List<StoredVersion> older = new ArrayList<>();
-store.engine().scan(Table.KEYS, Records.historyKey(key, 0, 0), Records.historyKey(key, Long.MAX_VALUE, Long.MAX_VALUE), (_, record) -> older.add(new Records(new CorruptionLatch()).version(key, record)));
-older.forEach(version -> versions.add(reader.load(version)));
-versions.add(reader.load(head));
-}
-}
-return versions;
-}
+    /** Every version of every key, deletions too, oldest first. Commits the store. */
+    static List<KeyValue> versions(Store store) {
+        store.commit(new WriteBatch());
+        List<KeyValue> versions = new ArrayList<>();
+        try (RevisionPin pin = store.history().pin()) {
+            VersionReader reader = pin.view().versions();
+            for (KeyVersions history : reader.in(Span.from(Key.EMPTY))) {
+                KeyVersion head = Objects.requireNonNull(history.at(Long.MAX_VALUE));
+                Key key = head.key();
+                List<StoredVersion> older = new ArrayList<>();
+                store.engine()
+                        .scan(
+                                Table.KEYS,
+                                Records.historyKey(key, 0, 0),
+                                Records.historyKey(key, Long.MAX_VALUE, Long.MAX_VALUE),
+                                (_, record) ->
+                                        older.add(
+                                                new Records(new CorruptionLatch())
+                                                        .version(key, record)));
+                older.forEach(version -> versions.add(reader.load(version)));
+                versions.add(reader.load(head));
+            }
+        }
+        return versions;
+    }
 
     static long bytes(Store store) {
         return 256L * store.leases().size()

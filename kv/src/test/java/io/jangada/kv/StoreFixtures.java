@@ -1,6 +1,5 @@
 package io.jangada.kv;
 
-import io.jangada.kv.engine.WriteBatch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.kv.Compare.Relation;
@@ -10,6 +9,7 @@ import io.jangada.kv.Result.PutResult;
 import io.jangada.kv.Result.RangeResult;
 import io.jangada.kv.Result.TxnResult;
 import io.jangada.kv.engine.MemoryEngineDirectory;
+import io.jangada.kv.engine.WriteBatch;
 
 import java.util.HashMap;
 import java.util.List;
@@ -91,8 +91,8 @@ public final class StoreFixtures {
     }
 
     /** Commits first, because a store collects only what a committed compaction has discarded. */
-static void collectAllGarbage(Store store) {
-store.commit(new WriteBatch());
+    static void collectAllGarbage(Store store) {
+        store.commit(new WriteBatch());
         while (store.collectGarbage(16)) {}
     }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.embedded.RaftNode;
+import io.jangada.embedded.RaftTestCluster;
 import io.jangada.node.ChangeOutcome;
 import io.jangada.node.Node;
 import io.jangada.node.OpenSessionOutcome;
@@ -416,5 +417,18 @@ class RaftMetricsTest {
                         tags,
                         Objects.requireNonNullElse(id.getBaseUnit(), "–"),
                         id.getDescription());
+    }
+
+    @Test
+    void sampleOfTheManualAddsAndRemovesTheMeters() throws IOException {
+        try (var cluster =
+                RaftTestCluster.start(root.resolve("embedded"), 1, TestMembers.Register::new)) {
+            RaftNode<Bytes> node = cluster.awaitLeader();
+            RaftMetrics metrics = new RaftMetrics(node);
+            metrics.bindTo(registry);
+            assertThat(registry.getMeters()).isNotEmpty();
+            metrics.close();
+            assertThat(registry.getMeters()).isEmpty();
+        }
     }
 }

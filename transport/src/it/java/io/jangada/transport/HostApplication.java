@@ -1,6 +1,5 @@
 package io.jangada.transport;
 
-import io.jangada.transport.internal.socket.SeedCalls;
 import io.jangada.node.Config;
 import io.jangada.node.Node;
 import io.jangada.node.Outcome;
@@ -13,8 +12,9 @@ import io.jangada.tls.Identity;
 import io.jangada.tls.Names;
 import io.jangada.tls.Tls;
 import io.jangada.tls.Trust;
-import io.jangada.transport.internal.connection.PeerTransport;
 import io.jangada.transport.internal.codec.Joining;
+import io.jangada.transport.internal.connection.PeerTransport;
+import io.jangada.transport.internal.socket.SeedCalls;
 import io.jangada.transport.internal.socket.ShadedPeerSockets;
 import io.jangada.transport.internal.socket.TransportHost;
 
@@ -163,11 +163,14 @@ final class HostApplication {
     }
 
     private void useOtherPeerCalls() throws Exception {
-        Joining joining = await(() -> SeedCalls.fetchMembers(address(TWO), tls, TIMEOUT, ShadedPeerSockets::new));
+        Joining joining =
+                await(() ->
+                        SeedCalls.fetchMembers(address(TWO), tls, TIMEOUT, ShadedPeerSockets::new));
         System.out.println("voters: " + joining.members().voters().size());
 
         try {
-            System.out.println(SeedCalls.fetchMembers(address(THREE), tls, TIMEOUT, ShadedPeerSockets::new));
+            System.out.println(
+                    SeedCalls.fetchMembers(address(THREE), tls, TIMEOUT, ShadedPeerSockets::new));
         } catch (IOException unknownHost) {
             System.out.println(unknownHost.getMessage());
         }

@@ -12,7 +12,6 @@ import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
 import java.util.EnumSet;
-import java.util.Set;
 import java.util.function.LongFunction;
 
 /** Tests sending to a peer that never reads one of its connections. */

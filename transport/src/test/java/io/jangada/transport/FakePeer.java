@@ -17,7 +17,6 @@ import io.jangada.transport.internal.socket.TransportSockets;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -38,10 +37,9 @@ final class FakePeer implements AutoCloseable {
     private final TransportSockets sockets = new ShadedPeerSockets();
     private final SocketHandle server;
 
-    FakePeer(TransportSettings settings, Set<ConnectionType> unread)
-            throws IOException {
+    FakePeer(TransportSettings settings, Set<ConnectionType> unread) throws IOException {
         this.unread = unread;
-        
+
         from = settings.peers().firstKey();
         for (ConnectionType type : ConnectionType.values()) {
             received.put(type, new LinkedBlockingQueue<>());
@@ -60,9 +58,8 @@ final class FakePeer implements AutoCloseable {
 
     private StreamListener handleVerdict(InboundStream call, HelloExchange.Verdict verdict) {
         return switch (verdict) {
-            case HelloExchange.Accepted(var header) ->
-                    accept(call, header.type());
-            
+            case HelloExchange.Accepted(var header) -> accept(call, header.type());
+
             case HelloExchange.Refused refused -> refuse(call, refused.refusal().description());
             case HelloExchange.Provisional provisional -> refuse(call, provisional + " is unknown");
         };

@@ -1,7 +1,5 @@
 package io.jangada.transport;
 
-import io.jangada.transport.internal.socket.ShadedPeerSockets;
-import io.jangada.transport.internal.socket.SeedCalls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,9 +8,11 @@ import io.jangada.raft.ServerId;
 import io.jangada.testing.Await;
 import io.jangada.testing.FreePorts;
 import io.jangada.transport.internal.codec.ConnectionType;
+import io.jangada.transport.internal.codec.Joining;
 import io.jangada.transport.internal.connection.Traffic;
 import io.jangada.transport.internal.handshake.PeerDirectory;
-import io.jangada.transport.internal.codec.Joining;
+import io.jangada.transport.internal.socket.SeedCalls;
+import io.jangada.transport.internal.socket.ShadedPeerSockets;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -275,7 +275,9 @@ class TransportMembershipTest {
                                         new java.net.InetSocketAddress(
                                                 java.net.InetAddress.ofLiteral("::1"), ports[1])),
                                 null,
-                                Duration.ofSeconds(5), ShadedPeerSockets::new)).isInstanceOf(IOException.class);
+                                Duration.ofSeconds(5),
+                                ShadedPeerSockets::new))
+                .isInstanceOf(IOException.class);
     }
 
     @Test
@@ -407,14 +409,26 @@ class TransportMembershipTest {
         TestTransport a = create(1);
         Duration timeout = Duration.ofSeconds(10);
         a.start();
-        assertThatThrownBy(() -> SeedCalls.fetchMembers(TestTransport.loopback(ports[1]), null, timeout, ShadedPeerSockets::new))
+        assertThatThrownBy(() ->
+                        SeedCalls.fetchMembers(
+                                TestTransport.loopback(ports[1]),
+                                null,
+                                timeout,
+                                ShadedPeerSockets::new))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("does not know a configuration yet");
         a.transport.members(Members.NONE, 3, Members.NONE);
-        assertThatThrownBy(() -> SeedCalls.fetchMembers(TestTransport.loopback(ports[1]), null, timeout, ShadedPeerSockets::new))
+        assertThatThrownBy(() ->
+                        SeedCalls.fetchMembers(
+                                TestTransport.loopback(ports[1]),
+                                null,
+                                timeout,
+                                ShadedPeerSockets::new))
                 .hasMessageContaining("does not know a configuration yet");
         a.transport.members(members(1, 2), 5, members(1, 2, 3));
-        Joining joinInfo = SeedCalls.fetchMembers(TestTransport.loopback(ports[1]), null, timeout, ShadedPeerSockets::new);
+        Joining joinInfo =
+                SeedCalls.fetchMembers(
+                        TestTransport.loopback(ports[1]), null, timeout, ShadedPeerSockets::new);
         assertThat(joinInfo.clusterId()).isEqualTo(TestTransport.CLUSTER);
         assertThat(joinInfo.initialCluster()).isEqualTo(TestTransport.INITIAL);
         assertThat(joinInfo.members()).isEqualTo(members(1, 2));
@@ -427,7 +441,10 @@ class TransportMembershipTest {
     void joinRequestToClosedPortReportsUnavailable() {
         assertThatThrownBy(() ->
                         SeedCalls.fetchMembers(
-                                TestTransport.loopback(ports[4]), null, Duration.ofSeconds(20), ShadedPeerSockets::new))
+                                TestTransport.loopback(ports[4]),
+                                null,
+                                Duration.ofSeconds(20),
+                                ShadedPeerSockets::new))
                 .isInstanceOf(IOException.class)
                 .hasMessageStartingWith("UNAVAILABLE");
     }

@@ -79,8 +79,7 @@ record FaultBench(Path directory, Path client, MemberHosts hosts) {
     private FailedCalls measure(Fault fault, ServerProduct product)
             throws IOException, InterruptedException {
         Path logs = Files.createTempDirectory(directory, fault + "-" + product.label + "-");
-        try (var cluster =
-                BenchCluster.start(product, logs, hosts, List.of("--log-level=info"))) {
+        try (var cluster = BenchCluster.start(product, logs, hosts, List.of("--log-level=info"))) {
             Path calls = logs.resolve("calls.tsv");
             Process load = startClient(cluster, calls, logs.resolve("client.log"));
             Thread.sleep(WARM_UP);

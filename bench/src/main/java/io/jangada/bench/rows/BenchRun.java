@@ -110,9 +110,7 @@ public final class BenchRun {
         return folder.use(data -> {
             var certificates = tls ? BenchCertificates.create(data.resolve("certificates")) : null;
             BenchOutput.progress("starting " + members + " members of each product in " + data);
-            try (var ours =
-                            BenchCluster.start(
-                                    ServerProduct.JANGADA, data, members, certificates);
+            try (var ours = BenchCluster.start(ServerProduct.JANGADA, data, members, certificates);
                     var theirs =
                             BenchCluster.start(ServerProduct.ETCD, data, members, certificates)) {
                 if (!ours.usage.hasAotCache()) {

@@ -44,8 +44,7 @@ public record FailoverBench(int rounds, int clients, double warmUpSeconds, int e
                         "" + electionMillis / 10);
         BenchOutput.progress("starting three members of each product in " + directory);
         try (BenchCluster ours = BenchCluster.start(ServerProduct.JANGADA, directory, flags);
-                BenchCluster theirs =
-                        BenchCluster.start(ServerProduct.ETCD, directory, flags)) {
+                BenchCluster theirs = BenchCluster.start(ServerProduct.ETCD, directory, flags)) {
             return run(ours, theirs);
         }
     }

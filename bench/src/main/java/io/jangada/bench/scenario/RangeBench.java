@@ -65,8 +65,7 @@ public record RangeBench(
 
     public List<Figure> run(Path directory) throws IOException, InterruptedException {
         List<Figure> figures = new ArrayList<>();
-        try (BenchCluster jangada =
-                        BenchCluster.start(ServerProduct.JANGADA, directory, 1, null);
+        try (BenchCluster jangada = BenchCluster.start(ServerProduct.JANGADA, directory, 1, null);
                 BenchCluster etcd = BenchCluster.start(ServerProduct.ETCD, directory, 1, null);
                 RangeLoad ours = new RangeLoad(jangada, valueBytes);
                 RangeLoad theirs = new RangeLoad(etcd, valueBytes)) {

@@ -137,8 +137,7 @@ public final class StandbyBench {
     private static String runStandbyCommand(BenchCluster standby, String action)
             throws IOException, InterruptedException {
         String endpoints = "--endpoints=" + standby.clientUrl(0);
-        return ExternalCommands.run(
-                        List.of(ServerProduct.launcher(), "standby", action, endpoints))
+        return ExternalCommands.run(List.of(ServerProduct.launcher(), "standby", action, endpoints))
                 .strip();
     }
 

@@ -24,12 +24,9 @@ final class ClusterBenchTest {
 
     @Test
     void capsWarmUpOnlyForEtcd() {
-        assertThat(new ClusterBench(1, 400).warmUpSecondsFor(ServerProduct.JANGADA))
-                .isEqualTo(400);
-        assertThat(new ClusterBench(1, 400).warmUpSecondsFor(ServerProduct.ETCD))
-                .isEqualTo(30);
-        assertThat(new ClusterBench(1, 3).warmUpSecondsFor(ServerProduct.ETCD))
-                .isEqualTo(3);
+        assertThat(new ClusterBench(1, 400).warmUpSecondsFor(ServerProduct.JANGADA)).isEqualTo(400);
+        assertThat(new ClusterBench(1, 400).warmUpSecondsFor(ServerProduct.ETCD)).isEqualTo(30);
+        assertThat(new ClusterBench(1, 3).warmUpSecondsFor(ServerProduct.ETCD)).isEqualTo(3);
     }
 
     @Test

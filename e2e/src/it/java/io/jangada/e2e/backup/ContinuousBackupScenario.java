@@ -1,7 +1,8 @@
 package io.jangada.e2e.backup;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.jangada.backup.BackupFile;
 import io.jangada.client.CallException;

@@ -22,14 +22,11 @@ import io.jangada.e2e.support.JangadaCommand;
 import io.jangada.e2e.support.TestProcess;
 import io.jangada.e2e.support.TestProcess.ExitResult;
 import io.jangada.raft.Bytes;
-import io.jangada.testing.Await;
 import io.jangada.testing.FreePorts;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.io.OutputStream;
@@ -128,12 +125,11 @@ final class LargeBackupIT {
 
     /** The store stays small, but what compaction discards meanwhile exceeds the heap. */
     @Test
-void stalledBackupDoesNotFillTheHeap() throws IOException {
+    void stalledBackupDoesNotFillTheHeap() throws IOException {
         Path file = folder.resolve("backup.db");
-        try (TestProcess member =
-                        start("data", "-Xmx128m");
+        try (TestProcess member = start("data", "-Xmx128m");
                 Client client = client()) {
-            
+
             for (int i = 0; i < 20; i++) {
                 var _ = client.put(Operation.Put.of(bytes(i, 8), bytes(i, 500_000)));
             }

@@ -181,8 +181,8 @@ final class ConsistencyCheckIT {
         cluster.member(member).awaitLine(SET_ASIDE);
         cluster.awaitServing(member);
         assertThat(cluster.client(member).get(PLANTED)).isEmpty();
-        assertThat(cluster.data(member).resolve("store/corrupt")).isNotEmptyDirectory();
-        assertThat(cluster.data(member).resolve("alarm")).doesNotExist();
+        assertThat(cluster.data(member).resolve("member/store/corrupt")).isNotEmptyDirectory();
+        assertThat(cluster.data(member).resolve("member/alarm")).doesNotExist();
         Await.until(
                 "no member lists an alarm",
                 () -> IntStream.of(ALL).allMatch(i -> alarms(i).isEmpty()));

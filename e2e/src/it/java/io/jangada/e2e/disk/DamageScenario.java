@@ -70,14 +70,13 @@ final class DamageScenario implements AutoCloseable {
     private final Random random = new Random(1);
     private InProcessMember victim;
 
-    
     DamageScenario(Path folder, Topology topology) {
         this.folder = folder;
         this.data = folder.resolve("m0");
         this.topology = topology;
-        
+
         this.peerPorts = FreePorts.free(topology == Topology.ONE ? 1 : 3);
-        
+
         victim = start(0);
         IntStream.range(1, peerPorts.size()).forEach(index -> peers.add(start(index)));
         Await.until(
@@ -97,9 +96,7 @@ final class DamageScenario implements AutoCloseable {
                 () -> {
                     write(OLD_KEYS);
                     return Stream.of(data.resolve("member").toFile().list())
-                            .noneMatch(name ->
-                                    name.matches("segment-0*1")
-                                            );
+                            .noneMatch(name -> name.matches("segment-0*1"));
                 });
     }
 
@@ -351,15 +348,14 @@ final class DamageScenario implements AutoCloseable {
     @SuppressWarnings("SystemOut")
     static void main(String[] arguments) throws IOException {
         DamageScenario scenario = null;
-        
+
         for (String cell : List.of(arguments).subList(2, arguments.length)) {
             String[] parts = cell.split(":", 2);
             DataFileKind kind = DataFileKind.valueOf(parts[0]);
             if (scenario == null) {
-                
+
                 scenario =
-                        new DamageScenario(
-                                Path.of(arguments[0]), Topology.valueOf(arguments[1]));
+                        new DamageScenario(Path.of(arguments[0]), Topology.valueOf(arguments[1]));
             }
             try {
                 System.out.println(

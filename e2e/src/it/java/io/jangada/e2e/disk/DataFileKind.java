@@ -16,7 +16,7 @@ enum DataFileKind {
     BOOTSTRAP("`cluster`", "member/cluster"),
     SEGMENT("`segment-…`", "member/segment-\\w+"),
     CHECKPOINT("`checkpoint-…`", "member/checkpoint-[-\\w]+"),
-    
+
     MANIFEST("`manifest-…`", "member/manifest-[-\\w]+"),
     TABLE("`store/…/*.sst`", "member/store/engine-\\d+/\\d+\\.sst"),
     ENGINE_MANIFEST("`store/…/MANIFEST-…`", "member/store/engine-\\d+/MANIFEST-\\d+"),

@@ -146,7 +146,7 @@ final class FailingDiskIT {
     }
 
     private static String storeFailure(int member, String file) {
-        String store = Pattern.quote(CLUSTER.data(member).resolve("store").toString());
+        String store = Pattern.quote(CLUSTER.data(member).resolve("member/store").toString());
         return ".*" + store + "/engine-[0-9]+/" + file + ": Input/output error.*";
     }
 

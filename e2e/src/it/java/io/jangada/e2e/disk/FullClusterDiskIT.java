@@ -151,7 +151,7 @@ final class FullClusterDiskIT {
     }
 
     private static boolean isImporting(int member) {
-        Path store = CLUSTER.data(member).resolve("store");
+        Path store = CLUSTER.data(member).resolve("member/store");
         return Stream.of(store.toFile().list()).anyMatch(name -> name.endsWith(".inactive"));
     }
 

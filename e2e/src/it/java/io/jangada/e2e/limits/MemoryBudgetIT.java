@@ -14,7 +14,6 @@ import io.jangada.e2e.support.MetricsScraper;
 import io.jangada.e2e.support.TestProcess;
 import io.jangada.testing.Await;
 import io.jangada.testing.FreePorts;
-import io.jangada.testing.server.StoreFiles;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;

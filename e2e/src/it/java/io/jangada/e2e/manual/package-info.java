@@ -1,4 +1,4 @@
-/** Runs the commands of the manual's pages as they are written, and compares their output. */
+/** Runs the samples of the manual that no module's own tests can. */
 @NullMarked
 package io.jangada.e2e.manual;
 

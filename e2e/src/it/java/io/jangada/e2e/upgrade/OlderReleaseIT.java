@@ -1,11 +1,11 @@
 package io.jangada.e2e.upgrade;
 
-import io.jangada.e2e.support.RandomValues;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.e2e.support.EndToEndCluster;
 import io.jangada.e2e.support.JangadaCommand;
 import io.jangada.e2e.support.PreviousRelease;
+import io.jangada.e2e.support.RandomValues;
 import io.jangada.testing.Await;
 
 import org.junit.jupiter.api.Tag;
@@ -21,51 +21,56 @@ import java.util.concurrent.locks.LockSupport;
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 @Tag("slow")
 final class OlderReleaseIT {
-/** About 25 MiB, which a member needs some tenths of a second to load into an engine. */
-private static final int VALUES = 400;
+    /** About 25 MiB, which a member needs some tenths of a second to load into an engine. */
+    private static final int VALUES = 400;
 
-private final EndToEndCluster cluster = EndToEndCluster.withShortTimeouts();
+    private final EndToEndCluster cluster = EndToEndCluster.withShortTimeouts();
 
-@ParameterizedTest
-@EnumSource(names = {"V0_4_0", "V0_5_0", "V0_6_0"})
-void refusesToMixAndUpgradesOnceAllMembersHaveStopped(PreviousRelease older) throws Exception {
-try {
-cluster.startAll(older.command("server"));
-RandomValues.write(cluster.client().withTimeout(Await.TIMEOUT), VALUES);
+    @ParameterizedTest
+    @EnumSource(names = {"V0_4_0", "V0_5_0", "V0_6_0"})
+    void refusesToMixAndUpgradesOnceAllMembersHaveStopped(PreviousRelease older) throws Exception {
+        try {
+            cluster.startAll(older.command("server"));
+            RandomValues.write(cluster.client().withTimeout(Await.TIMEOUT), VALUES);
 
-cluster.kill(0);
-startNew(0);
-killOnceTheStoreIsInPlace(0);
-startNew(0);
-cluster.member(0).awaitLine("is older than 0.7.0; upgrade all members to 0.7.0 first");
+            cluster.kill(0);
+            startNew(0);
+            killOnceTheStoreIsInPlace(0);
+            startNew(0);
+            cluster.member(0).awaitLine("is older than 0.7.0; upgrade all members to 0.7.0 first");
 
-for (int member = 0; member < EndToEndCluster.MEMBERS; member++) { cluster.kill(member); }
-for (int member = 0; member < EndToEndCluster.MEMBERS; member++) { startNew(member); }
-for (int member = 0; member < EndToEndCluster.MEMBERS; member++) {
-cluster.awaitServing(member);
-RandomValues.check(cluster.client(member).withTimeout(Await.TIMEOUT), VALUES);
-assertThat(cluster.data(member).toFile().list()).containsExactly("member");
-}
-} catch (AssertionError | RuntimeException failed) {
-cluster.showLogs();
-throw failed;
-} finally {
-cluster.shutDown();
-}
-}
+            for (int member = 0; member < EndToEndCluster.MEMBERS; member++) {
+                cluster.kill(member);
+            }
+            for (int member = 0; member < EndToEndCluster.MEMBERS; member++) {
+                startNew(member);
+            }
+            for (int member = 0; member < EndToEndCluster.MEMBERS; member++) {
+                cluster.awaitServing(member);
+                RandomValues.check(cluster.client(member).withTimeout(Await.TIMEOUT), VALUES);
+                assertThat(cluster.data(member).toFile().list()).containsExactly("member");
+            }
+        } catch (AssertionError | RuntimeException failed) {
+            cluster.showLogs();
+            throw failed;
+        } finally {
+            cluster.shutDown();
+        }
+    }
 
-private void startNew(int member) {
-cluster.start(member, cluster.command(member, cluster.data(member), JangadaCommand.server()));
-}
+    private void startNew(int member) {
+        cluster.start(
+                member, cluster.command(member, cluster.data(member), JangadaCommand.server()));
+    }
 
-/** Polls faster than {@link Await}, so that the kill falls into the first start. */
-private void killOnceTheStoreIsInPlace(int member) {
-File store = cluster.data(member).resolve("member/store").toFile();
-long deadline = System.nanoTime() + Await.TIMEOUT.toNanos();
-while (!store.exists()) {
-assertThat(System.nanoTime()).as("the time until the migration").isLessThan(deadline);
-LockSupport.parkNanos(1_000_000);
-}
-cluster.kill(member);
-}
+    /** Polls faster than {@link Await}, so that the kill falls into the first start. */
+    private void killOnceTheStoreIsInPlace(int member) {
+        File store = cluster.data(member).resolve("member/store").toFile();
+        long deadline = System.nanoTime() + Await.TIMEOUT.toNanos();
+        while (!store.exists()) {
+            assertThat(System.nanoTime()).as("the time until the migration").isLessThan(deadline);
+            LockSupport.parkNanos(1_000_000);
+        }
+        cluster.kill(member);
+    }
 }

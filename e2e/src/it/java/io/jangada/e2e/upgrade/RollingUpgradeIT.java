@@ -1,12 +1,8 @@
 package io.jangada.e2e.upgrade;
 
-import static io.jangada.e2e.support.PreviousRelease.V0_4_0;
-import static io.jangada.e2e.support.PreviousRelease.V0_5_0;
-import static io.jangada.e2e.support.PreviousRelease.V0_6_0;
 import static io.jangada.e2e.support.PreviousRelease.V0_7_0;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.client.CallException;
 import io.jangada.client.Client;
@@ -17,7 +13,6 @@ import io.jangada.e2e.support.JangadaCommand;
 import io.jangada.e2e.support.MetricsScraper;
 import io.jangada.e2e.support.PreviousRelease;
 import io.jangada.e2e.support.TestProcess;
-import io.jangada.node.ClusterVersion;
 import io.jangada.server.etcd.state.ReportedVersions;
 import io.jangada.testing.Await;
 
@@ -30,7 +25,6 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -125,8 +119,7 @@ final class RollingUpgradeIT {
         startNew(0);
         assertThat(metric(0, "jangada_snapshots_restored_total")).isPositive();
         assertThat(status(0).jangadaVersion()).isEqualTo(ReportedVersions.JANGADA);
-        assertThat(status(1).jangadaVersion())
-                .isEqualTo(previous.version());
+        assertThat(status(1).jangadaVersion()).isEqualTo(previous.version());
         moveLeaderTo(1);
         awaitStopAllowed(0);
         workload.sendOtherCommands(0);
@@ -176,7 +169,7 @@ final class RollingUpgradeIT {
         for (int member = 0; member < EndToEndCluster.MEMBERS; member++) {
             int i = member;
             Await.sparingly("the version rises on m" + i, () -> status(i).clusterVersion() == 2);
-            
+
             Await.sparingly(
                     "the store of m" + i + " is on disk",
                     () -> metric(i, "jangada_store_on_disk") == 1);
@@ -211,7 +204,9 @@ final class RollingUpgradeIT {
                 () -> metric(member, "jangada_log_first_index") > index + 1);
     }
 
-private void startNew(int member) { start(member, cluster.command(member, cluster.data(member), server)); }
+    private void startNew(int member) {
+        start(member, cluster.command(member, cluster.data(member), server));
+    }
 
     private void startPrevious(PreviousRelease previous, int member) {
         start(member, cluster.command(member, cluster.data(member), previous.command("server")));

@@ -306,7 +306,7 @@ public final class VirtualCluster {
     }
 
     private final Random random;
-private final Random bootIds = new Random(1);
+    private final Random bootIds = new Random(1);
     private final Members members;
     private final PriorityQueue<Delivery> network =
             new PriorityQueue<>(

@@ -120,9 +120,10 @@ final class ReadRulesTest {
     @Test
     void aFullQueueRejectsReadsAsBusy() {
         // Until it has committed an entry, a leader must also queue the requests of followers.
-SteppedServer leader = new SteppedServer(HardState.INITIAL, Entries.none(1), 1, FEW_READS);
-leader.lead();
-SteppedServer follower = follower(FEW_READS); for (long ticket = 1; ticket <= 3; ticket++) {
+        SteppedServer leader = new SteppedServer(HardState.INITIAL, Entries.none(1), 1, FEW_READS);
+        leader.lead();
+        SteppedServer follower = follower(FEW_READS);
+        for (long ticket = 1; ticket <= 3; ticket++) {
             leader.step(new Input.Read(ticket));
             follower.step(new Input.Read(ticket));
         }

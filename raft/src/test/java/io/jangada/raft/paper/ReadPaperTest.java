@@ -349,12 +349,12 @@ class ReadPaperTest {
     void aLeaderAnswersAFollowersReadAfterARoundLikeItsOwn() {
         TestServer leader = TestServer.of(5).leadAndCommit();
 
-leader.receive(S3, new ReadIndex(1, 55));
+        leader.receive(S3, new ReadIndex(1, 55));
         assertThat(leader.sent(ReadIndexReply.class)).isEmpty();
         confirm(leader, S2, round(leader, S2));
-confirm(leader, S3, round(leader, S3));
+        confirm(leader, S3, round(leader, S3));
 
-assertThat(leader.last(S3, ReadIndexReply.class)).isEqualTo(new ReadIndexReply(1, 55, 1));
+        assertThat(leader.last(S3, ReadIndexReply.class)).isEqualTo(new ReadIndexReply(1, 55, 1));
     }
 
     @Test

@@ -206,7 +206,9 @@ public final class ForeignDataCheck {
 
     private static boolean isMemberFolder(Path journal) {
         return journal.toAbsolutePath().normalize().endsWith(DataDirectory.MEMBER)
-                && Stream.of(journal, parent(journal)).anyMatch(folder -> Files.isRegularFile(folder.resolve(DataDirectory.CLUSTER)));
+                && Stream.of(journal, parent(journal))
+                        .anyMatch(folder ->
+                                Files.isRegularFile(folder.resolve(DataDirectory.CLUSTER)));
     }
 
     private static Path parent(Path directory) {

@@ -54,11 +54,15 @@ final class LayoutMigration {
 
     private final Runnable beforeStep;
 
-LayoutMigration(Path directory) { this(directory, () -> {}); }
+    LayoutMigration(Path directory) {
+        this(directory, () -> {});
+    }
 
-/** @param beforeStep runs before each rename and deletion, where a test ends the migration */
-LayoutMigration(Path directory, Runnable beforeStep) {
-this.beforeStep = beforeStep;
+    /**
+     * @param beforeStep runs before each rename and deletion, where a test ends the migration
+     */
+    LayoutMigration(Path directory, Runnable beforeStep) {
+        this.beforeStep = beforeStep;
         this.directory = directory;
         this.member = directory.resolve(DataDirectory.MEMBER);
         this.store = directory.resolve(ServerDirectory.STORE);
@@ -141,9 +145,13 @@ this.beforeStep = beforeStep;
                                         && (hasStoreLink() || hasOuterStore()))));
     }
 
+    /** Whether {@link #run} moves an outer store, into {@code member/} or aside. */
+    boolean movesStore() {
+        return hasOuterStore() && (!hasStorage() || ServerDirectory.isOnSameDisk(store, member));
+    }
+
     void run() throws IOException {
-        boolean storeMoves =
-                hasOuterStore() && (!hasStorage() || ServerDirectory.isOnSameDisk(store, member));
+        boolean storeMoves = movesStore();
         if (!storeMoves
                 && !hasStoreLink()
                 && Files.notExists(directory.resolve(REPLACING))
@@ -239,12 +247,12 @@ this.beforeStep = beforeStep;
     }
 
     private void delete(Path file) throws IOException {
-beforeStep.run();
-Files.deleteIfExists(file);
-}
+        beforeStep.run();
+        Files.deleteIfExists(file);
+    }
 
-private void move(Path from, Path to) throws IOException {
-beforeStep.run();
+    private void move(Path from, Path to) throws IOException {
+        beforeStep.run();
         Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
         DurableText.force(to.toAbsolutePath().resolveSibling(""));
         DurableText.force(from.toAbsolutePath().resolveSibling(""));

@@ -80,6 +80,13 @@ public final class ServerDirectory extends DataDirectory<StartupException> {
         return unused ? directory.resolve(MEMBER).resolve(STORE) : outer;
     }
 
+    /** Like {@link #storeOf}, once the start has migrated the directory's layout. */
+    static Path storeAfterMigration(Path directory) {
+        return new LayoutMigration(directory).movesStore()
+                ? directory.resolve(MEMBER).resolve(STORE)
+                : storeOf(directory);
+    }
+
     static boolean hasInnerStore(Path directory) {
         String[] names = directory.resolve(MEMBER).resolve(STORE).toFile().list();
         return names != null && names.length > 0;

@@ -82,7 +82,7 @@ public final class StoreDirectory implements AutoCloseable {
             ServerConfig config, MemoryBudget budget, @Nullable EngineException corruption) {
         this.config = config;
         this.corruption = corruption;
-        this.path = ServerDirectory.storeOf(config.dataDir());
+        this.path = ServerDirectory.storeAfterMigration(config.dataDir());
         this.engines = RocksDbDirectory.of(path, budget.engineBytes());
         this.database = new DurableDatabase(engines, budget.storeCacheBytes(), this::usableBytes);
     }

@@ -34,7 +34,7 @@ public record MemberHeap(MemoryBudget budget, List<String> warnings) {
             String obstacle = canRestart ? restart(budgetBytes) : "its settings come from a pipe";
             warnings.add(
                     ("the member needs a heap of %d MiB, but cannot restart its JVM: %s; start it"
-                         + " with JANGADA_JAVA_OPTS=-Xmx%1$dm")
+                                    + " with JANGADA_JAVA_OPTS=-Xmx%1$dm")
                             .formatted(share >> 20, obstacle));
         }
         MemoryBudget budget =

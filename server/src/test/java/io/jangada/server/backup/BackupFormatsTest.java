@@ -81,12 +81,15 @@ final class BackupFormatsTest {
     @Test
     void heldClusterSendsTheFormatOfVersion1() throws Exception {
         Path backup;
-        try (TestMember member = TestMember.start(folder.resolve("a"), TestMember.HELD_AT_VERSION_1)) {
+        try (TestMember member =
+                TestMember.start(folder.resolve("a"), TestMember.HELD_AT_VERSION_1)) {
             assertThat(formatOf(member, null)).isEqualTo("jangada 1");
             assertThat(formatOf(member, "etcd")).isEqualTo("etcd");
             backup = save(member.channel(), null);
         }
-        try (TestMember member = restore(backup, 2)) { assertThat(member.replica().clusterVersion()).isEqualTo(2); }
+        try (TestMember member = restore(backup, 2)) {
+            assertThat(member.replica().clusterVersion()).isEqualTo(2);
+        }
     }
 
     @Test

@@ -18,7 +18,6 @@ import io.jangada.api.internal.ByteSize;
 import io.jangada.backup.BackupFile;
 import io.jangada.backup.RestoreSource;
 import io.jangada.embedded.internal.host.ClusterRecord;
-import io.jangada.embedded.internal.host.DataDirectory;
 import io.jangada.embedded.internal.host.Host;
 import io.jangada.server.config.Flags;
 import io.jangada.server.config.ServerConfig;
@@ -258,22 +257,23 @@ final class SnapshotCommandTest {
         }
     }
 
-@Test
-void restoreRaisesTheClusterVersion() throws Exception {
-int port = FreePorts.free();
-assertThat(restore(backup, "raised", port).exit()).isZero();
-try (TestMember member = start("raised", port, TestMember.HELD_AT_VERSION_1)) {
-assertThat(member.replica().clusterVersion()).isEqualTo(2);
-assertThat(range(member, 0).getCount()).isEqualTo(KEYS);
-}
-}
+    @Test
+    void restoreRaisesTheClusterVersion() throws Exception {
+        int port = FreePorts.free();
+        assertThat(restore(backup, "raised", port).exit()).isZero();
+        try (TestMember member = start("raised", port, TestMember.HELD_AT_VERSION_1)) {
+            assertThat(member.replica().clusterVersion()).isEqualTo(2);
+            assertThat(range(member, 0).getCount()).isEqualTo(KEYS);
+        }
+    }
 
-@ParameterizedTest
-@ValueSource(ints = {1, 4})
-void refusesAClusterVersionThatItCannotStartAt(int version) {
-assertThat(restore(backup, "a", 1, "--max-cluster-version=" + version).err()).contains("--max-cluster-version must be from 2 to 3, was " + version);
-assertThat(folder.resolve("a")).doesNotExist();
-}
+    @ParameterizedTest
+    @ValueSource(ints = {1, 4})
+    void refusesAClusterVersionThatItCannotStartAt(int version) {
+        assertThat(restore(backup, "a", 1, "--max-cluster-version=" + version).err())
+                .contains("--max-cluster-version must be from 2 to 3, was " + version);
+        assertThat(folder.resolve("a")).doesNotExist();
+    }
 
     @Test
     void bumpedRevisionIsCompacted() throws Exception {
@@ -363,8 +363,7 @@ assertThat(folder.resolve("a")).doesNotExist();
         ServerConfig token = config("token", "--initial-cluster-token=t");
         assertThat(restored(token, 0).clusterId()).isNotEqualTo(one.clusterId());
         assertThat(one.clusterId()).isNotEqualTo(clusterId);
-        assertThat(ServerRecords.read(folder.resolve("one").resolve(DataDirectory.CLUSTER)))
-                .isEqualTo(one);
+        assertThat(ServerRecords.read(folder.resolve("one/member/cluster.copy"))).isEqualTo(one);
         byte[] bytes = Files.readAllBytes(backup);
         try (TestMember member =
                 TestMember.start(folder.resolve("other"), "--backup-format=jangada")) {
@@ -460,7 +459,7 @@ assertThat(folder.resolve("a")).doesNotExist();
                         "--initial-advertise-peer-urls=https://127.0.0.1:1");
         assertThat(result.err()).isEmpty();
         assertThat(result.exit()).isZero();
-        assertThat(ServerRecords.read(folder.resolve("a/cluster")).initialCluster())
+        assertThat(ServerRecords.read(folder.resolve("a/member/cluster.copy")).initialCluster())
                 .isEqualTo(cluster);
     }
 
@@ -557,7 +556,7 @@ assertThat(folder.resolve("a")).doesNotExist();
         assertThatThrownBy(() -> restore.run(_ -> {}))
                 .isInstanceOf(StartupException.class)
                 .hasMessageContaining("chunk 0 is corrupt");
-        assertThat(config.dataDir().resolve(DataDirectory.RESTORING)).exists();
+        assertThat(config.dataDir().resolve("member/restoring")).exists();
     }
 
     @Test

@@ -1,9 +1,9 @@
 package io.jangada.server.cli;
 
-import com.google.common.io.RecursiveDeleteOption;
-import com.google.common.io.MoreFiles;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
 import com.google.protobuf.ByteString;
 
 import io.jangada.api.etcdserverpb.KVGrpc;
@@ -68,10 +68,11 @@ final class VerifyAndRepairTest {
         }
     }
 
-/** Leaves the writes only in the log, as a crash before the store's first flush does. */
-private static void loseStore(Path directory) throws IOException {
-MoreFiles.deleteRecursively(directory.resolve("member/store"), RecursiveDeleteOption.ALLOW_INSECURE);
-}
+    /** Leaves the writes only in the log, as a crash before the store's first flush does. */
+    private static void loseStore(Path directory) throws IOException {
+        MoreFiles.deleteRecursively(
+                directory.resolve("member/store"), RecursiveDeleteOption.ALLOW_INSECURE);
+    }
 
     private long count(String... flags) throws Exception {
         List<String> all = new ArrayList<>(List.of(flags));
@@ -158,7 +159,7 @@ MoreFiles.deleteRecursively(directory.resolve("member/store"), RecursiveDeleteOp
                 .containsPattern(
                         "  snapshots      (up to index [0-9]+ of term [0-9]+, [0-9]+ bytes(;"
                                 + " )?)+\n")
-                .containsPattern("  revision       [0-9]+ in the newest snapshot, which loads\n")
+                .containsPattern("  store          20 keys at revision 21, ")
                 .containsPattern("  configuration  voters [0-9a-f]+\n")
                 .endsWith("  sound" + System.lineSeparator());
         CommandResult json = CommandResult.run("verify", "-w", "json", data.toString());
@@ -226,7 +227,7 @@ MoreFiles.deleteRecursively(directory.resolve("member/store"), RecursiveDeleteOp
 
         CommandResult done = CommandResult.run("repair", "--yes", data.toString());
         assertThat(done.exit()).as(done.err()).isZero();
-        assertThat(data.resolve("store/corrupt").resolve(table)).exists();
+        assertThat(data.resolve("member/store/corrupt").resolve(table)).exists();
         assertThat(CommandResult.run("verify", data.toString()).exit()).isZero();
         assertThat(count()).isEqualTo(5);
     }
@@ -244,7 +245,7 @@ MoreFiles.deleteRecursively(directory.resolve("member/store"), RecursiveDeleteOp
                 .doesNotContain("restore a backup");
         assertThat(contents()).isEqualTo(before);
         CommandResult _ = CommandResult.run("repair", "--yes", data.toString());
-        assertThat(data.resolve("store/corrupt")).doesNotExist();
+        assertThat(data.resolve("member/store/corrupt")).doesNotExist();
         assertThat(count()).isEqualTo(5);
         assertThat(CommandResult.run("verify", data.toString()).exit()).isZero();
     }
@@ -271,14 +272,14 @@ MoreFiles.deleteRecursively(directory.resolve("member/store"), RecursiveDeleteOp
         assertThat(repair.exit()).as(repair.out()).isEqualTo(1);
         assertThat(repair.out()).contains(table);
         assertThat(repair.err()).contains("cannot be repaired");
-        assertThat(data.resolve("store/corrupt")).doesNotExist();
+        assertThat(data.resolve("member/store/corrupt")).doesNotExist();
 
         StoreFiles.delete(data);
         CommandResult verify = CommandResult.run("verify", data.toString());
         assertThat(verify.exit()).isEqualTo(1);
         assertThat(verify.out())
                 .contains("has stored the entries up to index 0", "refuse to start");
-        assertThat(data.resolve("store")).doesNotExist();
+        assertThat(data.resolve("member/store")).doesNotExist();
     }
 
     @Test
@@ -297,7 +298,7 @@ MoreFiles.deleteRecursively(directory.resolve("member/store"), RecursiveDeleteOp
                 .contains("\"damaged\":true,\"starts\":true,", table, "will serve what is intact");
         CommandResult done = CommandResult.run("repair", "--yes", member.toString());
         assertThat(done.exit()).as(done.err()).isZero();
-        assertThat(member.resolve("store/corrupt").resolve(table)).exists();
+        assertThat(member.resolve("member/store/corrupt").resolve(table)).exists();
         try (TestMember first = TestMember.launch(data, ports, 0, slow);
                 TestMember _ = TestMember.launch(data, ports, 1, slow)) {
             first.awaitReady();
@@ -320,8 +321,8 @@ MoreFiles.deleteRecursively(directory.resolve("member/store"), RecursiveDeleteOp
             }
         }
         String member = data.resolve("m0").toString();
-loseStore(Path.of(member));
-Path _ = corrupt(Path.of(member), "segment-", "key-011");
+        loseStore(Path.of(member));
+        Path _ = corrupt(Path.of(member), "segment-", "key-011");
         Map<String, String> before = contents();
 
         CommandResult verify = CommandResult.run("verify", "-w", "json", member);
@@ -401,7 +402,9 @@ Path _ = corrupt(Path.of(member), "segment-", "key-011");
 
     @Test
     void reportsAndRepairsCorruptionInSingleMemberCluster() throws Exception {
-        run(20); loseStore(data); Path file = corrupt("segment-", "key-011");
+        run(20);
+        loseStore(data);
+        Path file = corrupt("segment-", "key-011");
         CommandResult result = CommandResult.run("verify", data.toString());
         assertThat(result.exit()).isEqualTo(1);
         assertThat(result.out())
@@ -447,7 +450,7 @@ Path _ = corrupt(Path.of(member), "segment-", "key-011");
         run(20);
         assertThat(count("--force-new-cluster")).isEqualTo(20);
         assertThat(count()).isEqualTo(20);
-loseStore(data);
+        loseStore(data);
         Path _ = corrupt("segment-", "key-011");
         CommandResult done = CommandResult.run("repair", "--yes", data.toString());
         assertThat(done.exit()).as(done.err()).isZero();
@@ -523,17 +526,17 @@ loseStore(data);
         assertThat(CommandResult.run("verify", data.toString()).out())
                 .contains("member/cluster: the file is damaged", "rewritten from the intact one");
         Files.delete(data.resolve("member/cluster"));
-        Files.writeString(data.resolve("cluster"), "jangada cluster 9\n");
+        Files.writeString(data.resolve("member/cluster.copy"), "jangada cluster 9\n");
         assertThat(CommandResult.run("verify", data.toString()).out())
-                .contains("cluster has an unsupported format version");
-        Files.delete(data.resolve("cluster"));
+                .contains("cluster.copy has an unsupported format version");
+        Files.delete(data.resolve("member/cluster.copy"));
         CommandResult none = CommandResult.run("verify", data.toString());
         assertThat(none.exit()).isZero();
         assertThat(none.out()).contains("  note           cluster: the file is missing");
     }
 
     @Test
-    void unfinishedRestoreAndCorruptPeersFileHaveTheirOwnAdvice() throws Exception {
+    void unfinishedRestoreHasItsOwnAdvice() throws Exception {
         run(1);
         Path restoring = Files.createFile(data.resolve("restoring"));
         CommandResult result = CommandResult.run("verify", data.toString());
@@ -546,13 +549,6 @@ loseStore(data);
         assertThat(repair.err()).contains(" cannot be repaired until ").hasLineCount(1);
         Files.delete(restoring);
 
-        Path peers = data.resolve("peers");
-        Files.writeString(peers, "what\n");
-        result = CommandResult.run("verify", data.toString());
-        assertThat(result.exit()).isEqualTo(1);
-        assertThat(result.out())
-                .contains("DAMAGED        peers: the file cannot be read\n")
-                .contains("what to do: start the member");
         assertThat(count()).isEqualTo(1);
         assertThat(CommandResult.run("verify", data.toString()).exit()).isZero();
     }

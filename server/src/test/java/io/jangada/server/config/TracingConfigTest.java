@@ -53,6 +53,9 @@ final class TracingConfigTest {
                 "--distributed-tracing-sampling-rate=1000001"
             })
     void refusesAMalformedValue(String flag) {
-assertThatThrownBy(() -> load("--enable-distributed-tracing", flag)).isInstanceOf(StartupException.class).hasMessageStartingWith(flag.substring(0, flag.indexOf('='))).hasMessageNotContaining("hunter2");
+        assertThatThrownBy(() -> load("--enable-distributed-tracing", flag))
+                .isInstanceOf(StartupException.class)
+                .hasMessageStartingWith(flag.substring(0, flag.indexOf('=')))
+                .hasMessageNotContaining("hunter2");
     }
 }

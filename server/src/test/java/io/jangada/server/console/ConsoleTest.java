@@ -208,8 +208,7 @@ final class ConsoleTest {
 
     @Test
     void timelineShowsSnapshotsButNotHashes() throws Exception {
-        try (TestMember member =
-                TestMember.start(directory, "--snapshot-count=50")) {
+        try (TestMember member = TestMember.start(directory, "--snapshot-count=50")) {
             api(member, "maintenance/hash", "{}");
             assertThat(call(member, "state", "").body()).doesNotContain("SNAPSHOT_TAKEN");
 
@@ -221,8 +220,8 @@ final class ConsoleTest {
     }
 
     @Test
-    void pollsShareOneRoundOfRequestsToPeersOfKnownVersion() throws Exception {
-        // The third member never starts, so its version is unknown.
+    void pollsShareOneRoundOfRequestsToPeers() throws Exception {
+
         List<Integer> ports = List.of(FreePorts.free(), FreePorts.free(), FreePorts.free());
         try (TestMember member = TestMember.launch(directory, ports, 0);
                 TestMember peer = TestMember.launch(directory, ports, 1)) {
@@ -241,11 +240,11 @@ final class ConsoleTest {
                             () -> null);
 
             assertThat(reports.collect().get()).isSameAs(reports.collect().get());
-            assertThat(requests).hasValue(1);
+            assertThat(requests).hasValue(2);
 
             clock.addAndGet(TimeUnit.SECONDS.toNanos(1));
             assertThat(reports.collect().get().reports()).isEmpty();
-            assertThat(requests).hasValue(2);
+            assertThat(requests).hasValue(4);
         }
     }
 

@@ -120,8 +120,8 @@ final class DataDirectoryTest {
     void opensDirectoryWithoutClusterFileWithItsOriginalFlags() throws Exception {
         ClusterRecord bootstrap = open(config("a", TWO)).record();
         Path file = folder.resolve("data/member/cluster");
-Files.delete(file);
-Files.delete(folder.resolve("data/member/cluster.copy"));
+        Files.delete(file);
+        Files.delete(folder.resolve("data/member/cluster.copy"));
         assertThatThrownBy(() -> open(config("b", TWO)))
                 .isInstanceOf(StartupException.class)
                 .hasMessageContaining(
@@ -148,8 +148,8 @@ Files.delete(folder.resolve("data/member/cluster.copy"));
                                         new ServerId(5),
                                         "a b",
                                         List.of("http://x:1", "http://y:2"))));
-        Path file = Files.createDirectories(folder.resolve("data")).resolve("member/cluster");
-new ServerDirectory(folder.resolve("data")).writeRecord(joined);
+        Path file = Files.createDirectories(folder.resolve("data")).resolve("member/cluster.copy");
+        new ServerDirectory(folder.resolve("data")).writeRecord(joined);
         assertThat(ServerRecords.read(file)).isEqualTo(joined);
         ClusterRecord bootstrap = open(config("b", TWO)).record();
         assertThat(bootstrap).isEqualTo(joined);
@@ -194,8 +194,8 @@ new ServerDirectory(folder.resolve("data")).writeRecord(joined);
     @Test
     void reportsCorruptClusterFileWithoutAnotherCopy() throws Exception {
         open(config("a", TWO));
-        Files.delete(folder.resolve("data/member/cluster.copy"));
-Path file = folder.resolve("data/member/cluster");
+        Files.delete(folder.resolve("data/member/cluster"));
+        Path file = folder.resolve("data/member/cluster.copy");
         Files.writeString(file, "jangada cluster 2\n");
         assertThatThrownBy(() -> open(config("a", TWO)))
                 .hasMessage(file + " has an unsupported format version: \"jangada cluster 2\"");

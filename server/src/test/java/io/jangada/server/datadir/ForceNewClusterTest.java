@@ -44,7 +44,7 @@ final class ForceNewClusterTest {
     }
 
     private Path cluster() {
-        return folder.resolve("data/member/cluster");
+        return folder.resolve("data/member/cluster.copy");
     }
 
     @Test

@@ -34,14 +34,22 @@ import java.util.List;
 final class MemberFolderTest {
     private static final String PEER_URL = "http://127.0.0.1:" + FreePorts.free();
 
-    /** Shell functions: "take" copies a template, and "as050" gives it the layout of 0.5.0. */
+    /**
+     * Shell functions: "take" copies a template, and "as050" and "as070" give it the layout of
+     * those releases.
+     */
     private static final String FUNCTIONS =
             """
             take() { cp -a "$TEMPLATES/$1" .; }
             as050() {
-              rm -f $1/store $1/incarnation $1/member/cluster $1/member/restored-for-engine
+              rm $1/member/cluster
+              mv $1/member/cluster.copy $1/cluster
               rm -r $1/member/wal $1/member/snap $1/member/placeholders
               if [ -d $1/member/store ]; then mv $1/member/store $1; fi
+            }
+            as070() {
+              ln -s member/store $1/store
+              mv $1/member/cluster.copy $1/cluster
             }
             """;
 
@@ -104,14 +112,14 @@ final class MemberFolderTest {
                     """
                     restored | take restored; rm -r data/*; cp -r restored/member data
                     restored | take restored; as050 data; rm -r data/member; mv restored/* data
-                    twin     | take twin; echo >data/alarm; rm -r data/member; mv twin/member data
+                    twin     | take twin; as070 data; echo >data/alarm; rm -r data/member; mv twin/member data
                     twin     | take twin; mv data/member old; ln -s ../twin/member data
-                    data     | mv data old; cp -rL old data
-                    data     | rm data/store
-                    data     | rm data/store; printf member/store >data/store
+                    data     | as070 data; mv data old; cp -rL old data
+                    data     | as070 data; rm data/store
+                    data     | as070 data; rm data/store; printf member/store >data/store
                     data     | as050 data; mv data/store data/member
                     data     | as050 data; mv data/store disk; ln -s ../disk data/store
-                    data     | rm data/store data/incarnation; mv data/member/store data
+                    data     | mv data/member/store data
                     """)
     void verifiesAndServesWhatTheFolderHolds(String expected, String commands) throws Exception {
         shell(folder, commands);
@@ -120,15 +128,14 @@ final class MemberFolderTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"true", "as050 data"})
-    void folderThatWasRenamedComesBack(String layout) throws Exception {
+    @CsvSource(
+            delimiter = '|',
+            value = {"true | true", "as050 data | mv data/replaced-1/* data"})
+    void folderThatWasRenamedComesBack(String layout, String outerFilesReturn) throws Exception {
         shell(folder, layout + "; mv data/member data/member.bak");
         assertServes("");
-
-        shell(folder, "rm -r data/member; mv data/member.bak data/member");
+        shell(folder, "rm -r data/member; mv data/member.bak data/member; " + outerFilesReturn);
         assertServes("data");
-        assertThat(folder.resolve("data")).isDirectoryNotContaining("glob:**/replaced*");
-        assertThat(folder.resolve("data/store")).isSymbolicLink();
     }
 
     @Test

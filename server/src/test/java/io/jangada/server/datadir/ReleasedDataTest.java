@@ -1,13 +1,5 @@
 package io.jangada.server.datadir;
 
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.CancellationException;
-import java.util.Map;
-import java.nio.file.LinkOption;
-import java.nio.file.Files;
-import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -38,9 +30,17 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Reads back the data directories and backups that 0.4.0 (fb7e8d82), 0.5.0 (7651c052), 0.6.0
@@ -53,8 +53,9 @@ final class ReleasedDataTest {
     private final String peerUrl = "http://127.0.0.1:" + FreePorts.free();
 
     @Test
-    void opensADirectoryOfVersion1() throws Exception { Fixtures.unpack("server-0.4.0.tar.gz", folder);
-assertThat(folder.resolve("a/member")).isDirectoryContaining("glob:**/snapshot-*");
+    void opensADirectoryOfVersion1() throws Exception {
+        Fixtures.unpack("server-0.4.0.tar.gz", folder);
+        assertThat(folder.resolve("a/member")).isDirectoryContaining("glob:**/snapshot-*");
         assertComplete(folder.resolve("a"), 32);
         assertThat(folder.resolve("a/member/store")).isDirectoryContaining("glob:**/engine-*");
         assertComplete(folder.resolve("a"), 33);
@@ -76,43 +77,55 @@ assertThat(folder.resolve("a/member")).isDirectoryContaining("glob:**/snapshot-*
 
         assertThat(CommandResult.run("verify", data.toString()).out()).endsWith("sound\n");
         assertComplete(data, 32);
-assertThat(data.toFile().list()).containsExactly("member");
-assertComplete(data, 33); }
+        assertThat(data.toFile().list()).containsExactly("member");
+        assertComplete(data, 33);
+    }
 
-@ParameterizedTest
-@ValueSource(strings = {"0.4.0", "0.5.0", "0.6.0", "0.7.0"})
-void migrationOfTheLayoutSurvivesAKillBeforeAnyStep(String release) throws Exception {
-Path whole = unpack(release, "whole");
-AtomicInteger steps = new AtomicInteger();
-new LayoutMigration(whole, steps::incrementAndGet).run();
-assertThat(steps).hasPositiveValue();
+    @ParameterizedTest
+    @ValueSource(strings = {"0.4.0", "0.5.0", "0.6.0", "0.7.0"})
+    void migrationOfTheLayoutSurvivesAKillBeforeAnyStep(String release) throws Exception {
+        Path whole = unpack(release, "whole");
+        AtomicInteger steps = new AtomicInteger();
+        new LayoutMigration(whole, steps::incrementAndGet).run();
+        assertThat(steps).hasPositiveValue();
 
-for (int step = 0; step < steps.get(); step++) {
-Path data = unpack(release, "killed-" + step);
-AtomicInteger left = new AtomicInteger(step);
-LayoutMigration killed = new LayoutMigration(data, () -> {
-if (left.getAndDecrement() == 0) { throw new CancellationException(); }
-});
-assertThatThrownBy(killed::run).isInstanceOf(CancellationException.class);
-assertThat(CommandResult.run("verify", data.toString()).out()).as("step %d", step).endsWith("sound\n");
+        for (int step = 0; step < steps.get(); step++) {
+            Path data = unpack(release, "killed-" + step);
+            AtomicInteger left = new AtomicInteger(step);
+            LayoutMigration killed =
+                    new LayoutMigration(
+                            data,
+                            () -> {
+                                if (left.getAndDecrement() == 0) {
+                                    throw new CancellationException();
+                                }
+                            });
+            assertThatThrownBy(killed::run).isInstanceOf(CancellationException.class);
+            assertThat(CommandResult.run("verify", data.toString()).out())
+                    .as("step %d", step)
+                    .endsWith("sound\n");
 
-new LayoutMigration(data).run();
-assertThat(sizes(data)).as("step %d", step).isEqualTo(sizes(whole));
-}
-assertComplete(whole, 32);
-}
+            new LayoutMigration(data).run();
+            assertThat(sizes(data)).as("step %d", step).isEqualTo(sizes(whole));
+        }
+        assertComplete(whole, 32);
+    }
 
-private Path unpack(String release, String name) throws IOException {
-Fixtures.unpack("server-" + release + ".tar.gz", Files.createDirectory(folder.resolve(name)));
-return folder.resolve(name).resolve("a");
-}
+    private Path unpack(String release, String name) throws IOException {
+        Fixtures.unpack(
+                "server-" + release + ".tar.gz", Files.createDirectory(folder.resolve(name)));
+        return folder.resolve(name).resolve("a");
+    }
 
-/** The size of each file, except the locks, which name the process that took them last. */
-private static Map<Path, Long> sizes(Path data) throws IOException {
-try (Stream<Path> files = Files.walk(data)) {
-return files.filter(file -> !Files.isDirectory(file, LinkOption.NOFOLLOW_LINKS) && !file.endsWith("lock")).collect(Collectors.toMap(data::relativize, file -> file.toFile().length()));
-}
-}
+    /** The size of each file, except the locks, which name the process that took them last. */
+    private static Map<Path, Long> sizes(Path data) throws IOException {
+        try (Stream<Path> files = Files.walk(data)) {
+            return files.filter(file ->
+                            !Files.isDirectory(file, LinkOption.NOFOLLOW_LINKS)
+                                    && !file.endsWith("lock"))
+                    .collect(Collectors.toMap(data::relativize, file -> file.toFile().length()));
+        }
+    }
 
     @ParameterizedTest
     @CsvSource({

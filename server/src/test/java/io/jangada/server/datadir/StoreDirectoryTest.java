@@ -132,14 +132,13 @@ final class StoreDirectoryTest {
         fill(data);
         fill(twin);
         fill(other, "--initial-cluster-token=other");
-        Path store = data.resolve("store");
-        Path inner = data.resolve("member/store");
+        Path store = data.resolve("member/store");
         Files.move(inner, folder.resolve("own"));
 
-        Files.move(other.resolve("member/store"), inner);
+        Files.move(other.resolve("member/store"), store);
         assertRefused("the store in " + store + " belongs to cluster ");
         StoreFiles.delete(data);
-        Files.move(twin.resolve("member/store"), inner);
+        Files.move(twin.resolve("member/store"), store);
         assertRefused("the store in " + store + " belongs to another data directory of member ");
         StoreFiles.delete(data);
 
@@ -186,10 +185,10 @@ final class StoreDirectoryTest {
         }
         StoreFiles.deleteManifest(data);
         assertRefused("MANIFEST");
-        assertThat(data.resolve("store/corrupt")).doesNotExist();
+        assertThat(data.resolve("member/store/corrupt")).doesNotExist();
         StoreFiles.delete(data);
 
-        assertRefused(data.resolve("store") + ", which is missing or empty");
+        assertRefused(data.resolve("member/store") + ", which is missing or empty");
     }
 
     @Test
@@ -199,7 +198,7 @@ final class StoreDirectoryTest {
 
         assertRefused("no other member can replace it", "--force-new-cluster");
         assertServesKeys();
-        assertThat(data.resolve("store/corrupt")).isNotEmptyDirectory();
+        assertThat(data.resolve("member/store/corrupt")).isNotEmptyDirectory();
     }
 
     @Test

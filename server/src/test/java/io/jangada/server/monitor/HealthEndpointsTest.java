@@ -234,7 +234,7 @@ final class HealthEndpointsTest {
         }
         int other = FreePorts.free();
         start(TestMember.arguments(directory, other)).close();
-        assertThat(directory.resolve("cluster"))
+        assertThat(directory.resolve("member/cluster"))
                 .content()
                 .contains("http://127.0.0.1:" + other)
                 .doesNotContain("http://127.0.0.1:" + taken);

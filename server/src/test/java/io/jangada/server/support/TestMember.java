@@ -1,6 +1,5 @@
 package io.jangada.server.support;
 
-import java.lang.reflect.RecordComponent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -33,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.lang.reflect.Field;
+import java.lang.reflect.RecordComponent;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -56,10 +56,14 @@ public final class TestMember implements AutoCloseable {
 
     private final ServerConfig config;
     private final MemberServer member;
-    /** Keeps the cluster at version 1, as a peer of the previous release can. The server has no such flag. */
-public static final String HELD_AT_VERSION_1 = "--held-at-version-1";
 
-private final AtomicLong skippedNanos;
+    /**
+     * Keeps the cluster at version 1, as a peer of the previous release can. The server has no such
+     * flag.
+     */
+    public static final String HELD_AT_VERSION_1 = "--held-at-version-1";
+
+    private final AtomicLong skippedNanos;
     private final InetSocketAddress address;
     private final ManagedChannel channel;
     private @Nullable HttpClient http;
@@ -206,9 +210,10 @@ private final AtomicLong skippedNanos;
 
     private static TestMember begin(MemoryBudget budget, List<String> arguments)
             throws StartupException {
-        List<String> flags = arguments.stream().filter(flag -> !flag.equals(HELD_AT_VERSION_1)).toList();
-ServerConfig loaded = ConfigLoader.load(Flags.read(flags, Map.of()));
-ServerConfig config = flags.equals(arguments) ? loaded : heldAtVersion1(loaded);
+        List<String> flags =
+                arguments.stream().filter(flag -> !flag.equals(HELD_AT_VERSION_1)).toList();
+        ServerConfig loaded = ConfigLoader.load(Flags.read(flags, Map.of()));
+        ServerConfig config = flags.equals(arguments) ? loaded : heldAtVersion1(loaded);
         AtomicLong skippedNanos = new AtomicLong();
         Stop stop =
                 (reason, cause) -> {
@@ -218,19 +223,24 @@ ServerConfig config = flags.equals(arguments) ? loaded : heldAtVersion1(loaded);
         return new TestMember(config, member, skippedNanos);
     }
 
-private static ServerConfig heldAtVersion1(ServerConfig config) {
-try {
-List<Object> values = new ArrayList<>();
-List<Class<?>> types = new ArrayList<>();
-for (RecordComponent each : ServerConfig.class.getRecordComponents()) {
-values.add(each.getName().equals("maxClusterVersion") ? (Object) 1 : each.getAccessor().invoke(config));
-types.add(each.getType());
-}
-return ServerConfig.class.getConstructor(types.toArray(Class<?>[]::new)).newInstance(values.toArray());
-} catch (ReflectiveOperationException failure) {
-throw new LinkageError("cannot copy the configuration", failure);
-}
-}
+    private static ServerConfig heldAtVersion1(ServerConfig config) {
+        try {
+            List<Object> values = new ArrayList<>();
+            List<Class<?>> types = new ArrayList<>();
+            for (RecordComponent each : ServerConfig.class.getRecordComponents()) {
+                values.add(
+                        each.getName().equals("maxClusterVersion")
+                                ? (Object) 1
+                                : each.getAccessor().invoke(config));
+                types.add(each.getType());
+            }
+            return ServerConfig.class
+                    .getConstructor(types.toArray(Class<?>[]::new))
+                    .newInstance(values.toArray());
+        } catch (ReflectiveOperationException failure) {
+            throw new LinkageError("cannot copy the configuration", failure);
+        }
+    }
 
     /** The system's environment, with log segments that are quick to create and to recover. */
     public static ServerEnvironment environment() {

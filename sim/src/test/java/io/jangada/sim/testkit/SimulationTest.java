@@ -352,4 +352,14 @@ final class SimulationTest {
                 .isThrownBy(Simulation.of(Ledger::new)::run)
                 .withMessageStartingWith("commands must be set");
     }
+
+    @Test
+    void ledgerSurvivesFaults() {
+        Simulation.of(Ledger::new)
+                .commands(random ->
+                        Bytes.utf8("deposit a" + random.nextInt(4) + " " + random.nextInt(10)))
+                .invariant(Ledger::balanced)
+                .seeds(20)
+                .run();
+    }
 }

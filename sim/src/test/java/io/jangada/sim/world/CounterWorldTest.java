@@ -257,4 +257,13 @@ final class CounterWorldTest {
                                 });
         assertThat(violation).asString().startsWith("I12: ");
     }
+
+    @Test
+    void sampleOfTheManualPasses() {
+        long seed = 1;
+        World.Run run =
+                Draw.world(Family.SWARM, seed, 60_000_000_000L, new Adding())
+                        .run(); // one simulated minute
+        assertThat(run.violation()).isNull();
+    }
 }

@@ -80,7 +80,7 @@ public final class SnapshotInterruptionRow extends ScoreboardRow {
                         setup,
                         List.of(interrupt),
                         new KeyValueLoad(LOAD),
-                        Features::keepOnHeap);
+                        Features::keepInMemory);
         String name = label(how) + " after " + chunks + " chunks";
         if (!result.checkSafety(tally, name)) {
             return;

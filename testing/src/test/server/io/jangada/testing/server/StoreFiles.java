@@ -14,7 +14,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -29,7 +28,7 @@ public final class StoreFiles {
 
     /** The largest table file of the active engine, which holds values. */
     public static Path largestTable(Path data) throws IOException {
-        try (Stream<Path> files = Files.walk(data.resolve("store"), FileVisitOption.FOLLOW_LINKS)) {
+        try (Stream<Path> files = Files.walk(data.resolve("member/store"))) {
             return files.filter(file -> data.relativize(file).toString().matches(".*engine-.*sst"))
                     .max(Comparator.comparingLong(file -> file.toFile().length()))
                     .orElseThrow();
@@ -45,7 +44,7 @@ public final class StoreFiles {
 
     /** Flips a byte in every table of a member, which may be running and replacing its files. */
     public static void corruptAllTables(Path data) throws IOException {
-        for (File engine : list(data.resolve("store").toFile(), "engine-.*")) {
+        for (File engine : list(data.resolve("member/store").toFile(), "engine-.*")) {
             for (File table : list(engine, ".*[.]sst")) {
                 try {
                     flipMiddle(table.toPath());
@@ -58,7 +57,7 @@ public final class StoreFiles {
 
     /** Deletes the manifest of a stopped member's engine, which then cannot be opened. */
     public static void deleteManifest(Path data) throws IOException {
-        for (File engine : list(data.resolve("store").toFile(), "engine-.*")) {
+        for (File engine : list(data.resolve("member/store").toFile(), "engine-.*")) {
             for (File manifest : list(engine, "MANIFEST-.*")) {
                 Files.delete(manifest.toPath());
             }
@@ -69,7 +68,7 @@ public final class StoreFiles {
      * Overwrites the start of each finished table of keys. The member may be running. Idempotent.
      */
     public static void corruptKeys(Path data) throws IOException {
-        for (File engine : list(data.resolve("store").toFile(), "engine-.*")) {
+        for (File engine : list(data.resolve("member/store").toFile(), "engine-.*")) {
             for (File table : list(engine, ".*[.]sst")) {
                 try {
                     // The property "rocksdb.column.family.name" follows a file's data.
@@ -86,7 +85,7 @@ public final class StoreFiles {
 
     /** Flips a bit of {@code text} in each table of a stopped member that has it. */
     public static void corruptText(Path data, String text) throws IOException {
-        for (File engine : list(data.resolve("store").toFile(), "engine-.*")) {
+        for (File engine : list(data.resolve("member/store").toFile(), "engine-.*")) {
             for (File table : list(engine, ".*[.]sst")) {
                 byte[] bytes = Files.readAllBytes(table.toPath());
                 int offset = new String(bytes, StandardCharsets.ISO_8859_1).indexOf(text);
@@ -114,21 +113,20 @@ public final class StoreFiles {
         }
     }
 
-    /** Deletes {@code store} with all its contents. */
+    /** Deletes {@code member/store} with all its contents. */
     public static void delete(Path data) throws IOException {
-        try (Stream<Path> files = Files.walk(data.resolve("store").toRealPath())) {
+        try (Stream<Path> files = Files.walk(data.resolve("member/store"))) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(file);
             }
         }
-        Files.deleteIfExists(data.resolve("store"));
     }
 
     /** Writes a key into a stopped member's store alone, with valid checksums and no log entry. */
     public static void putBehindTheLog(Path data, String key, String value) {
         try (DurableDatabase database =
                 new DurableDatabase(
-                        RocksDbDirectory.of(data.resolve("store"), 32 << 20), 1 << 20)) {
+                        RocksDbDirectory.of(data.resolve("member/store"), 32 << 20), 1 << 20)) {
             Position position = database.open();
             Put put = Put.of(Key.of(key), Value.of(value));
             Result _ = database.apply(position.index(), Commands.encode(put, Long.MAX_VALUE));

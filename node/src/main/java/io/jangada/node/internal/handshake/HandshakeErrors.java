@@ -1,10 +1,10 @@
 package io.jangada.node.internal.handshake;
 
 import io.jangada.node.internal.advice.Advice;
+import io.jangada.node.internal.advice.LogText;
 import io.jangada.node.internal.advice.Wording;
 import io.jangada.node.internal.boot.RefusalAdvice;
 import io.jangada.node.internal.boot.Ruling;
-import io.jangada.node.internal.advice.LogText;
 import io.jangada.raft.ServerId;
 
 import java.util.List;

@@ -282,7 +282,8 @@ public final class NodeRuntime<R> extends Node<R> {
             VersionSupport versions)
             throws IOException {
         requireImplemented(versions);
-Members members = config.members(); PartScheduler scheduler = System::nanoTime;
+        Members members = config.members();
+        PartScheduler scheduler = System::nanoTime;
         Chance chance = scheduler.newChance();
         Identity identity =
                 Identity.expected(1, config.self(), chance.bits(), members.voters().toString());
@@ -332,7 +333,8 @@ Members members = config.members(); PartScheduler scheduler = System::nanoTime;
             Function<ServerId, String> names,
             VersionSupport versions) {
         requireImplemented(versions);
-NodeRuntime<R> node = new NodeRuntime<>(
+        NodeRuntime<R> node =
+                new NodeRuntime<>(
                         config, storage, guard, machine, transport, scheduler, stop, names,
                         versions);
         try {
@@ -344,12 +346,14 @@ NodeRuntime<R> node = new NodeRuntime<>(
         return node;
     }
 
-/** Only the simulator runs members of a release that does not exist yet. */
-private static void requireImplemented(VersionSupport versions) {
-if (versions.highest() > ClusterVersion.LATEST) {
-throw new IllegalArgumentException("the highest supported cluster version must be at most %d, was %d".formatted(ClusterVersion.LATEST, versions.highest()));
-}
-}
+    /** Only the simulator runs members of a release that does not exist yet. */
+    private static void requireImplemented(VersionSupport versions) {
+        if (versions.highest() > ClusterVersion.LATEST) {
+            throw new IllegalArgumentException(
+                    "the highest supported cluster version must be at most %d, was %d"
+                            .formatted(ClusterVersion.LATEST, versions.highest()));
+        }
+    }
 
     /** What a member with this state machine could decode. */
     public static CodecSupport codecSupportOf(StateMachine<?> machine) {

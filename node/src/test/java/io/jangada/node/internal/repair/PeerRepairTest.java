@@ -156,7 +156,8 @@ final class PeerRepairTest extends DurableClusterTestBase {
         world.lost = message -> message instanceof Message.AppendEntries;
         var _ = leader.add(B);
         world.run(1000 * MS);
-        damage(leader, B);  restartAll(); // Only the member with the longest log can win, and it cannot hand over.
+        damage(leader, B);
+        restartAll(); // Only the member with the longest log can win, and it cannot hand over.
         long last = world.get((int) leader.id.value()).member.status().lastLogIndex();
         world.lost =
                 message ->

@@ -117,7 +117,6 @@ final class StatusLoginTest {
         }
     }
 
-    
     @ParameterizedTest
     @CsvSource({
         "true, " + TestMember.HELD_AT_VERSION_1,

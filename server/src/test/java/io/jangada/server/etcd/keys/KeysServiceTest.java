@@ -22,8 +22,6 @@ import io.jangada.testing.FreePorts;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
@@ -54,11 +52,9 @@ final class KeysServiceTest {
         return run("127.0.0.1:" + member.address().getPort(), line);
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {1, 2})
-    void printsLevelsInEveryFormat(int clusterVersion) throws Exception {
-        try (TestMember member =
-                        TestMember.start(directory, "--max-cluster-version=" + clusterVersion);
+    @Test
+    void printsLevelsInEveryFormat() throws Exception {
+        try (TestMember member = TestMember.start(directory);
                 Client client = member.client().build()) {
             List.of("a/1", "a/2", "a/2", "b", "\033[2J\n").forEach(key -> client.put(key, "v"));
             assertThat(run(member, "ls")).isEqualTo("1 \"\\x1b[2J\\n\"\n2 a/\n1 b\n");

@@ -29,8 +29,6 @@ import io.jangada.server.etcd.state.ResultMemory;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
@@ -59,8 +57,7 @@ final class ResultLayoutTest {
     }
 
     private static Store filled() {
-        Store store =
-                Store.open(new MemoryEngineDirectory().create(), 1 << 20);
+        Store store = Store.open(new MemoryEngineDirectory().create(), 1 << 20);
         Result _ = store.apply(new LeaseGrant(LEASE, 100), Long.MAX_VALUE);
         Random random = new Random(1);
         for (int i = 0; i < 200; i++) {
@@ -80,7 +77,7 @@ final class ResultLayoutTest {
     }
 
     @Test
-void everyKindOfResultIsEncodedAsAWhole() throws Exception {
+    void everyKindOfResultIsEncodedAsAWhole() throws Exception {
         Store store = filled();
         Range sorted = ALL.sort(new Range.Sort(Range.Order.DESCENDING, Range.Target.VERSION));
         Range none = Range.of(Span.of(Key.of("absent")));

@@ -72,7 +72,7 @@ public final class SessionLoad extends ClientLoad implements StoreWorkload<Resul
         ConfiguredWorld<Result> world =
                 new SessionLoad(size, flood, setup).world(seed, setup, faults);
         if (seed % 2 != 0) {
-            Features.of(world).keepOnHeap(); // Only then does a restart restore a snapshot.
+            Features.of(world).keepInMemory(); // Only then does a restart restore a snapshot.
         }
         return world;
     }

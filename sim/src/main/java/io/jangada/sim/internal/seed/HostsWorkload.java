@@ -32,7 +32,7 @@ final class HostsWorkload {
         ConfiguredWorld<Result> stuck = group(light, seedOf(scene, 2), 30 * SECOND, hosts);
         Features.of(first).alwaysUseLeases();
         Features.of(damaged).vary(second);
-        Features.of(stuck).keepOnHeap();
+        Features.of(stuck).keepInMemory();
         Features.of(first).shareHosts(hosts, List.of(damaged, stuck));
         return first;
     }

@@ -22,11 +22,11 @@ import java.util.function.Function;
  * <p>Internal to Jangada: not part of the simulator's API for embedders.
  */
 public final class Features<R> {
-    /** The share of runs on the heap, where {@link Variant#alsoRunsOnHeap}. */
-    private static final double ON_HEAP = 0.4;
+    /** The share of runs in memory, where {@link Variant#alsoRunsInMemory}. */
+    private static final double IN_MEMORY = 0.4;
 
     private final SimWorld<R> world;
-    private boolean onHeap;
+    private boolean inMemory;
     final Set<Variant> variants = EnumSet.noneOf(Variant.class);
     private boolean alwaysUsesLeases;
     @Nullable Function<MachineStorage.Host, MachineStorage<R>> storage;
@@ -40,15 +40,15 @@ public final class Features<R> {
         return world.features();
     }
 
-    /** Adds a variant, and draws whether the store stays on the heap. */
+    /** Adds a variant, and draws whether the store stays in memory. */
     public void vary(Variant variant) {
         variants.add(variant);
-        onHeap = variant.alsoRunsOnHeap() && world.choice("heap").happens(ON_HEAP);
+        inMemory = variant.alsoRunsInMemory() && world.choice("heap").happens(IN_MEMORY);
     }
 
     /** Runs {@link Workload#machine} also for a {@link StoreWorkload}. */
-    public void keepOnHeap() {
-        onHeap = true;
+    public void keepInMemory() {
+        inMemory = true;
     }
 
     /** Lets clients make lease reads throughout. Otherwise only one seed of three does. */
@@ -85,7 +85,7 @@ public final class Features<R> {
             if (timers != null) {
                 world.addHealingGoal(timers);
             }
-            if (storage == null && !onHeap) {
+            if (storage == null && !inMemory) {
                 storage = store::onEngine;
             }
         }

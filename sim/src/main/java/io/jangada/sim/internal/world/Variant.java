@@ -85,8 +85,8 @@ public enum Variant {
         };
     }
 
-    /** Whether some seeds keep the store on the heap, as an application's state machine may. */
-    boolean alsoRunsOnHeap() {
+    /** Whether some seeds keep the store in memory, as an application's state machine may. */
+    boolean alsoRunsInMemory() {
         return this == NONE
                 || this == APPLY_STALL
                 || this == SICK_MEMBER

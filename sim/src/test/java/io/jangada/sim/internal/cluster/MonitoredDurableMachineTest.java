@@ -62,8 +62,8 @@ final class MonitoredDurableMachineTest {
         Scene scene = SceneGenerator.scene(Family.CRASH, 1, 20 * SECOND);
         var world = new SimWorld<>(1, scene.setup(), List.of(), new KeyValueLoad(scene.load()));
         world.add(world.handshakes());
-world.handshakes().begin();
-world.hosts().forEach(SimHost::start);
+        world.handshakes().begin();
+        world.hosts().forEach(SimHost::start);
         world.runUntil(20 * world.electionTimeout());
         assertThat(world.oracle().committed()).isPositive();
         var position = new Position(1, world.oracle().committedTerm(1));

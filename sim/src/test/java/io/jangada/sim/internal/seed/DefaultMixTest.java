@@ -57,10 +57,12 @@ final class DefaultMixTest {
                         SessionCase.TABLES_COMPARED.label());
     }
 
-@Test
-void oldReleaseKeepsTheClusterVersionFromRising() {
-assertThat(run("calm variant=old-release").counts()).containsKey(SHORTCUT).doesNotContainKey(SessionCase.TABLES_COMPARED.label());
-}
+    @Test
+    void oldReleaseKeepsTheClusterVersionFromRising() {
+        assertThat(run("calm variant=old-release").counts())
+                .containsKey(SHORTCUT)
+                .doesNotContainKey(SessionCase.TABLES_COMPARED.label());
+    }
 
     @Test
     void defaultSeedsDrawEveryVariantThatIsNotScripted() {
@@ -75,7 +77,7 @@ assertThat(run("calm variant=old-release").counts()).containsKey(SHORTCUT).doesN
 
     @Test
     void refusesVariantOfAnotherWorkload() {
-        
+
         assertThatThrownBy(() -> SeedSelection.parse("mix repair variant=old-release"))
                 .hasMessageStartingWith("--variant requires");
         assertThatThrownBy(() -> SeedSelection.parse("mix variant=flood"))

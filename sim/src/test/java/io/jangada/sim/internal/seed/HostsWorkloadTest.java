@@ -1,7 +1,6 @@
 package io.jangada.sim.internal.seed;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.sim.internal.world.HostCase;
 import io.jangada.sim.seed.Family;

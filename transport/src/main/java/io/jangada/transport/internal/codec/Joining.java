@@ -1,15 +1,8 @@
 package io.jangada.transport.internal.codec;
 
 import io.jangada.raft.Members;
-import io.jangada.transport.Address;
 import io.jangada.transport.Addresses;
-import io.jangada.transport.PeerTls;
 import io.jangada.transport.TransportSettings;
-
-import org.jspecify.annotations.Nullable;
-
-import java.io.IOException;
-import java.time.Duration;
 
 /**
  * The information needed to join a cluster. A server that was added, but does not know its id yet,
@@ -19,5 +12,5 @@ import java.time.Duration;
  * @param members the latest configuration that the responding member knows to be committed
  * @param addresses the peer URLs of those members
  */
-public record Joining(long clusterId, String initialCluster, Members members, Addresses addresses) {
-}
+public record Joining(
+        long clusterId, String initialCluster, Members members, Addresses addresses) {}

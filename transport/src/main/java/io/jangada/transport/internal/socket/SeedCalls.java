@@ -1,7 +1,5 @@
 package io.jangada.transport.internal.socket;
 
-import io.jangada.transport.internal.codec.Joining;
-
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.jangada.node.internal.advice.LogText;
@@ -10,6 +8,7 @@ import io.jangada.raft.Malformed;
 import io.jangada.transport.Address;
 import io.jangada.transport.PeerTls;
 import io.jangada.transport.internal.codec.Headers;
+import io.jangada.transport.internal.codec.Joining;
 import io.jangada.transport.internal.codec.PeerMessages;
 import io.jangada.transport.internal.codec.PeerProtocol;
 

@@ -93,7 +93,7 @@ class HelloVersionsTest {
     void tellsAnOlderReleaseThanThePreviousOneWhichToGoThrough() throws IOException {
         String advice =
                 " is older than 0.7.0; upgrade all members to 0.7.0 first, or stop them all and"
-                    + " start them with the new release";
+                        + " start them with the new release";
         assertThat(TestTransport.refusalOf(verify(helloOfRelease040())))
                 .isEqualTo("member 1 is too old: its release" + advice);
 
