@@ -5,13 +5,14 @@ import io.jangada.node.Image;
 import io.jangada.node.Loader;
 import io.jangada.node.RaftCodec;
 import io.jangada.node.TypedStateMachine;
-import io.jangada.node.internal.storage.DurableText;
 import io.jangada.raft.Bytes;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 
 /** Adds up decimal commands, and stores the sum with its position in a file at each flush. */
 final class FileCounter implements DurableStateMachine<Long>, TypedStateMachine<Long, Long> {
@@ -74,8 +75,12 @@ final class FileCounter implements DurableStateMachine<Long>, TypedStateMachine<
     @Override
     public void flush() {
         try {
-            DurableText.write(
-                    file, committed.index() + " " + committed.term() + " " + committedSum);
+            Path next = file.resolveSibling(file.getFileName() + ".new");
+            Files.writeString(
+                    next, committed.index() + " " + committed.term() + " " + committedSum);
+            force(next);
+            Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+            force(file.toAbsolutePath().resolveSibling(""));
             durableIndex = committed.index();
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
@@ -95,5 +100,11 @@ final class FileCounter implements DurableStateMachine<Long>, TypedStateMachine<
     @Override
     public Loader restorer() {
         return Loader.whole(bytes -> sum = Long.parseLong(bytes.text()));
+    }
+
+    private static void force(Path path) throws IOException {
+        try (FileChannel channel = FileChannel.open(path)) {
+            channel.force(true);
+        }
     }
 }

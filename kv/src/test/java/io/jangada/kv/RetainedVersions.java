@@ -40,8 +40,16 @@ final class RetainedVersions {
                                         older.add(
                                                 new Records(new CorruptionLatch())
                                                         .version(key, record)));
-                older.forEach(version -> versions.add(reader.load(version)));
-                versions.add(reader.load(head));
+                List<KeyValue> kept = new ArrayList<>(older.stream().map(reader::load).toList());
+                kept.add(reader.load(head));
+                // A compacted tombstone stays until the version after it is compacted too.
+                long compacted = store.compactRevision();
+                boolean waits =
+                        kept.size() > 1
+                                && kept.getFirst().version() == 0
+                                && kept.getFirst().modRevision() < compacted
+                                && kept.get(1).modRevision() >= compacted;
+                versions.addAll(kept.subList(waits ? 1 : 0, kept.size()));
             }
         }
         return versions;

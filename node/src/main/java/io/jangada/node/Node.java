@@ -287,6 +287,17 @@ public abstract class Node<R> implements AutoCloseable {
     public abstract Readiness readiness();
 
     /**
+     * Prepares a {@link #snapshot} or a {@link #query} without a quorum, and returns how far that
+     * is. A member that has found no leader since its start applies the entries that it knew to be
+     * committed before it stopped.
+     *
+     * @return {@link Readiness#READY} if the state is complete, although it may be stale; the cause
+     *     {@link Readiness.Cause#CATCHING_UP} if the caller should ask again; any other cause if
+     *     the member has no such state
+     */
+    public abstract Readiness loadLocalState();
+
+    /**
      * Takes a snapshot of this member's state machine, for example for a backup. The caller reads
      * it and must close it. The snapshot may lack commands that other members have acknowledged;
      * call {@link #read} first to include them. This call neither writes a snapshot file nor

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
+import io.jangada.node.storage.FileDisk;
+import io.jangada.node.storage.Identity;
 import io.jangada.node.support.Counter;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Members;
@@ -100,7 +102,9 @@ final class ReplacedDirectoryTest {
         runAndStopTheThird();
         Await.until("the version rises", () -> node(ONE).clusterVersion() == 2);
         open(THREE, "copy");
-        assertThat(node(THREE).readiness().isReady()).isFalse();
+        Await.until(
+                "member 3 is refused",
+                () -> node(THREE).readiness().toString().contains("Node.readmit(3)"));
 
         node(ONE).read().join();
         assertThat(node(ONE).readmit(THREE).join()).isInstanceOf(ChangeOutcome.Changed.class);
@@ -126,5 +130,29 @@ final class ReplacedDirectoryTest {
                 .isThrownBy(() -> open(ONE, "member-1"))
                 .withMessageEndingWith("was " + next);
         assertThat(folder).isEmptyDirectory();
+    }
+
+    @Test
+    void secondMemberWithTheSameIdLeavesTheFirstConnected() throws IOException {
+        for (ServerId id : MEMBERS.voters()) {
+            open(id, "member-" + id);
+        }
+        assertThatIllegalStateException()
+                .isThrownBy(() -> open(THREE, "clone"))
+                .withMessageContaining("already running");
+        awaitWrite(THREE);
+    }
+
+    @Test
+    void opensASeededDirectoryWithAnyClusterId() throws IOException {
+        for (ServerId id : MEMBERS.voters()) {
+            Seed.bootstrap(
+                    FileDisk.open(folder.resolve("member-" + id)),
+                    Identity.expected(42, id, id.value(), "mine"),
+                    MEMBERS,
+                    Objects.requireNonNull(new Counter().snapshot()));
+            open(id, "member-" + id);
+        }
+        awaitWrite(THREE);
     }
 }

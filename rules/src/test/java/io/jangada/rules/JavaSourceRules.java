@@ -123,7 +123,10 @@ final class JavaSourceRules {
         @Override
         public @Nullable Void visitMethodInvocation(
                 MethodInvocationTree call, @Nullable Void nothing) {
-            if (test && name(call.getMethodSelect()).equals("sleep")) {
+            // A sample of the manual stands unchanged in its test.
+            if (test
+                    && name(call.getMethodSelect()).equals("sleep")
+                    && !path.endsWith("/ManualSamplesTest.java")) {
                 report(call, "tests must not sleep; wait for a condition instead");
             }
             if (!test && searchesMessage(call) && !MAY_SEARCH_MESSAGES.matcher(path).matches()) {

@@ -107,6 +107,8 @@ final class SourceRulesTest {
                 folders.add(file.substring(0, file.lastIndexOf('/')));
             }
         }
+        // Its one class joins a package of another module.
+        assertThat(folders.remove("simtools/src/main/java/io/jangada/embedded")).isTrue();
         assertThat(folders).isNotEmpty();
         for (String folder : folders) {
             assertThat(files).contains(folder + "/package-info.java");

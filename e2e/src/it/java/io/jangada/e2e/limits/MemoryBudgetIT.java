@@ -135,16 +135,6 @@ final class MemoryBudgetIT {
         assertThat(heapMib(member)).isEqualTo(200);
     }
 
-    private boolean tryWrite() {
-        try {
-            client.put(ByteString.copyFromUtf8("k"), ByteString.copyFrom(new byte[1_000_000]));
-            return true;
-        } catch (CallException unavailable) {
-            assertThat(processes).allMatch(TestProcess::isAlive);
-            return false;
-        }
-    }
-
     private static ByteString randomValue(int size) {
         byte[] bytes = new byte[size];
         new Random(1).nextBytes(bytes);

@@ -167,6 +167,7 @@ final class ClientSamplesIT {
     }
 
     @Test
+    @SuppressWarnings("FutureReturnValueIgnored")
     void keepsALeaseAlive() {
         Client client = CLUSTER.client();
         long lease = client.grantLease(10).id(); // TTL in seconds

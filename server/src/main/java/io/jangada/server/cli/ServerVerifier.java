@@ -97,6 +97,11 @@ final class ServerVerifier extends DirectoryVerifier<StartupException> {
         } catch (StartupException unreadable) {
             add(Finding.Effect.REFUSED, unreadable.userMessage());
         }
+        try {
+            new ServerDirectory(directory).requireLinkTarget();
+        } catch (StartupException missing) {
+            add(Finding.Effect.REFUSED, missing.userMessage());
+        }
         if (new ServerDirectory(directory).hasUnfinishedRestore()) {
             add(
                     Finding.Effect.REFUSED,

@@ -234,7 +234,7 @@ final class LayoutMigration {
         DurableText.force(directory);
         LOG.log(
                 Level.WARNING,
-                "moved files that %s does not use to %s; they belong beside an earlier member/, so delete them unless that is to be put back"
+                "moved files that %s does not use to %s; delete them unless they belong beside another member/ that is to be put back"
                         .formatted(member, target));
     }
 

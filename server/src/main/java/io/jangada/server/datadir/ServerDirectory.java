@@ -103,11 +103,23 @@ public final class ServerDirectory extends DataDirectory<StartupException> {
     /** Refuses a store on another disk that would hide the member's own. */
     void requireOneStore() throws StartupException, IOException {
         Path store = storeOf(path);
+        requireLinkTarget();
         Path inner = path.resolve(MEMBER).resolve(STORE);
         if (hasInnerStore(path) && !Files.isSameFile(store, inner)) {
             throw new StartupException(
                     "%s is a link or a mount point, but this member's store is %s; empty the first and move the contents of the second there"
                             .formatted(store, inner));
+        }
+    }
+
+    /** Refuses a link {@code store} that leads nowhere, as to a disk that is not mounted. */
+    public void requireLinkTarget() throws StartupException {
+        Path store = storeOf(path);
+        if (Files.isSymbolicLink(store) && Files.notExists(store)) {
+            throw new StartupException(
+                    store
+                            + " is a link whose target is missing; mount its disk, or put the"
+                            + " target back");
         }
     }
 

@@ -168,7 +168,7 @@ final class VerifyAndRepairTest {
                 .startsWith("[{\"directory\":\"" + data + "\",\"damaged\":false,\"starts\":true,")
                 .containsPattern(
                         "\"first_index\":1,\"last_index\":(2[0-9]),\"entries\":2[0-9],\"usable_index\":\\1,\"usable_term\":[0-9]+,")
-                .containsPattern("\"snapshot_index\":[0-9]+,\"bytes\":[0-9]+,\"facts\":\\{")
+                .containsPattern("\"snapshot_index\":[0-9]+,\"bytes\":[0-9]+,\"store_index\":")
                 .endsWith("\"findings\":[]}]" + System.lineSeparator());
         assertThat(contents()).isEqualTo(before);
     }

@@ -145,13 +145,26 @@ final class MemberFolderTest {
         assertServes("restored");
     }
 
+    @Test
+    void linkToAStoreThatIsMissingIsNamed() throws Exception {
+        shell(folder, "mv data/member/store disk; ln -s ../mounted data/store");
+        String cause = "is a link whose target is missing";
+        assertThat(CommandResult.run("verify", folder + "/data").out())
+                .contains(cause)
+                .endsWith("damaged\n");
+        assertThatThrownBy(() -> assertServes("data")).hasMessageContaining(cause);
+
+        shell(folder, "mv disk mounted");
+        assertServes("data");
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
             textBlock =
                     """
                     cp -r restored/member data                                | delete the whole folder   | rm -r data/member; mv restored/member data
-                    as050 restored; rm -r data/member; mv restored/member data | that whole data directory | mv data/member restored; rm -r data; mv restored data
+                    as050 restored; rm -r data/member; mv restored/member data | put those files beside it | mv data/member restored; rm -r data; mv restored data
                     rm -r data; mv restored/member data                       | rename it to DIR/member   | mv data member; mkdir data; mv member data
                     """)
     void adviceOfARefusalWorks(String mistake, String advice, String remedy) throws Exception {

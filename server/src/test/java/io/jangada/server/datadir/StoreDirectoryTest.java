@@ -133,7 +133,7 @@ final class StoreDirectoryTest {
         fill(twin);
         fill(other, "--initial-cluster-token=other");
         Path store = data.resolve("member/store");
-        Files.move(inner, folder.resolve("own"));
+        Files.move(store, folder.resolve("own"));
 
         Files.move(other.resolve("member/store"), store);
         assertRefused("the store in " + store + " belongs to cluster ");

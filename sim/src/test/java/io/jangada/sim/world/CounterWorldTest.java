@@ -6,10 +6,7 @@ import io.jangada.node.Image;
 import io.jangada.node.Loader;
 import io.jangada.node.StateMachine;
 import io.jangada.raft.Bytes;
-import io.jangada.raft.ServerId;
 import io.jangada.sim.check.Violation;
-import io.jangada.sim.internal.check.InvariantOracle;
-import io.jangada.sim.internal.cluster.MonitoredStateMachine;
 import io.jangada.sim.seed.Draw;
 import io.jangada.sim.seed.Family;
 import io.jangada.testing.Sampling;
@@ -18,10 +15,6 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-import java.nio.ByteBuffer;
-import java.util.List;
-import java.util.Objects;
-
 /**
  * The example of docs/develop/simulation.md: simulates a user's state machine, clients and
  * invariants.
@@ -29,7 +22,7 @@ import java.util.Objects;
 final class CounterWorldTest {
     private static final long MINUTE = 60_000_000_000L;
 
-    private static class Counter implements StateMachine<Long> {
+    static class Counter implements StateMachine<Long> {
         long sum;
 
         @Override
@@ -49,7 +42,7 @@ final class CounterWorldTest {
     }
 
     /** Three clients that repeatedly add 1. */
-    private static class Adding implements Workload<Long> {
+    static class Adding implements Workload<Long> {
         private long requested;
         private long acknowledged;
         private long highest;
@@ -178,43 +171,6 @@ final class CounterWorldTest {
     @Tag("long")
     void counterKeepsEveryAdditionWithLingeringProposals() {
         assertThat(firstViolation(Family.SWARM, Lingering::new)).isNull();
-    }
-
-    /** The digest by which I12 compares members must travel with a snapshot. */
-    @Test
-    void stateDigestIsRestoredFromSnapshot() {
-        InvariantOracle oracle = new InvariantOracle(List.of(new ServerId(1), new ServerId(2)));
-        MonitoredStateMachine<Long> one =
-                new MonitoredStateMachine<>(new Adding(), oracle, new ServerId(1));
-        MonitoredStateMachine<Long> other =
-                new MonitoredStateMachine<>(new Adding(), oracle, new ServerId(2));
-        for (int index = 1; index <= 12; index++) {
-            one.apply(index, Bytes.utf8("1"));
-        }
-        other.apply(1, Bytes.utf8("7"));
-        Bytes image = image(one);
-        Loader loader = other.restorer();
-        for (int at = 0; at < image.size(); at++) {
-            loader.take(image.slice(at, at + 1));
-        }
-        assertThat(image(other)).isNotEqualTo(image);
-        loader.end();
-        assertThat(image(other)).isEqualTo(image);
-        assertThat(((Counter) other.machine()).sum).isEqualTo(12);
-
-        one.apply(13, Bytes.utf8("1"));
-        other.apply(13, Bytes.utf8("1"));
-        assertThat(image(other)).isEqualTo(image(one)).isNotEqualTo(image);
-    }
-
-    private static Bytes image(MonitoredStateMachine<Long> machine) {
-        ByteBuffer all = ByteBuffer.allocate(100);
-        try (Image image = Objects.requireNonNull(machine.snapshot())) {
-            for (Bytes piece = image.next(); piece != null; piece = image.next()) {
-                piece.writeTo(all);
-            }
-        }
-        return Bytes.copyOf(all.flip());
     }
 
     /** A client bug: retrying a command whose outcome is unknown can apply it twice. */

@@ -13,9 +13,8 @@ import org.junit.jupiter.api.Test;
 
 final class EngineVersionStorageTest {
     private final EngineVersionStorage storage =
-            (EngineVersionStorage)
-                    EngineVersionStorage.open(new MemoryEngineDirectory().create(), 1 << 20, true)
-                            .storage();
+            EngineVersionStorage.open(new MemoryEngineDirectory().create(), 1 << 20, true)
+                    .storage();
 
     /** The index's lock stops the writer, and lets this thread's scan report its count. */
     @Test
@@ -42,7 +41,7 @@ final class EngineVersionStorageTest {
     }
 
     private long countAt(long revision) {
-        return new IndexedKeys(storage, (EngineVersionReader) storage.reader(), revision)
+        return new IndexedKeys(storage, storage.reader(), revision)
                 .count(new KeyInterval(Key.EMPTY, null));
     }
 }

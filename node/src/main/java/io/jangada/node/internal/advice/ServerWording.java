@@ -1,9 +1,6 @@
 package io.jangada.node.internal.advice;
 
-/**
- * Names members in hexadecimal as etcd does, and the server's flags and commands. It is also the
- * wording of a {@code Node} that an application runs directly.
- */
+/** Names members in hexadecimal as etcd does, and the server's flags and commands. */
 public final class ServerWording implements Wording {
     public static final Wording INSTANCE = new ServerWording();
 

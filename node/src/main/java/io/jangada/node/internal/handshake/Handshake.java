@@ -11,6 +11,7 @@ import io.jangada.node.internal.boot.Ruling;
 import io.jangada.node.internal.codec.CodecSupport;
 import io.jangada.node.internal.codec.PeerCodecs;
 import io.jangada.node.internal.os.OsError;
+import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Identity;
 import io.jangada.raft.ServerId;
 
@@ -259,7 +260,7 @@ public final class Handshake {
     private HelloRefusal onStorageFailure(UncheckedIOException failure) {
         IOException cause = Objects.requireNonNull(failure.getCause());
         String prefix = "member " + own.memberId() + " cannot record the caller's data directory: ";
-        if (OsError.isDiskFull(cause)) {
+        if (cause instanceof Disk.NoSpace || OsError.isDiskFull(cause)) {
             return refusal(prefix + "its disk is full");
         }
         member.storageFailed(String.valueOf(failure.getMessage()), cause);

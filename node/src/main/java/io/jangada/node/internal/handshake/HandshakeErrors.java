@@ -145,7 +145,7 @@ public final class HandshakeErrors {
                 .formatted(member, Long.toString(commitIndex));
     }
 
-    /** The index that {@link #removed} wrote, or {@link PeerHandshake#NO_INDEX}. */
+    /** The index that {@link #removed} wrote, or {@link MembershipView#NO_INDEX}. */
     static long removedAt(String description) {
         Matcher matcher = REMOVED_AT.matcher(description);
         return matcher.matches() ? Long.parseLong(matcher.group(1)) : MembershipView.NO_INDEX;

@@ -62,11 +62,12 @@ public final class InMemoryLinks {
                             Handshake.IncarnationRecord.NONE,
                             HandshakeLog.NONE);
             synchronized (InMemoryLinks.this) {
-                Endpoint replaced = running.get(self);
-                if (replaced != null) {
-                    replaced.close();
+                if (running.putIfAbsent(self, this) != null) {
+                    throw new IllegalStateException(
+                            "member "
+                                    + self
+                                    + " is already running on this network; close it first");
                 }
-                running.put(self, this);
                 running.values().stream()
                         .filter(peer -> !equals(peer))
                         .forEach(peer -> connect(this, peer));

@@ -424,7 +424,7 @@ public final class Member<R> {
         return startRead(mode, PendingReads.Kind.APPLIED);
     }
 
-    /** See {@link Node#readDirect}. */
+    /** See {@link NodeRuntime#readDirect}. */
     public CompletableFuture<ReadOutcome> readDirect(ReadMode mode) {
         return startRead(mode, PendingReads.Kind.DIRECT);
     }
@@ -549,7 +549,7 @@ public final class Member<R> {
         return startupGate.isOpen() ? Readiness.READY : driver.published().localState().load();
     }
 
-    /** See {@link Node#confirmLeadership}. */
+    /** See {@link NodeRuntime#confirmLeadership}. */
     public CompletableFuture<Boolean> confirmLeadership() {
         Status before = status();
         if (before.role() != Standing.LEADER) {

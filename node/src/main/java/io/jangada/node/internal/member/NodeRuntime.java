@@ -27,6 +27,7 @@ import io.jangada.node.TransferOutcome;
 import io.jangada.node.Transport;
 import io.jangada.node.TypedStateMachine;
 import io.jangada.node.VersionSupport;
+import io.jangada.node.internal.advice.NodeWording;
 import io.jangada.node.internal.boot.BootGuard;
 import io.jangada.node.internal.boot.ReadmissionPlan;
 import io.jangada.node.internal.boot.Readmissions;
@@ -52,6 +53,7 @@ import io.jangada.node.internal.thread.WakeSignal;
 import io.jangada.node.session.RequestId;
 import io.jangada.node.session.SessionId;
 import io.jangada.node.session.SessionStats;
+import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.FileDisk;
 import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Limits;
@@ -285,11 +287,17 @@ public final class NodeRuntime<R> extends Node<R> {
         Members members = config.members();
         PartScheduler scheduler = System::nanoTime;
         Chance chance = scheduler.newChance();
+        Disk disk = FileDisk.open(directory);
+
         Identity identity =
-                Identity.expected(1, config.self(), chance.bits(), members.voters().toString());
+                Identity.expected(
+                        clusterIdOf(disk),
+                        config.self(),
+                        chance.bits(),
+                        members.voters().toString());
         Opening.Recovered storage =
                 Recovery.openOrThrow(
-                        FileDisk.open(directory),
+                        disk,
                         identity,
                         members.all().size() == 1,
                         Limits.DEFAULT,
@@ -300,6 +308,7 @@ public final class NodeRuntime<R> extends Node<R> {
         try {
             Member.requireFits(machine, storage.journal());
             guard = BootGuard.open(storage, chance, scheduler);
+            guard.setWording(NodeWording.INSTANCE);
             transport = network.apply(storage.identity());
         } catch (IOException | RuntimeException failure) {
             storage.journal().close();
@@ -352,6 +361,15 @@ public final class NodeRuntime<R> extends Node<R> {
             throw new IllegalArgumentException(
                     "the highest supported cluster version must be at most %d, was %d"
                             .formatted(ClusterVersion.LATEST, versions.highest()));
+        }
+    }
+
+    /** A directory that {@code Seed} has created has the cluster id of the application's choice. */
+    private static long clusterIdOf(Disk disk) {
+        try {
+            return Recovery.readIdentity(disk).clusterId();
+        } catch (IOException newOrDamaged) {
+            return 1; // Recovery reports the damage.
         }
     }
 
@@ -498,15 +516,7 @@ public final class NodeRuntime<R> extends Node<R> {
         return member.readiness();
     }
 
-    /**
-     * Prepares a {@link #snapshot} without a quorum, and returns how far that is. A member that has
-     * found no leader since its start applies the entries that it knew to be committed before it
-     * stopped.
-     *
-     * @return {@link Readiness#READY} if the state is complete, although it may be stale; the cause
-     *     {@link Readiness.Cause#CATCHING_UP} if the caller should ask again; any other cause if
-     *     the member has no such state
-     */
+    @Override
     public Readiness loadLocalState() {
         return member.loadLocalState();
     }

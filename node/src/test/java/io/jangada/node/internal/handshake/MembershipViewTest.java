@@ -15,7 +15,6 @@ class MembershipViewTest {
     private static final ServerId A = new ServerId(1);
     private static final ServerId B = new ServerId(2);
     private static final ServerId C = new ServerId(3);
-    private static final ServerId D = new ServerId(4);
 
     /** Member A, created alone, with this configuration committed at {@code index}. */
     private static MembershipView at(long index, ServerId... voters) {

@@ -44,7 +44,7 @@ public final class StateCosts {
     private StateCosts() {}
 
     static long ofLeases(Store store) {
-        return LEASE_BYTES * store.leaseCount();
+        return (long) LEASE_BYTES * store.leaseCount();
     }
 
     static long ofSessions(SessionStats table) {

@@ -24,10 +24,10 @@ final class DurableAcknowledgements extends Invariant {
                     case Message.RequestVote request ->
                             server.durableHardState.equals(
                                     new HardState(request.term(), server.id()));
-                    case Message.AppendAccepted accepted ->
-                            recordAckIfDurable(server, accepted.matchIndex());
+                    case Message.AppendAccepted(long term, long matchIndex) ->
+                            recordAckIfDurable(server, term, matchIndex);
                     case Message.HeartbeatReply reply ->
-                            recordAckIfDurable(server, reply.matchIndex());
+                            recordAckIfDurable(server, reply.term(), reply.matchIndex());
                     default -> true;
                 };
         return kept
@@ -41,7 +41,12 @@ final class DurableAcknowledgements extends Invariant {
                                 server.durable.last());
     }
 
-    private static boolean recordAckIfDurable(ShadowMember server, long matchIndex) {
+    private static boolean recordAckIfDurable(ShadowMember server, long term, long matchIndex) {
+        // The message has waited for its term's fsync, and a later leader has replaced the entry
+        // since.
+        if (server.log.term(Math.min(matchIndex, server.log.last())) > term) {
+            return true;
+        }
         boolean isDurable = server.durable.matchesUpTo(server.log, matchIndex);
         if (isDurable) {
             server.acknowledgedIndex = Math.max(server.acknowledgedIndex, matchIndex);

@@ -88,6 +88,7 @@ public enum Variant {
     /** Whether some seeds keep the store in memory, as an application's state machine may. */
     boolean alsoRunsInMemory() {
         return this == NONE
+                || this == OLD_RELEASE
                 || this == APPLY_STALL
                 || this == SICK_MEMBER
                 || this == DISK_ROLLBACK

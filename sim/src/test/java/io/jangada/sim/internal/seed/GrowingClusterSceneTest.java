@@ -19,7 +19,7 @@ final class GrowingClusterSceneTest {
     void onlyRemovedMemberStopsAndDoesSoAtEachStart(long seed) {
         ConfiguredWorld<?> world =
                 SceneGenerator.scene(Family.MEMBERS, seed, SeedRunner.FAULT_PHASE_NANOS).world();
-        Features.of(world).keepOnHeap(); // A member with an engine starts without its snapshots.
+        Features.of(world).keepInMemory(); // A member with an engine starts without its snapshots.
         World.Run run = world.run();
 
         assertThat(run.violation()).isNull();

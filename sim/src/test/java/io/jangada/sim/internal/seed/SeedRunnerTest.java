@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.jangada.sim.internal.world.Variant;
 import io.jangada.sim.seed.Family;
 import io.jangada.sim.world.World;
 import io.jangada.testing.Sampling;
@@ -112,5 +113,20 @@ final class SeedRunnerTest {
     @Test
     void mutantEntryPointReturnsNullForPassingSeed() {
         assertThat(SeedRunner.run("transfer", 3, 1)).isNull();
+    }
+
+    /**
+     * A follower holds an acknowledgement for its term's fsync, while a later leader replaces the
+     * entry.
+     */
+    @Test
+    void acknowledgementThatALaterTermHasOvertakenIsNotEarly() {
+        var scene = SceneGenerator.scene(Family.MEMBERS, 69, SeedRunner.FAULT_PHASE_NANOS);
+        assertThat(
+                        new RunPlan(WorkloadKind.KEY_VALUE, Variant.OLD_RELEASE)
+                                .world(scene)
+                                .run()
+                                .violation())
+                .isNull();
     }
 }

@@ -83,8 +83,8 @@ final class ScenarioWriterTest {
                                 loader,
                                 io.jangada.simtools.FailureReport.class.getName(),
                                 "of",
-                                "mix profile=legacy",
-                                11L);
+                                "mix key-value variant=none",
+                                1L);
                 List<String> scenario = RaftScenarioRunner.scenario(printed);
 
                 assertThat(RaftScenarioRunner.commands(scenario)).hasSizeBetween(10, FEW_DOZEN);

@@ -2,14 +2,13 @@ package io.jangada.transport.internal.connection;
 
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
-import io.jangada.transport.GrpcTransport;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.function.Consumer;
 
 /**
- * Handles the RPCs that other members send with {@link GrpcTransport#ask}, outside the Raft
+ * Handles the RPCs that other members send with {@link PeerTransport#ask}, outside the Raft
  * protocol.
  */
 @FunctionalInterface

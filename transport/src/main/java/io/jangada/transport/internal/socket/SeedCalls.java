@@ -42,7 +42,7 @@ public final class SeedCalls implements AutoCloseable {
         this.sockets = sockets;
     }
 
-    /** See {@link Joining#fetch}. */
+    /** Asks the member at {@code seed} for its cluster's committed configuration. */
     public static Joining fetchMembers(
             Address seed,
             @Nullable PeerTls tls,
