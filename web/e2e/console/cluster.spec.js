@@ -26,7 +26,7 @@ test('a follower shows every member, with the match indexes of the leader', asyn
   await expect(memberRow(page, other.name).locator('[data-label=Match]')).toHaveText(/^[1-9]\d*$/);
   await expect(memberRow(page, other.name).locator('[data-label="Apply lag"]')).toHaveText(/^\d+$/);
   await expect(memberRow(page, other.name).locator('[data-label=Lag]')).toHaveText('0');
-  await expect(region(page, 'Timeline')).toContainText('a snapshot');
+  await expect(region(page, 'Timeline')).toContainText(`${leader.name} leads in term`);
   await expect(memberRow(page, SCRIPT_TAG)).toBeVisible();
   await expect(page.locator('body script')).toHaveCount(0);
   await expectAccessible(page);

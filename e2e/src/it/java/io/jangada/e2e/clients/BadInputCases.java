@@ -251,7 +251,7 @@ abstract class BadInputCases {
      */
     private Path copy(int i) throws IOException {
         Path to = folder.resolve("copy");
-        for (String file : List.of("", "cluster", "member", "member/identity")) {
+        for (String file : List.of("", "member", "member/cluster", "member/identity")) {
             Files.copy(CLUSTER.data(i).resolve(file), to.resolve(file));
         }
         return to;

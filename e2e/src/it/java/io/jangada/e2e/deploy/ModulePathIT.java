@@ -6,6 +6,7 @@ import io.jangada.e2e.support.EndToEndCluster;
 import io.jangada.e2e.support.TestProcess;
 import io.jangada.e2e.support.TestProcess.ExitResult;
 import io.jangada.testing.FreePorts;
+import io.jangada.testing.tls.TestCertificates;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
@@ -53,7 +54,8 @@ final class ModulePathIT {
 
             import module java.base;
             import io.jangada.raft.ServerId;
-            import io.jangada.tls.internal.Authority;
+            import io.jangada.tls.Demands;
+            import io.jangada.tls.Trust;
             import io.jangada.transport.Addresses;
 
             class Application {
@@ -63,8 +65,8 @@ final class ModulePathIT {
                         all = all.with(new ServerId(id), List.of("http://127.0.0.1:" + arguments[id]));
                     }
                     JoiningMember.run(Path.of(arguments[0]), all, System.out::println);
-                    Authority ca = Authority.create("test", Instant.now().plusSeconds(60));
-                    System.out.println(ca.own().certificate().getSubjectX500Principal());
+                    Trust trust = Trust.of(Path.of(arguments[0]).resolveSibling("ca.crt"), null, Demands.NONE);
+                    System.out.println(trust.authorities().getFirst().getSubjectX500Principal());
                 }
             }
             """;
@@ -96,7 +98,8 @@ final class ModulePathIT {
     }
 
     @Test
-    void membersReplicateOverGrpcAndTlsIssuesCertificates() {
+    void membersReplicateOverGrpcAndTlsReadsCertificates() throws IOException {
+        var _ = new TestCertificates(folder);
         ExitResult run =
                 java(
                         "app/io.jangada.examples.Application",
@@ -107,7 +110,7 @@ final class ModulePathIT {
                         freePort());
 
         assertThat(run.status()).as(run.out()).isZero();
-        assertThat(run.out()).contains("CN=test");
+        assertThat(run.out()).contains("CN=ours");
     }
 
     @Test

@@ -204,8 +204,7 @@ final class ClientSamplesIT {
 
     @Test
     void connectsWithTls(@TempDir Path folder) throws IOException {
-        TestCertificates certificates =
-                new TestCertificates(folder).member("db").client("app", "root");
+        TestCertificates certificates = new TestCertificates(folder).member("db").client("root");
         certificates.trust("ca.crt");
         EndToEndCluster cluster =
                 EndToEndCluster.secureSingle(
@@ -220,7 +219,10 @@ final class ClientSamplesIT {
             places =
                     shown ->
                             shown.startsWith("certs/")
-                                    ? folder.resolve(shown.substring("certs/".length())).toString()
+                                    ? folder.resolve(
+                                                    shown.substring("certs/".length())
+                                                            .replace("app", "root"))
+                                            .toString()
                                     : "https://" + cluster.endpoint(0);
             Client secure =
                     Client.builder()

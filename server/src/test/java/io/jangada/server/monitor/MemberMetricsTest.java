@@ -295,8 +295,7 @@ final class MemberMetricsTest {
                 .isGreaterThan(metrics.value("process_open_fds"));
         assertThat(metrics.value("jangada_journal_size_in_bytes")).isPositive();
         assertThat(metrics.value("jangada_log_first_index")).isOne();
-        // The first checkpoint follows the rise of the cluster version.
-        MetricsScrape.await(member, "jangada_snapshot_index", index -> index > 0);
+        assertThat(metrics.value("jangada_snapshot_index")).isZero();
         assertThat(metrics.value("jangada_memory_used_bytes{kind=\"raft\"}")).isPositive();
         assertThat(metrics.value("jangada_calls_limit")).isPositive();
         assertThat(metrics.value("jangada_calls_refused_total")).isZero();

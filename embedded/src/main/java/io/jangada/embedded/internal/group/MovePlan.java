@@ -147,11 +147,6 @@ record MovePlan(long group, Members seen, String from, String to) {
         require(listed() == null && !current.isVoter(target));
     }
 
-    /** The precondition of the removal of a new voter, which only restores what the move found. */
-    void requireUnchangedWithout(ServerId target, Members current) {
-        require(listed() == null && current.without(target).voters().equals(seen.voters()));
-    }
-
     private void require(boolean unchanged) {
         if (!unchanged) {
             throw GroupCoordinator.invalid(

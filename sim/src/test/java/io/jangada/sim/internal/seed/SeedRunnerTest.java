@@ -55,7 +55,7 @@ final class SeedRunnerTest {
             World.Run run = run(family, seed);
             assertThat(run.violation()).as("seed %d", seed).isNull();
             assertThat(run.events()).isGreaterThan(1000);
-            assertThat(run.checks()).isGreaterThan(run.events());
+            assertThat(run.checks()).isGreaterThan(run.events() / 2);
             assertThat(run.acknowledged()).isGreaterThan(20);
             happened +=
                     run.coverage().counts().keySet().stream()

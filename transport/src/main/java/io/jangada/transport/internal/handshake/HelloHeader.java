@@ -140,6 +140,7 @@ public record HelloHeader(
 
     /** A hello without the fields is from a release that knows only the initial version. */
     private static VersionSupport decodeVersions(ProtoReader in) throws Malformed {
+        String release = in.string(20);
         int highest = in.uint32(22);
         int applied = in.uint32(24);
         if (highest == 0 && applied == 0) {
@@ -149,7 +150,7 @@ public record HelloHeader(
         String invalid = "the hello has an invalid release name or invalid cluster versions";
         require(applied >= ClusterVersion.INITIAL && applied <= highest, invalid);
         try {
-            return new VersionSupport(in.string(20), in.uint32(21), highest, in.uint32(23));
+            return new VersionSupport(release, in.uint32(21), highest, in.uint32(23));
         } catch (IllegalArgumentException ignored) {
             throw new Malformed(invalid);
         }
