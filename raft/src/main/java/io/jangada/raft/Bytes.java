@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Objects;
 
 /**
  * An immutable byte string. Slices share the underlying array, so an entry is encoded once and then
@@ -34,6 +35,12 @@ public final class Bytes implements Comparable<Bytes> {
     /** Wraps {@code array} without copying it. The caller must never modify the array again. */
     public static Bytes owned(byte[] array) {
         return array.length == 0 ? EMPTY : new Bytes(array, 0, array.length);
+    }
+
+    /** Like {@link #owned(byte[])}, for the first {@code size} bytes of the array. */
+    public static Bytes owned(byte[] array, int size) {
+        Objects.checkFromToIndex(0, size, array.length);
+        return size == 0 ? EMPTY : new Bytes(array, 0, size);
     }
 
     /**

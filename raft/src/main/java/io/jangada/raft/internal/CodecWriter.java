@@ -181,7 +181,7 @@ final class CodecWriter {
 
     /** Returns the result without copying. Nothing may be written afterwards. */
     Bytes toBytes() {
-        return Bytes.owned(array).slice(0, size);
+        return Bytes.owned(array, size);
     }
 
     int size() {
@@ -192,8 +192,13 @@ final class CodecWriter {
         target.put(array, 0, size);
     }
 
+    /** The hash code that {@link #toBytes} would have, without allocating them. */
     int contentHash() {
-        return toBytes().hashCode();
+        int hash = 1;
+        for (int i = 0; i < size; i++) {
+            hash = 31 * hash + array[i];
+        }
+        return hash;
     }
 
     private void ensureCapacity(int more) {
