@@ -165,7 +165,10 @@ public final class EngineVersionReader implements VersionReader {
 
     @Override
     public List<KeyValue> loadAll(List<? extends KeyVersion> versions, boolean keysOnly) {
-        if (keysOnly || versions.size() < 2) {
+        if (!keysOnly && versions.size() == 1) {
+            return List.of(load(versions.getFirst())); // A stream would cost a get 170 bytes.
+        }
+        if (keysOnly || versions.isEmpty()) {
             return versions.stream()
                     .map(each -> keysOnly ? KeyVersion.withValue(each, Value.EMPTY) : load(each))
                     .toList();
