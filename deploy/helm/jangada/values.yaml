@@ -152,7 +152,7 @@ restore:
   # The moment: a time with a zone, such as "2030-01-31T12:00:00Z", or a revision. The default is the newest.
   toTime: ""
   toRevision: null
-  # Further flags for "jangada snapshot restore", such as --bump-revision=1000000000 and --mark-compacted.
+  # Further flags for "jangada snapshot restore", such as --keep-revisions.
   extraArgs: []
   # Without "from", makes each member with an empty volume wait until a backup file has been restored into it.
   enabled: false

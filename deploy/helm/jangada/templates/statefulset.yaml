@@ -78,9 +78,6 @@ spec:
             {{- with $restore.toRevision }}
             - --to-revision={{ int64 . }}
             {{- end }}
-            {{- with .Values.maxClusterVersion }}
-            - --max-cluster-version={{ int . }}
-            {{- end }}
             {{- if $continuous.keySecretName }}
             - {{ $keyFlag }}
             {{- end }}

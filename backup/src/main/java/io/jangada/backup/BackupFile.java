@@ -4,6 +4,7 @@ import io.jangada.database.Inspection;
 import io.jangada.database.StoreSize;
 import io.jangada.embedded.internal.backup.BackupReader;
 import io.jangada.embedded.internal.backup.BackupSummary;
+import io.jangada.kv.Histories;
 import io.jangada.node.Image;
 import io.jangada.raft.Bytes;
 
@@ -113,6 +114,11 @@ public record BackupFile(
     @Override
     public long revision() {
         return header.revision();
+    }
+
+    @Override
+    public Histories histories() {
+        return inspection.histories();
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.jangada.backup;
 
 import io.jangada.database.StoreSize;
+import io.jangada.kv.Histories;
 import io.jangada.node.Image;
 
 import java.io.IOException;
@@ -19,6 +20,8 @@ public interface RestoreSource extends AutoCloseable {
 
     /** The revision of the restored store. */
     long revision();
+
+    Histories histories();
 
     /** The number of keys at that revision. */
     long keys();

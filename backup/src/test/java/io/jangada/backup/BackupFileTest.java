@@ -286,10 +286,10 @@ class BackupFileTest {
         assertThat(ByteBuffer.wrap(raised).getInt(8)).isEqualTo(2);
         assertThat(read(raised).header().clusterVersion()).isEqualTo(2);
 
-        clusterVersion = 4;
+        clusterVersion = 5;
         assertInvalid(
                 written(header(1), database.snapshot()),
-                " at 96: cluster version 4 is not supported, only 1 to 3; use the version of"
+                " at 96: cluster version 5 is not supported, only 1 to 4; use the version of"
                         + " Jangada that wrote it");
     }
 

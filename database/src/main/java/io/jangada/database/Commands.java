@@ -10,6 +10,8 @@ import io.jangada.kv.Compact;
 import io.jangada.kv.Compare;
 import io.jangada.kv.DeleteRange;
 import io.jangada.kv.Disarm;
+import io.jangada.kv.Fork;
+import io.jangada.kv.History;
 import io.jangada.kv.LeaseCheckpoint;
 import io.jangada.kv.LeaseGrant;
 import io.jangada.kv.LeaseKeeper;
@@ -38,6 +40,9 @@ public final class Commands {
     static final int VERSION = 1;
     static final int VERSION_WITH_LEASES = 2;
 
+    /** 3 and 4 are those of {@link AuthCodec}. */
+    static final int VERSION_WITH_HISTORIES = 5;
+
     static final int RANGE = 0;
     static final int PUT = 1;
     static final int DELETE_RANGE = 2;
@@ -48,6 +53,7 @@ public final class Commands {
     static final int LEASE_KEEPER = 7;
     static final int LEASE_CHECKPOINT = 8;
     static final int DISARM = 9;
+    static final int FORK = 10;
 
     private static final int FIRST_FLAG = 1;
     private static final int SECOND_FLAG = 2;
@@ -56,6 +62,7 @@ public final class Commands {
     // The code of a constant is its position here. A test pins every code.
     private static final List<Compare.Target> TARGETS = List.of(Compare.Target.values());
     private static final List<Compare.Relation> RELATIONS = List.of(Compare.Relation.values());
+    private static final List<History.Cause> CAUSES = List.of(History.Cause.values());
     private static final List<Range.Order> SORT_ORDERS = List.of(Range.Order.values());
     private static final List<Range.Target> SORT_TARGETS = List.of(Range.Target.values());
 
@@ -71,7 +78,8 @@ public final class Commands {
                     "LeaseRevoke",
                     "LeaseKeeper",
                     "LeaseCheckpoint",
-                    "Alarm");
+                    "Alarm",
+                    "Fork");
 
     private Commands() {}
 
@@ -108,6 +116,7 @@ public final class Commands {
                     case LeaseKeeper ignored -> LEASE_KEEPER;
                     case LeaseCheckpoint ignored -> LEASE_CHECKPOINT;
                     case Disarm ignored -> DISARM;
+                    case Fork ignored -> FORK;
                 };
         int bytes = 1 + FieldEncoder.unsignedBytes(quotaBytes) + CommandSizes.estimate(command);
         FieldEncoder to = AuthCodec.startEntry(caller, bytes);
@@ -137,6 +146,14 @@ public final class Commands {
                 }
             }
             case Disarm ignored -> {}
+            case Fork fork -> {
+                to.signed(fork.id());
+                to.signed(fork.token());
+                to.oneByte(CAUSES.indexOf(fork.cause()));
+                to.signed(fork.timeMillis());
+
+                to.oneByte(fork.jumps() ? FIRST_FLAG : 0);
+            }
         }
         return to.bytes();
     }
@@ -170,6 +187,9 @@ public final class Commands {
     }
 
     private static int version(int type) {
+        if (type == FORK) {
+            return VERSION_WITH_HISTORIES;
+        }
         return type < LEASE_GRANT ? VERSION : VERSION_WITH_LEASES;
     }
 
@@ -254,7 +274,9 @@ public final class Commands {
     static DecodedCommand decode(Bytes bytes) {
         FieldDecoder from = new FieldDecoder(bytes, MalformedCommand::new);
         int version = from.oneByte();
-        if (version != VERSION && version != VERSION_WITH_LEASES) {
+        if (version != VERSION
+                && version != VERSION_WITH_LEASES
+                && version != VERSION_WITH_HISTORIES) {
             throw from.malformed("unknown format version " + version);
         }
         int type = from.oneByte();
@@ -274,10 +296,24 @@ public final class Commands {
                     case LEASE_KEEPER -> new LeaseKeeper(from.signed());
                     case LEASE_CHECKPOINT -> checkpoint(from);
                     case DISARM -> new Disarm();
+                    case FORK -> fork(from);
                     default -> throw from.malformed("unknown command type " + type);
                 };
         from.requireEnd();
         return new DecodedCommand(command, quotaBytes);
+    }
+
+    private static Fork fork(FieldDecoder from) {
+        try {
+            return new Fork(
+                    from.signed(),
+                    from.signed(),
+                    from.oneOf(CAUSES, "cause"),
+                    from.signed(),
+                    from.flags(FIRST_FLAG) != 0);
+        } catch (IllegalArgumentException invalid) {
+            throw from.malformed(String.valueOf(invalid.getMessage()));
+        }
     }
 
     private static Put put(FieldDecoder from) {

@@ -3,6 +3,7 @@ package io.jangada.database;
 import io.jangada.database.internal.snapshot.StoreSnapshotHeader;
 import io.jangada.database.internal.snapshot.StoreSnapshotWriter;
 import io.jangada.kv.EventOrder;
+import io.jangada.kv.Histories;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Lease;
 import io.jangada.kv.auth.AuthStore;
@@ -35,7 +36,8 @@ public final class ImportedImage implements Image {
             long compactRevision,
             boolean full,
             AuthStore.State auth,
-            List<Lease> leases) {}
+            List<Lease> leases,
+            Histories histories) {}
 
     /** Supplies the uncompacted versions, ordered by key and then by revision. */
     public interface Versions extends AutoCloseable {
@@ -82,7 +84,13 @@ public final class ImportedImage implements Image {
             writer.auth(state.auth);
             writer.header(
                     new StoreSnapshotHeader(
-                            state.revision, state.compactRevision, state.full, 0, count, count));
+                            state.revision,
+                            state.compactRevision,
+                            state.full,
+                            0,
+                            count,
+                            count,
+                            state.histories));
         } else if (leases.hasNext()) {
             writer.lease(leases.next());
         } else {

@@ -4,6 +4,7 @@ import io.jangada.database.internal.engine.CheckpointImage;
 import io.jangada.database.internal.snapshot.StoreSnapshotHeader;
 import io.jangada.database.internal.snapshot.StoreSnapshotReader;
 import io.jangada.kv.EventOrder;
+import io.jangada.kv.Histories;
 import io.jangada.kv.KeyValue;
 import io.jangada.node.ClusterVersion;
 import io.jangada.raft.Bytes;
@@ -21,6 +22,7 @@ public final class Inspection {
     private long revision;
     private long compactRevision;
     private long keys;
+    private Histories histories = Histories.NONE;
     private int clusterVersion = ClusterVersion.INITIAL;
     private final StoreSize withHistory = new StoreSize();
     private final StoreSize withoutHistory = new StoreSize();
@@ -38,6 +40,7 @@ public final class Inspection {
                         public void header(StoreSnapshotHeader header) {
                             revision = header.revision();
                             compactRevision = header.compactRevision();
+                            histories = header.histories();
                             withHistory.addLeases(header.leases());
                             withoutHistory.addLeases(header.leases());
                         }
@@ -102,9 +105,13 @@ public final class Inspection {
         return compactRevision;
     }
 
+    public Histories histories() {
+        return histories;
+    }
+
     /** The lowest cluster version that can read the snapshot; valid after {@link #end}. */
     public int clusterVersion() {
-        return clusterVersion;
+        return histories.current() == null ? clusterVersion : ForkRequest.CLUSTER_VERSION;
     }
 
     /** The number of keys that exist at {@link #revision}; valid after {@link #end}. */
@@ -115,7 +122,7 @@ public final class Inspection {
     /**
      * The size of the store; valid after {@link #end}.
      *
-     * @param history false for the store after a {@link RaisedImage} has discarded its history
+     * @param history false for the store after a compaction at its revision
      */
     public StoreSize size(boolean history) {
         return history ? withHistory : withoutHistory;

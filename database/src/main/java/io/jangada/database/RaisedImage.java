@@ -57,7 +57,8 @@ public final class RaisedImage implements Image {
                                                 header.full(),
                                                 header.leaseKeeper(),
                                                 header.leaseGrants(),
-                                                header.leases()));
+                                                header.leases(),
+                                                header.histories()));
                             }
 
                             @Override

@@ -3,6 +3,7 @@ package io.jangada.database;
 import io.jangada.database.internal.snapshot.StoreSnapshotHeader;
 import io.jangada.database.internal.snapshot.StoreSnapshotWriter;
 import io.jangada.kv.EventOrder;
+import io.jangada.kv.Histories;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Lease;
 import io.jangada.kv.auth.AuthStore;
@@ -90,6 +91,11 @@ public final class StoreImage implements Image {
     /** The store's compact revision when the snapshot was taken; -1 if it was never compacted. */
     public long compactRevision() {
         return store.compactRevision();
+    }
+
+    /** The store's histories when the snapshot was taken. */
+    public Histories histories() {
+        return store.histories();
     }
 
     /**
@@ -180,7 +186,8 @@ public final class StoreImage implements Image {
                             full,
                             store.leaseKeeper(),
                             store.leaseGrants(),
-                            store.leases().size()));
+                            store.leases().size(),
+                            store.histories()));
         }
         while (leases.hasNext() && writer.size() < PIECE_BYTES) {
             writer.lease(leases.next());

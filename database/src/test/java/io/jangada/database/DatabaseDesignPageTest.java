@@ -6,6 +6,8 @@ import io.jangada.kv.Command;
 import io.jangada.kv.Compact;
 import io.jangada.kv.DeleteRange;
 import io.jangada.kv.Disarm;
+import io.jangada.kv.Fork;
+import io.jangada.kv.History;
 import io.jangada.kv.Key;
 import io.jangada.kv.LeaseCheckpoint;
 import io.jangada.kv.LeaseGrant;
@@ -38,6 +40,8 @@ final class DatabaseDesignPageTest {
     private static final long QUOTA = 1 << 20;
     private static final Put PUT = Put.of(Key.of("k"), Value.EMPTY);
 
+    private static final Fork FORK = new Fork(1, 0, History.Cause.FOUNDED, 0, false);
+
     private static final List<Command> COMMANDS =
             List.of(
                     PUT,
@@ -48,7 +52,8 @@ final class DatabaseDesignPageTest {
                     new LeaseRevoke(1, 0),
                     new LeaseKeeper(1),
                     new LeaseCheckpoint(1, List.of()),
-                    new Disarm());
+                    new Disarm(),
+                    FORK);
 
     private static final List<AuthCommand> AUTH_COMMANDS =
             List.of(
@@ -102,7 +107,10 @@ final class DatabaseDesignPageTest {
                                                                 PUT),
                                                         List.of()),
                                                 QUOTA)),
-                                "event order records, followed by a snapshot of version 1 to 3"));
+                                "event order records, followed by a snapshot of version 1 to 3"),
+                        List.of(
+                                snapshotVersionAfter(Commands.encode(FORK, QUOTA)),
+                                "the histories, followed by a header of version 1 or 2"));
     }
 
     private static List<String> tags(Object command, Bytes entry) {

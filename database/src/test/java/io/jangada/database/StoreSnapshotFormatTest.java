@@ -212,7 +212,9 @@ class StoreSnapshotFormatTest {
         String live = "00000009" + "00" + "0161" + "04" + "04" + "02" + "00" + "0132";
         String end = "00000000";
         load(new Database(), hex(header.replace("0402", "0401") + live + end));
-        assertRejected(hex("00000004" + "06000401" + live + end), "unknown format version 6");
+        assertRejected(hex("00000004" + "07000401" + live + end), "unknown format version 7");
+        assertRejected(
+                hex("00000002" + "0600" + header + live + end), "the record of histories is empty");
         assertRejected(hex("00000004" + "01020401" + live + end), "flags 2");
         assertRejected(hex("00000005" + "0100040100" + live + end), "1 unexpected trailing bytes");
         assertRejected(hex(end), "unexpected end of input");

@@ -21,6 +21,7 @@ public final class Assembly {
     private final long compactRevision;
     private final boolean full;
     private SortedLeases leases = SortedLeases.EMPTY;
+    private Histories histories = Histories.NONE;
     private long leaseKeeper;
     private long leaseGrants;
     private final EngineAssembly target;
@@ -58,6 +59,18 @@ public final class Assembly {
         this.nextRevision = Math.max(FIRST_WRITE_REVISION, compactRevision + 1);
     }
 
+    /** Sets the histories. Call it before adding versions. */
+    public void histories(Histories all) {
+        History current = all.current();
+        check(
+                current == null || current.firstRevision() <= revision,
+                "a history begins in the future");
+        check(all.gapAt(compactRevision) == null, "the compact revision is in a gap");
+        histories = all;
+        nextRevision = all.firstChangeFrom(nextRevision);
+        target.setHistories(all);
+    }
+
     /** Sets the id of the current {@link LeaseKeeper}; 0 before the first. */
     public void leaseKeeper(long id) {
         leaseKeeper = id;
@@ -92,6 +105,7 @@ public final class Assembly {
         check(
                 modRevision >= FIRST_WRITE_REVISION && modRevision <= revision,
                 "a version has a revision that is out of range");
+        check(histories.firstChangeFrom(modRevision) == modRevision, "a version is in a gap");
         KeyValue previous = last;
         if (previous != null && version.key().equals(previous.key())) {
             check(modRevision >= previous.modRevision(), "the versions of a key are out of order");
@@ -192,12 +206,12 @@ public final class Assembly {
 
     /**
      * Checks that every revision after the compact revision has a version, since each one changed
-     * something. The compact revision itself may have none, if a restore bumped the revision.
+     * something. A jump has none, and is either the compact revision or named by a history.
      */
     private void checkRevision(long modRevision) {
         if (modRevision >= nextRevision) {
             check(modRevision == nextRevision, "a revision has no version");
-            nextRevision++;
+            nextRevision = histories.firstChangeFrom(nextRevision + 1);
         }
     }
 

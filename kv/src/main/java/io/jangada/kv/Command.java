@@ -13,4 +13,5 @@ public sealed interface Command
                 LeaseRevoke,
                 LeaseKeeper,
                 LeaseCheckpoint,
-                Disarm {}
+                Disarm,
+                Fork {}

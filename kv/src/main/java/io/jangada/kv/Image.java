@@ -39,11 +39,12 @@ public final class Image implements AutoCloseable {
     private final EngineVersionReader reader;
     private final long keyOrderUntil;
     private final long revision;
+    private final Histories histories;
     private final boolean full;
     private final LeaseTable.Snapshot leases;
     private final boolean hasGarbage;
     private final boolean readsValues;
-    private final Iterator<? extends KeyVersions> histories;
+    private final Iterator<? extends KeyVersions> keys;
 
     private final ValueScanner values;
 
@@ -69,6 +70,7 @@ public final class Image implements AutoCloseable {
             EngineVersionReader reader,
             long keyOrderUntil,
             long revision,
+            Histories histories,
             boolean full,
             LeaseTable.Snapshot leases,
             boolean hasGarbage,
@@ -79,10 +81,11 @@ public final class Image implements AutoCloseable {
         this.reader = reader;
         this.keyOrderUntil = keyOrderUntil;
         this.revision = revision;
+        this.histories = histories;
         this.full = full;
         this.leases = leases;
         this.values = new ValueScanner(reader);
-        this.histories = reader.in(Span.from(Key.EMPTY)).iterator();
+        this.keys = reader.in(Span.from(Key.EMPTY)).iterator();
     }
 
     /**
@@ -90,7 +93,15 @@ public final class Image implements AutoCloseable {
      */
     public Image reopen() {
         return new Image(
-                pin, reader, keyOrderUntil, revision, full, leases, hasGarbage, readsValues);
+                pin,
+                reader,
+                keyOrderUntil,
+                revision,
+                histories,
+                full,
+                leases,
+                hasGarbage,
+                readsValues);
     }
 
     /**
@@ -98,7 +109,8 @@ public final class Image implements AutoCloseable {
      * from disk. Each value has its right size, but its contents are unspecified.
      */
     public Image reopenForMeasuring() {
-        return new Image(pin, reader, keyOrderUntil, revision, full, leases, hasGarbage, false);
+        return new Image(
+                pin, reader, keyOrderUntil, revision, histories, full, leases, hasGarbage, false);
     }
 
     /** The {@link Store#revision} when the snapshot was taken. */
@@ -109,6 +121,11 @@ public final class Image implements AutoCloseable {
     /** The {@link Store#compactRevision} when the snapshot was taken. */
     public long compactRevision() {
         return pin.revision();
+    }
+
+    /** The {@link Store#histories} when the snapshot was taken. */
+    public Histories histories() {
+        return histories;
     }
 
     /** Whether the store {@link Store#isFull was full} when the snapshot was taken. */
@@ -139,10 +156,10 @@ public final class Image implements AutoCloseable {
         while (!versions.hasNext()) {
             versions =
                     Collections.emptyIterator(); // It holds copies of its key, which may be long.
-            if (!histories.hasNext()) {
+            if (!keys.hasNext()) {
                 return null;
             }
-            versions = histories.next().retainedVersions(pin.revision(), revision).iterator();
+            versions = keys.next().retainedVersions(pin.revision(), revision).iterator();
         }
         return load(versions.next());
     }
@@ -154,6 +171,7 @@ public final class Image implements AutoCloseable {
                 readers.apply(pin),
                 keyOrderUntil,
                 revision,
+                histories,
                 full,
                 leases,
                 hasGarbage,

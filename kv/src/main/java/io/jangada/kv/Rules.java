@@ -39,6 +39,7 @@ public final class Rules {
             case LeaseKeeper ignored -> null;
             case LeaseCheckpoint ignored -> null;
             case Disarm ignored -> null;
+            case Fork ignored -> null;
         };
     }
 

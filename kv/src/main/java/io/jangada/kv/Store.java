@@ -300,6 +300,7 @@ public final class Store {
                 storage.reader(pin),
                 history.keyOrderUntil(),
                 history.revision(),
+                history.histories(),
                 isFull(),
                 leases.snapshot(),
                 storage.hasGarbage(history.compactRevision()),
@@ -365,6 +366,13 @@ public final class Store {
     /** The revision of the last change; 1 in an empty store. */
     public long revision() {
         return history.revision();
+    }
+
+    /**
+     * The store's history and its ancestors. A revision in one of their gaps counts as compacted.
+     */
+    public Histories histories() {
+        return history.histories();
     }
 
     /** The oldest revision that can be read; -1 before the first compaction. */

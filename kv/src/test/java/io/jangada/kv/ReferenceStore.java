@@ -103,6 +103,9 @@ final class ReferenceStore {
                         yield new Done(revision());
                     }
                     case Disarm _ -> new Done(revision());
+                    case Fork fork ->
+                            throw new IllegalArgumentException(
+                                    "the reference has one history: " + fork);
                     case LeaseCheckpoint checkpoint when checkpoint.keeper() != keeper ->
                             Refusal.NOT_KEEPER;
                     case LeaseCheckpoint checkpoint -> {

@@ -14,10 +14,10 @@ public final class ClusterVersion {
     public static final int INITIAL = 1;
 
     /**
-     * The highest version that this release supports. Release 0.5.0 introduces version 2, and 0.7.0
-     * version 3, which adds only the server's standby clusters.
+     * The highest version that this release supports. Release 0.5.0 introduces version 2. Version 3
+     * adds only the server's standby clusters, and version 4 only its histories.
      */
-    public static final int LATEST = 3;
+    public static final int LATEST = 4;
 
     private ClusterVersion() {}
 }

@@ -2,6 +2,7 @@ package io.jangada.backup.archive;
 
 import io.jangada.backup.BackupFile;
 import io.jangada.database.DurableDatabase;
+import io.jangada.database.ForkRequest;
 import io.jangada.database.MalformedCommand;
 import io.jangada.database.StoreImage;
 import io.jangada.node.DurableStateMachine.Position;
@@ -99,6 +100,9 @@ public final class Replay {
                             .formatted(hashes.getLast().moment()));
         }
         commit();
+        if (database.store().histories().current() != null) {
+            clusterVersion = Math.max(clusterVersion, ForkRequest.CLUSTER_VERSION);
+        }
         return new Result(reached, database.snapshot(), clusterVersion, matchedHashes);
     }
 

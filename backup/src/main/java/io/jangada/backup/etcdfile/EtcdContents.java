@@ -7,6 +7,8 @@ import io.jangada.api.etcdserverpb.AlarmType;
 import io.jangada.backup.bbolt.BboltReader;
 import io.jangada.backup.bbolt.BboltReader.Entry;
 import io.jangada.database.ImportedImage;
+import io.jangada.kv.Histories;
+import io.jangada.kv.History;
 import io.jangada.kv.Lease;
 import io.jangada.kv.Rules;
 
@@ -48,6 +50,7 @@ final class EtcdContents implements AutoCloseable {
     private final List<String> missingBuckets = new ArrayList<>(REQUIRED_BUCKETS);
     private final CRC32C hash = new CRC32C();
     private long compactRevision = -1;
+    private Histories histories = Histories.NONE;
     private String storageVersion = "";
     private boolean hasRaftState;
     private long records;
@@ -67,13 +70,22 @@ final class EtcdContents implements AutoCloseable {
             DoubleConsumer onProgress)
             throws IOException {
         this.reader = reader;
-        // The keys come first in the file, but the compact revision says which of them count.
-        reader.scan(EtcdSchema.META_BUCKET::equals, (_, entry) -> decode(entry, this::addMeta));
-        this.keys = new EtcdKeyIndex(compactRevision, temporaryDirectory, sortMemoryBytes);
+        // The keys come first in the file, but the compact revision and the gaps say which of them
+        // count.
+        reader.scan(
+                Set.of(EtcdSchema.META_BUCKET, EtcdSchema.JANGADA_BUCKET)::contains,
+                (_, entry) -> decode(entry, this::addMeta));
+        this.keys =
+                new EtcdKeyIndex(compactRevision, histories, temporaryDirectory, sortMemoryBytes);
         try {
             scanBuckets(done -> onProgress.accept(done / 2));
             this.totals =
                     keys.finish(reader, this::hasLease, done -> onProgress.accept((1 + done) / 2));
+            History current = histories.current();
+            if (current != null && current.firstRevision() > keys.revision()) {
+                throw reader.damaged(
+                        0, "the changes before history " + current.name() + " are missing");
+            }
             totals.withHistory().addLeases(leases.size());
             totals.withoutHistory().addLeases(leases.size());
         } catch (IOException | RuntimeException failed) {
@@ -129,6 +141,7 @@ final class EtcdContents implements AutoCloseable {
                 storageVersion = EtcdRecords.ascii(entry.value());
                 check(VERSION.matcher(storageVersion).matches(), "the storage version is corrupt");
             }
+            case EtcdSchema.HISTORIES -> histories = Histories.decode(entry.value());
             case EtcdSchema.CONSISTENT_INDEX -> hasRaftState = true;
             default -> {} // The others describe etcd's Raft log.
         }
@@ -169,7 +182,8 @@ final class EtcdContents implements AutoCloseable {
                 compactRevision,
                 hasAlarm(AlarmType.NOSPACE),
                 auth.state(),
-                granted);
+                granted,
+                histories);
     }
 
     private long remainingSeconds(io.jangada.api.internal.leasepb.Lease lease, long ttl) {

@@ -6,6 +6,7 @@ import io.jangada.backup.bbolt.BboltReader;
 import io.jangada.backup.bbolt.BboltReader.Entry;
 import io.jangada.backup.bbolt.DamagedFileException;
 import io.jangada.database.StoreSize;
+import io.jangada.kv.Histories;
 import io.jangada.kv.Key;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Value;
@@ -43,6 +44,7 @@ final class EtcdKeyIndex implements AutoCloseable {
     record Totals(long keys, long detachedKeys, StoreSize withoutHistory, StoreSize withHistory) {}
 
     private final long compactRevision;
+    private final Histories histories;
     private final ExternalSorter versions;
     private final EventOrderIndex eventOrders;
     private long versionCount;
@@ -60,8 +62,10 @@ final class EtcdKeyIndex implements AutoCloseable {
      * @param compactRevision -1 if there was no compaction
      * @param memoryBytes the heap for sorting
      */
-    EtcdKeyIndex(long compactRevision, Path temporaryDirectory, long memoryBytes) {
+    EtcdKeyIndex(
+            long compactRevision, Histories histories, Path temporaryDirectory, long memoryBytes) {
         this.compactRevision = compactRevision;
+        this.histories = histories;
         this.versions =
                 new ExternalSorter(IndexedVersion.ORDER, temporaryDirectory, memoryBytes / 2);
         this.eventOrders = new EventOrderIndex(temporaryDirectory, memoryBytes / 2);
@@ -72,6 +76,12 @@ final class EtcdKeyIndex implements AutoCloseable {
      */
     void add(Entry entry) {
         RevisionKey at = RevisionKey.decode(entry.key());
+        if (!entry.value().hasRemaining()
+                && at.revision() > compactRevision
+                && histories.firstChangeFrom(at.revision()) != at.revision()) {
+            hasBumpMarker = true; // The backup was taken right after a jump.
+            return;
+        }
         advanceTo(at);
         if (!entry.value().hasRemaining() && at.revision() <= compactRevision) {
             // etcdutl's --bump-revision writes an empty record, and compacts at its revision.
@@ -107,7 +117,9 @@ final class EtcdKeyIndex implements AutoCloseable {
         boolean adjacent =
                 sameRevision
                         ? at.position() == last.position() + 1
-                        : at.position() == 0 && at.revision() == revision() + 1;
+                        : at.position() == 0
+                                && at.revision()
+                                        == histories.firstChangeFrom(reachedRevision() + 1);
         if (!adjacent && at.revision() > compactRevision) {
             throw new IllegalArgumentException(
                     "the changes before revision %d.%d are missing"
@@ -197,6 +209,10 @@ final class EtcdKeyIndex implements AutoCloseable {
 
     /** The store's revision. A compaction may have removed all records of it. */
     long revision() {
+        return histories.firstChangeFrom(reachedRevision() + 1) - 1;
+    }
+
+    private long reachedRevision() {
         return Math.max(1, Math.max(last.revision(), compactRevision));
     }
 

@@ -23,6 +23,9 @@ public final class EtcdSchema {
     /** Holds the cluster version of etcd. */
     public static final String CLUSTER_BUCKET = "cluster";
 
+    /** Holds {@link #HISTORIES}, if the store has any. etcd keeps the bucket, and ignores it. */
+    public static final String JANGADA_BUCKET = "jangada";
+
     /** From a {@link RevisionKey} to a {@code mvccpb.KeyValue}; a tombstone's has only the key. */
     public static final String KEY_BUCKET = "key";
 
@@ -42,6 +45,9 @@ public final class EtcdSchema {
 
     /** A number that every change of users or roles increments. */
     public static final String AUTH_REVISION = "authRevision";
+
+    /** The store's histories, in their own encoding. */
+    public static final String HISTORIES = "histories";
 
     /** The index of the last applied log entry. */
     public static final String CONSISTENT_INDEX = "consistent_index";

@@ -5,9 +5,11 @@ import io.jangada.backup.RestoreSource;
 import io.jangada.backup.SnapshotStatus;
 import io.jangada.backup.bbolt.BboltReader;
 import io.jangada.backup.bbolt.DamagedFileException;
+import io.jangada.database.ForkRequest;
 import io.jangada.database.ImportedImage;
 import io.jangada.database.StoreSize;
 import io.jangada.embedded.internal.backup.Sha256;
+import io.jangada.kv.Histories;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.node.Image;
 import io.jangada.transport.internal.text.ExceptionMessages;
@@ -218,7 +220,17 @@ public final class EtcdSnapshotFile implements RestoreSource {
 
     @Override
     public int clusterVersion() {
-        return CLUSTER_VERSION;
+        return histories().current() == null ? CLUSTER_VERSION : ForkRequest.CLUSTER_VERSION;
+    }
+
+    @Override
+    public Histories histories() {
+        return state.histories();
+    }
+
+    /** Whether etcd has written or used the file. */
+    public boolean isFromEtcd() {
+        return !contents.isJangadaBackup();
     }
 
     /** The store apart from its keys. */

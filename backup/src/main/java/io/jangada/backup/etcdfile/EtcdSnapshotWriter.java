@@ -56,22 +56,32 @@ public final class EtcdSnapshotWriter {
      */
     public static BboltWriter database(
             Image store, AuthStore.State auth, long noSpaceMemberId, Runnable onRecord) {
-        return new BboltWriter(
-                List.of(
-                        bucket(EtcdSchema.ALARM_BUCKET, alarms(noSpaceMemberId)),
-                        bucket(EtcdSchema.AUTH_BUCKET, authSettings(auth)),
-                        bucket(EtcdSchema.ROLES_BUCKET, roles(auth)),
-                        bucket(EtcdSchema.USERS_BUCKET, users(auth)),
-                        bucket(EtcdSchema.CLUSTER_BUCKET, List.of()),
-                        new Bucket(
-                                US_ASCII.encode(EtcdSchema.KEY_BUCKET),
-                                new KeyBucketEntries(store),
-                                new KeyBucketEntries(store.reopenForMeasuring())),
-                        bucket(EtcdSchema.LEASE_BUCKET, leases(store)),
-                        bucket(EtcdSchema.MEMBERS_BUCKET, List.of()),
-                        bucket(EtcdSchema.REMOVED_MEMBERS_BUCKET, List.of()),
-                        bucket(EtcdSchema.META_BUCKET, compaction(store.compactRevision()))),
-                onRecord);
+        List<Bucket> buckets =
+                new ArrayList<>(
+                        List.of(
+                                bucket(EtcdSchema.ALARM_BUCKET, alarms(noSpaceMemberId)),
+                                bucket(EtcdSchema.AUTH_BUCKET, authSettings(auth)),
+                                bucket(EtcdSchema.ROLES_BUCKET, roles(auth)),
+                                bucket(EtcdSchema.USERS_BUCKET, users(auth)),
+                                bucket(EtcdSchema.CLUSTER_BUCKET, List.of()),
+                                new Bucket(
+                                        US_ASCII.encode(EtcdSchema.KEY_BUCKET),
+                                        new KeyBucketEntries(store),
+                                        new KeyBucketEntries(store.reopenForMeasuring())),
+                                bucket(EtcdSchema.LEASE_BUCKET, leases(store)),
+                                bucket(EtcdSchema.MEMBERS_BUCKET, List.of()),
+                                bucket(EtcdSchema.REMOVED_MEMBERS_BUCKET, List.of()),
+                                bucket(
+                                        EtcdSchema.META_BUCKET,
+                                        compaction(store.compactRevision()))));
+        if (store.histories().current() != null) {
+            buckets.add(
+                    bucket(
+                            EtcdSchema.JANGADA_BUCKET,
+                            List.of(entry(EtcdSchema.HISTORIES, store.histories().encode()))));
+            buckets.sort(Comparator.comparing(Bucket::name));
+        }
+        return new BboltWriter(buckets, onRecord);
     }
 
     private static Bucket bucket(String name, Iterable<Entry> entries) {

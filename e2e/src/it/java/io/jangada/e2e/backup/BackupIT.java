@@ -104,7 +104,9 @@ final class BackupIT {
         start(0, "new");
         start(1, "new");
         CLUSTER.awaitServing(0);
-        assertAllKeysPresent(0, revision);
+        long jumped = CLUSTER.client(0).get(all()).header().revision();
+        assertThat(jumped).isGreaterThan(revision + 1_000_000_000);
+        assertAllKeysPresent(0, jumped);
         assertThat(CLUSTER.client(0).get(all().atRevision(revision - 1)).count())
                 .isGreaterThanOrEqualTo(KEYS);
 
@@ -125,7 +127,7 @@ final class BackupIT {
 
         start(2, "new");
         CLUSTER.awaitServing(2);
-        assertAllKeysPresent(2, revision + 1);
+        assertAllKeysPresent(2, jumped + 1);
         assertThat(CLUSTER.client(2).get(after).count()).isOne();
     }
 

@@ -209,6 +209,7 @@ final class LargeBackupIT {
                 "snapshot",
                 "restore",
                 "" + file,
+                "--keep-revisions",
                 "--data-dir=" + folder.resolve(dataDir),
                 "--initial-advertise-peer-urls=" + peerUrl,
                 "--initial-cluster=default=" + peerUrl);

@@ -70,7 +70,7 @@ final class LargeEtcdSnapshotIT {
                         Operation.Get.of(Range.key(key(put))).atRevision(2 + put / PUTS_PER_TXN);
                 assertThat(client.get(get).kvs().getFirst().value()).isEqualTo(bytes(put));
             }
-            assertThat(client.put("next", "").header().revision()).isEqualTo(302);
+            assertThat(client.put("next", "").header().revision()).isGreaterThan(1_000_000_000);
         }
     }
 

@@ -57,7 +57,7 @@ final class LargeRequestIT {
     void largeWritesThroughAFollowerSurviveRestartsAndReachALaggingMember() throws Exception {
         for (int member = 0; member < EndToEndCluster.MEMBERS; member++) {
             int i = member;
-            Await.sparingly("cluster version 2", () -> metric(i, "jangada_cluster_version") == 2);
+            Await.sparingly("cluster version 2", () -> metric(i, "jangada_cluster_version") >= 2);
         }
         CLUSTER.kill(DEFAULT_LIMIT);
         int leader = CLUSTER.awaitLeader(0, 1);

@@ -25,6 +25,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -54,11 +55,14 @@ final class RollingUpgradeIT {
                     joinByImportAndLeave(workload);
                     mixReleases(previous, workload);
                     stop(2);
-                    startNew(2);
+                    startNew(2, "--max-cluster-version=2");
                     goBackTo(previous, workload);
                     stop(1);
                     startNew(1);
                     assertClusterVersion(2);
+                    stop(2);
+                    startNew(2);
+                    Await.sparingly("the version rises", () -> status(1).clusterVersion() == 4);
                     workload.sendOtherCommands(1);
                     workload.assertSameHashes();
                 });
@@ -204,8 +208,11 @@ final class RollingUpgradeIT {
                 () -> metric(member, "jangada_log_first_index") > index + 1);
     }
 
-    private void startNew(int member) {
-        start(member, cluster.command(member, cluster.data(member), server));
+    private void startNew(int member, String... flags) {
+        List<String> command =
+                new ArrayList<>(cluster.command(member, cluster.data(member), server));
+        command.addAll(List.of(flags));
+        start(member, command);
     }
 
     private void startPrevious(PreviousRelease previous, int member) {

@@ -5,6 +5,7 @@ import io.jangada.kv.Compact;
 import io.jangada.kv.Compare;
 import io.jangada.kv.DeleteRange;
 import io.jangada.kv.Disarm;
+import io.jangada.kv.Fork;
 import io.jangada.kv.LeaseCheckpoint;
 import io.jangada.kv.LeaseGrant;
 import io.jangada.kv.LeaseKeeper;
@@ -56,6 +57,7 @@ public final class Guard {
             case LeaseGrant ignored -> authStore.get().checkCaller(caller);
             case Compact ignored -> authStore.get().checkRoot(caller);
             case Disarm ignored -> authStore.get().checkRoot(caller);
+            case Fork ignored -> authStore.get().checkRoot(caller);
             // Only members propose these.
             case LeaseRevoke ignored -> null;
             case LeaseKeeper ignored -> null;

@@ -10,6 +10,7 @@ import io.jangada.backup.etcdfile.EtcdSnapshotFile;
 import io.jangada.backup.etcdfile.EtcdSnapshotFile.HashCheck;
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.offline.BackupRestorer;
+import io.jangada.kv.History;
 import io.jangada.node.ClusterVersion;
 import io.jangada.server.config.DataLocation;
 import io.jangada.server.config.InitialCluster;
@@ -289,7 +290,7 @@ public final class SnapshotCommand implements Callable<Integer> {
                 names = "--bump-revision",
                 paramLabel = "N",
                 description =
-                        "Increase the revision by N, so that clients do not see it go backwards"
+                        "Increase the revision by exactly N, as etcd does, in place of the jump"
                                 + " (default: 0).")
         private String bumpRevision = "0";
 
@@ -302,13 +303,20 @@ public final class SnapshotCommand implements Callable<Integer> {
         private boolean markCompacted;
 
         @Option(
+                names = "--keep-revisions",
+                description =
+                        "Continue at the backup's revision instead of jumping. For tests and"
+                                + " forensics: a client that has seen later revisions is misled.")
+        private boolean keepRevisions;
+
+        @Option(
                 names = "--max-cluster-version",
                 paramLabel = "N",
                 description =
                         "Cluster version at which the new cluster starts (default: "
-                                + ServerFlags.CLUSTER_VERSION_MIN
+                                + ClusterVersion.LATEST
                                 + ").")
-        private int clusterVersion = ServerFlags.CLUSTER_VERSION_MIN;
+        private int clusterVersion = ClusterVersion.LATEST;
 
         @Override
         public Integer call() throws StartupException {
@@ -392,9 +400,25 @@ public final class SnapshotCommand implements Callable<Integer> {
             try (RestoreSource backup = read(file, hashCheck, temporary)) {
                 restore(
                         new ServerRestore(
-                                directory, members, member, backup, revisionBump, clusterVersion),
+                                directory,
+                                members,
+                                member,
+                                backup,
+                                revisionBump,
+                                clusterVersion,
+                                cause(backup),
+                                keepRevisions),
                         space);
             }
+        }
+
+        private History.Cause cause(RestoreSource backup) {
+            if (from != null) {
+                return History.Cause.RESTORED_TO_MOMENT;
+            }
+            return backup instanceof EtcdSnapshotFile etcd && etcd.isFromEtcd()
+                    ? History.Cause.IMPORTED
+                    : History.Cause.RESTORED;
         }
 
         private static void restore(ServerRestore restore, RestoreSpaceCheck space)
@@ -415,6 +439,10 @@ public final class SnapshotCommand implements Callable<Integer> {
             System.out.printf(
                     "Restored %d keys at revision %d to %s%n", backup.keys(), revision, directory);
             report.details().forEach(System.out::println);
+            if (restore.jumps()) {
+                System.out.println(
+                        "The revision jumps at the first start, so that none is used twice");
+            }
             System.out.printf(
                     "Member %s of the new cluster %x: start it with the flags that it was restored"
                             + " with%n",
@@ -457,6 +485,10 @@ public final class SnapshotCommand implements Callable<Integer> {
             }
             if (revisionBump > 0 != markCompacted) {
                 throw new StartupException("--mark-compacted required if --revision-bump > 0");
+            }
+            if (revisionBump > 0 && keepRevisions) {
+                throw new StartupException(
+                        "give either --bump-revision or --keep-revisions, not both");
             }
             return revisionBump;
         }

@@ -44,6 +44,7 @@ import java.util.TreeMap;
  * @param maxClusterVersion the highest cluster version to which this member lets the cluster rise
  * @param forceNewCluster whether the member leaves its cluster and becomes a cluster of one with
  *     its data
+ * @param keepRevisions whether the cluster that is forced continues without a jump
  * @param heartbeatMillis the interval between a leader's heartbeats
  * @param electionMillis election timeouts are randomized between this value and twice it
  * @param snapshots when snapshots are taken, and how much log is kept
@@ -93,6 +94,7 @@ public record ServerConfig(
         ReadMode readMode,
         int maxClusterVersion,
         boolean forceNewCluster,
+        boolean keepRevisions,
         int heartbeatMillis,
         int electionMillis,
         SnapshotPolicy snapshots,
@@ -172,6 +174,7 @@ public record ServerConfig(
                         reads.equals("lease") ? ReadMode.LEASE : ReadMode.READ_INDEX,
                         StandbyFlags.maxClusterVersion(flags, warnings),
                         flags.get(ServerFlags.FORCE_NEW_CLUSTER),
+                        flags.get(ServerFlags.KEEP_REVISIONS),
                         flags.get(ServerFlags.HEARTBEAT_INTERVAL, warnings).intValue(),
                         electionMillis,
                         snapshots(flags, warnings),

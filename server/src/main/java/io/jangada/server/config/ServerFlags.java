@@ -155,23 +155,29 @@ public final class ServerFlags {
                                 + " relies on bounded clock drift and on the same"
                                 + " --election-timeout on all members. Not in etcd.");
 
-    /** The lowest cluster version that a member may hold, and the default. */
+    /** The lowest cluster version that a member may hold. */
     public static final int CLUSTER_VERSION_MIN = 2;
 
     public static final Flag<Long> MAX_CLUSTER_VERSION =
             CLUSTER.flag(
                             "max-cluster-version",
                             inRange("N", CLUSTER_VERSION_MIN, ClusterVersion.LATEST),
-                            CLUSTER_VERSION_MIN)
+                            ClusterVersion.LATEST)
                     .help(
                             "Keep the cluster version from rising above this, so that the members"
                                 + " can go back to an older release. It cannot lower a version that"
-                                + " has risen. With --follow, the default is 3. Not in etcd.");
+                                + " has risen. Not in etcd.");
     public static final Flag<Boolean> FORCE_NEW_CLUSTER =
             CLUSTER.flag("force-new-cluster", SWITCH, false)
                     .help(
                             "Turn this member and its data into a new single-member cluster with a"
                                 + " new cluster ID. Use it only when the quorum is lost for good.");
+    public static final Flag<Boolean> KEEP_REVISIONS =
+            CLUSTER.flag("keep-revisions", SWITCH, false)
+                    .help(
+                            "With --force-new-cluster, continue at the next revision instead of"
+                                + " jumping. For tests and forensics: a client that has seen later"
+                                + " revisions is misled. Not in etcd.");
     public static final Flag<Long> HEARTBEAT_INTERVAL =
             CLUSTER.flag("heartbeat-interval", inRange("MS", 1, 50_000), 100)
                     .help("Interval between the leader's heartbeats, in milliseconds.");

@@ -55,19 +55,15 @@ final class StandbyFlags {
         return settings;
     }
 
-    /** Only a standby needs version 3, so any other cluster stays at 2. */
     static int maxClusterVersion(Flags flags, List<String> warnings) throws StartupException {
         int given = flags.get(ServerFlags.MAX_CLUSTER_VERSION, warnings).intValue();
-        if (!flags.isSet(ServerFlags.FOLLOW) || given >= StandbyMachine.CLUSTER_VERSION) {
-            return given;
-        }
-        if (flags.isSet(ServerFlags.MAX_CLUSTER_VERSION)) {
+        if (flags.isSet(ServerFlags.FOLLOW) && given < StandbyMachine.CLUSTER_VERSION) {
             throw new StartupException(
                     "--follow needs cluster version 3, but --max-cluster-version is "
                             + given
                             + "; remove that flag");
         }
-        return StandbyMachine.CLUSTER_VERSION;
+        return given;
     }
 
     private static @Nullable Path file(Flags flags, Flag<String> flag) throws StartupException {

@@ -1,5 +1,6 @@
 package io.jangada.server.datadir;
 
+import io.jangada.database.ForkRequest;
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.host.ClusterRecord.KnownMember;
 import io.jangada.embedded.internal.host.ClusterRecord.Mode;
@@ -15,6 +16,7 @@ import io.jangada.frontend.memory.RaftShare;
 import io.jangada.kubernetes.EntryDecision;
 import io.jangada.kubernetes.PodVolume;
 import io.jangada.kubernetes.StatefulSetConfig;
+import io.jangada.kv.History;
 import io.jangada.node.internal.advice.StartRefusal;
 import io.jangada.node.internal.storage.NewCluster;
 import io.jangada.node.internal.storage.Opening;
@@ -50,7 +52,8 @@ public final class ServerBootstrap implements HostApplication<StartupException> 
 
     private static final String FORCED_AGAIN_WARNING =
             "--force-new-cluster has no effect: it was already applied, and the member has not been"
-                    + " started without it since; remove the flag";
+                + " started without it since; remove the flag. If the quorum is lost a second time,"
+                + " stop the member and run: jangada recover ";
 
     private final ServerConfig config;
     private final MemoryBudget budget;
@@ -275,7 +278,7 @@ public final class ServerBootstrap implements HostApplication<StartupException> 
             RemovalMarker.check(path, record);
         }
         if (config.forceNewCluster() && !forceNow) {
-            LOG.log(Level.WARNING, FORCED_AGAIN_WARNING);
+            LOG.log(Level.WARNING, FORCED_AGAIN_WARNING + path);
         }
 
         MonitoredDisk disk = new MonitoredDisk(directory.openMemberDisk(), store::headroomBytes);
@@ -368,7 +371,14 @@ public final class ServerBootstrap implements HostApplication<StartupException> 
             List<String> urls =
                     new ForcedCluster(record, ownUrls).peerUrls(record.latestMembers(storage));
             KnownMember alone = new KnownMember(record.memberId(), config.name(), urls);
-            return record.withClusterId(clusterId).withMode(Mode.FORCED, List.of(alone));
+            ClusterRecord forced =
+                    record.withClusterId(clusterId).withMode(Mode.FORCED, List.of(alone));
+            // With both flags the operator keeps the way back to an older release.
+            return config.keepRevisions()
+                            && config.maxClusterVersion() < ForkRequest.CLUSTER_VERSION
+                    ? forced.withFork("")
+                    : ForkRequests.forNewCluster(
+                            forced, History.Cause.FORCED, !config.keepRevisions());
         }
         return record.mode() == Mode.FORCED && !config.forceNewCluster()
                 ? record.withMode(Mode.KEPT, record.knownMembers())

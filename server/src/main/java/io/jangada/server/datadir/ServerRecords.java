@@ -1,5 +1,6 @@
 package io.jangada.server.datadir;
 
+import io.jangada.database.ForkRequest;
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.host.ClusterRecord.KnownMember;
 import io.jangada.embedded.internal.host.ClusterRecord.Mode;
@@ -23,10 +24,12 @@ import java.util.Locale;
  *
  * <p>It is stored as text in the file {@code cluster}, one line each for the format version, the
  * cluster ID, the member ID, the mode (or {@code restored} and a digest) and the initial cluster.
- * One line follows for each member known at the time, with its ID, peer URLs and name.
+ * One line follows for each member known at the time, with its ID, peer URLs and name. In version 2
+ * the {@link ForkRequest} follows the first line.
  */
 public final class ServerRecords {
     private static final String VERSION = "jangada cluster 1";
+    private static final String VERSION_WITH_FORK = "jangada cluster 2";
     private static final String RESTORED = "restored ";
 
     private ServerRecords() {}
@@ -79,7 +82,9 @@ public final class ServerRecords {
     static String encode(ClusterRecord record) {
         String digest = record.restoreDigest();
         String mode = record.mode().name().toLowerCase(Locale.ROOT);
-        StringBuilder text = new StringBuilder(VERSION).append('\n');
+        StringBuilder text = new StringBuilder();
+        text.append(record.fork().isEmpty() ? VERSION : VERSION_WITH_FORK + '\n' + record.fork())
+                .append('\n');
         text.append(Long.toHexString(record.clusterId())).append('\n');
         text.append(record.memberId()).append('\n');
         text.append(digest.isEmpty() ? mode : RESTORED + digest).append('\n');
@@ -101,8 +106,11 @@ public final class ServerRecords {
 
     static ClusterRecord parse(Path file, String text) throws StartupException {
         try {
-            List<String> lines = text.lines().toList();
-            if (!lines.getFirst().equals(VERSION)) {
+            List<String> lines = new ArrayList<>(text.lines().toList());
+            String fork = "";
+            if (lines.getFirst().equals(VERSION_WITH_FORK)) {
+                fork = ForkRequest.parse(lines.remove(1)).encode();
+            } else if (!lines.getFirst().equals(VERSION)) {
                 throw new StartupException(
                         file + " has an unsupported format version: \"" + lines.getFirst() + "\"");
             }
@@ -122,7 +130,8 @@ public final class ServerRecords {
                             ? Mode.BEGUN
                             : Mode.valueOf(modeLine.toUpperCase(Locale.ROOT)),
                     modeLine.startsWith(RESTORED) ? modeLine.substring(RESTORED.length()) : "",
-                    knownMembers);
+                    knownMembers,
+                    fork);
         } catch (RuntimeException cause) {
             throw new StartupException(file + " cannot be read", cause);
         }

@@ -1,12 +1,14 @@
 package io.jangada.server.datadir;
 
 import io.jangada.backup.RestoreSource;
+import io.jangada.database.ForkRequest;
 import io.jangada.database.RaisedImage;
 import io.jangada.database.StoreSize;
 import io.jangada.embedded.internal.backup.Sha256;
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.host.DataDirectory;
 import io.jangada.embedded.internal.offline.BackupRestorer;
+import io.jangada.kv.History;
 import io.jangada.node.Image;
 import io.jangada.node.boot.LogPosition;
 import io.jangada.node.storage.FileDisk;
@@ -38,6 +40,7 @@ import java.util.stream.Stream;
  * @param revisionBump how much to bump the revision, at which the history is then compacted; 0 does
  *     neither
  * @param clusterVersion the version at which the new cluster starts; at least that of the backup
+ * @param keepsRevisions whether the new history continues without a jump
  */
 public record ServerRestore(
         Path directory,
@@ -45,7 +48,9 @@ public record ServerRestore(
         String name,
         RestoreSource backup,
         long revisionBump,
-        int clusterVersion)
+        int clusterVersion,
+        History.Cause cause,
+        boolean keepsRevisions)
         implements BackupRestorer.Target<StartupException> {
     /** The temporary files of a restore from a continuous backup, in the data directory. */
     public static final String REPLAY_FOLDER = "replay.tmp";
@@ -55,7 +60,11 @@ public record ServerRestore(
     /** Restores the backup, and reports the number of bytes read so far to {@code onProgress}. */
     public ClusterRecord run(LongConsumer onProgress) throws StartupException {
         checkClusterVersion();
-        ClusterRecord record = ServerRecords.ofInitialMember(cluster, name, restoreDigest());
+        ClusterRecord founder = ServerRecords.ofInitialMember(cluster, name, restoreDigest());
+        ClusterRecord record =
+                clusterVersion < ForkRequest.CLUSTER_VERSION
+                        ? founder
+                        : ForkRequests.forNewCluster(founder, cause, jumps());
         new BackupRestorer(record, clusterVersion, new LogPosition(1, 1))
                 .restore(
                         new ServerDirectory(directory.toAbsolutePath()),
@@ -100,7 +109,9 @@ public record ServerRestore(
                 cause);
     }
 
-    /** Refuses a cluster version whose members could not read the backup's store. */
+    /**
+     * Refuses a cluster version whose members could not read the backup's store, or not fork it.
+     */
     public void checkClusterVersion() throws StartupException {
         if (clusterVersion < backup.clusterVersion()) {
             throw new StartupException(
@@ -109,6 +120,16 @@ public record ServerRestore(
                                     + " cluster version %3$d")
                             .formatted(backup.file(), backup.clusterVersion(), clusterVersion));
         }
+        if (jumps() && clusterVersion < ForkRequest.CLUSTER_VERSION) {
+            throw new StartupException(
+                    "at cluster version %d the revision cannot jump, so clients could be misled; omit --max-cluster-version, or add --bump-revision 1000000000 --mark-compacted"
+                            .formatted(clusterVersion));
+        }
+    }
+
+    /** Whether the revision jumps at the first start. A bump is the operator's own jump. */
+    public boolean jumps() {
+        return !keepsRevisions && revisionBump == 0;
     }
 
     /** The size of the restored store. */
@@ -142,7 +163,7 @@ public record ServerRestore(
 
     /** A digest that identifies the initial state of the restored cluster. */
     private String restoreDigest() {
-        String state = backup.sha256() + " " + revisionBump;
+        String state = backup.sha256() + " " + (jumps() ? "jump" : revisionBump);
         if (clusterVersion > backup.clusterVersion()) {
             // Older releases can restore the same file at version 1, which is another cluster.
             state += " " + clusterVersion;

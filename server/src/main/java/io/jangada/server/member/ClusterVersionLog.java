@@ -4,7 +4,6 @@ import io.jangada.node.VersionSupport;
 import io.jangada.node.internal.member.NodeRuntime;
 import io.jangada.node.internal.runtime.Part;
 import io.jangada.raft.ServerId;
-import io.jangada.server.config.ServerFlags;
 import io.jangada.server.etcd.state.MemberAttributes;
 import io.jangada.server.etcd.state.StoreEventLog;
 
@@ -40,7 +39,7 @@ final class ClusterVersionLog implements Part {
 
     @Override
     public long patience(long usual) {
-        return loggedVersion < expected()
+        return loggedVersion < allowed
                 ? Math.min(usual, TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS))
                 : usual;
     }
@@ -52,7 +51,7 @@ final class ClusterVersionLog implements Part {
             logVersion(version);
             loggedVersion = version;
         }
-        List<String> holders = version < expected() ? holders(version) : List.of();
+        List<String> holders = version < allowed ? holders(version) : List.of();
         if (!holders.isEmpty() && !holders.equals(loggedHolders)) {
             LOG.log(
                     Level.INFO,
@@ -60,11 +59,6 @@ final class ClusterVersionLog implements Part {
         }
         loggedHolders = holders;
         return false;
-    }
-
-    /** Only a standby needs more than version 2. */
-    private int expected() {
-        return Math.max(allowed, ServerFlags.CLUSTER_VERSION_MIN);
     }
 
     private void logVersion(int version) {
@@ -76,7 +70,7 @@ final class ClusterVersionLog implements Part {
                     "the cluster version rose from %d to %d; no member can go back to a release that does not support version %d"
                             .formatted(loggedVersion, version, version));
         }
-        if (Math.min(version, expected()) > allowed) {
+        if (version > allowed) {
             LOG.log(
                     Level.WARNING,
                     "--max-cluster-version %d has no effect: the cluster version is already %d, and it never falls; remove the flag, or restore a backup from before the upgrade to go back"

@@ -1,6 +1,7 @@
 package io.jangada.server.member;
 
 import io.jangada.database.internal.timer.AutoCompaction;
+import io.jangada.database.internal.timer.HistoryStarter;
 import io.jangada.database.internal.timer.LeaseTimer;
 import io.jangada.frontend.admission.AdmissionController;
 import io.jangada.frontend.http.EventLoops;
@@ -21,6 +22,7 @@ import io.jangada.standby.source.Source;
 import org.jspecify.annotations.Nullable;
 
 import java.security.SecureRandom;
+import java.time.InstantSource;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -71,7 +73,21 @@ final class Housekeeping implements AutoCloseable {
                             readinessSlot.wake();
                         });
         StandbyParts standby = new StandbyParts(source, state, replica, background);
+        BackgroundJobs.Slot historySlot = background.newSlot("beginning a history");
+        HistoryStarter history =
+                new HistoryStarter(
+                        replica,
+                        new HistoryStarter.Environment(
+                                clock,
+                                InstantSource.system(),
+                                new SecureRandom()::nextLong,
+                                node::clusterVersion,
+                                () -> true),
+                        replica.forkRequest());
         state.applied.connect(() -> {
+            if (history.hasWork()) {
+                historySlot.wake();
+            }
             standby.onApplied();
             leases.onApplied();
             publisher.onApplied();
@@ -80,6 +96,7 @@ final class Housekeeping implements AutoCloseable {
         node.addListener(publisher);
         leases.onApplied(); // The node is running already.
         leaseSlot.start(leases);
+        historySlot.start(history);
     }
 
     /** Starts the parts that run once the member accepts connections. */

@@ -23,6 +23,7 @@ import io.jangada.server.config.MemberCertificateRule;
 import io.jangada.server.config.MemberUrl;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
+import io.jangada.server.datadir.ForkRequests;
 import io.jangada.server.datadir.PeerPortCheck;
 import io.jangada.server.datadir.RemovalMarker;
 import io.jangada.server.datadir.ServerBootstrap;
@@ -106,7 +107,9 @@ public final class MemberServer implements AutoCloseable {
                 new RemovalMarker(config.dataDir(), host.record(), state.removed::fire, stop);
         StartSummary.log(config, budget, host.storage(), config.quotaBytes());
         VersionSupport versions =
-                VersionSupport.of(ReportedVersions.JANGADA, config.maxClusterVersion());
+                VersionSupport.of(
+                        ReportedVersions.JANGADA,
+                        ForkRequests.allowedVersion(host.record(), config.maxClusterVersion()));
         try {
             node =
                     host.start(
@@ -126,7 +129,13 @@ public final class MemberServer implements AutoCloseable {
         MemberView memberView =
                 new MemberView(node::members, attributes, host.record().addresses());
         peerEndpoints.readMembersFrom(memberView);
-        replica = state.attach(config, node, memberView, host::isConnectedSince);
+        replica =
+                state.attach(
+                        config,
+                        node,
+                        memberView,
+                        host::isConnectedSince,
+                        ForkRequests.of(host.record()));
         Duration timeout = Duration.ofNanos(nodeConfig.requestTimeout());
         services = new MemberServices(config, host, state, replica, timeout, timed, stop);
     }

@@ -4,6 +4,7 @@ import io.jangada.backup.archive.ChangeRecorder;
 import io.jangada.backup.archive.ChangeSpool;
 import io.jangada.backup.archive.SpoolDirectory;
 import io.jangada.database.DurableDatabase;
+import io.jangada.database.ForkRequest;
 import io.jangada.database.consistency.ConsistencyChecker;
 import io.jangada.frontend.memory.MemoryAccount;
 import io.jangada.frontend.memory.MemoryBudget;
@@ -196,7 +197,8 @@ final class MemberState {
             ServerConfig config,
             NodeRuntime<Result> node,
             MemberView memberView,
-            BiPredicate<ServerId, Long> connected) {
+            BiPredicate<ServerId, Long> connected,
+            @Nullable ForkRequest fork) {
         node.addListener(timeline);
         quota.readMembersFrom(node::members);
         events.readTermFrom(() -> node.status().currentTerm());
@@ -209,6 +211,7 @@ final class MemberState {
                         config.requestBytesMax(),
                         config.readMode(),
                         config.maxClusterVersion(),
+                        fork,
                         Duration.ofMillis(config.electionMillis()),
                         clock),
                 new TimeoutClassifier(() -> node.members().voters(), connected),

@@ -5,9 +5,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.protobuf.ByteString;
+
 import io.grpc.Channel;
 import io.jangada.api.etcdserverpb.DefragmentRequest;
+import io.jangada.api.etcdserverpb.KVGrpc;
 import io.jangada.api.etcdserverpb.MaintenanceGrpc;
+import io.jangada.api.etcdserverpb.PutRequest;
+import io.jangada.client.Client;
+import io.jangada.client.Operation;
+import io.jangada.client.Range;
 import io.jangada.server.support.CommandResult;
 import io.jangada.server.support.RealEtcd;
 import io.jangada.server.support.SampleData;
@@ -67,6 +74,37 @@ final class BackToEtcdTest {
     }
 
     @Test
+    void jumpSurvivesAStayInEtcd() throws Exception {
+        Path backup;
+        try (TestMember member = start("first")) {
+            assertThat(putAt(member.channel())).isEqualTo(2);
+            backup = save(member);
+        }
+        restoreInJangada(backup, "jumped");
+        long last;
+        try (TestMember member = start("jumped");
+                RealEtcd etcd = restoreInEtcd(save(member))) {
+            last = putAt(etcd.channel());
+            assertThat(last).isEqualTo(member.replica().store().revision() + 1);
+            backup = save(etcd.channel());
+        }
+        restoreInJangada(backup, "returned");
+        try (TestMember member = start("returned");
+                Client client = member.client().build()) {
+            Operation.Get get = Operation.Get.of(Range.key("k"));
+            assertThat(client.get(get).kvs().getFirst().modRevision()).isEqualTo(last);
+            assertThat(client.get(get.atRevision(2)).count()).isOne();
+            assertThatThrownBy(() -> client.get(get.atRevision(3)))
+                    .hasMessageContaining("compacted");
+        }
+    }
+
+    private static long putAt(Channel to) {
+        PutRequest put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build();
+        return KVGrpc.newBlockingStub(to).put(put).getHeader().getRevision();
+    }
+
+    @Test
     void dataFromEtcdReturnsToEtcdUnchanged() throws Exception {
         List<String> original;
         Path fromEtcd;
@@ -77,7 +115,7 @@ final class BackToEtcdTest {
             original = ServedState.of(SampleData.asRoot(etcd.channel()));
             fromEtcd = save(etcd.channel());
         }
-        restoreInJangada(fromEtcd, "jangada");
+        restoreInJangada(fromEtcd, "jangada", "--keep-revisions");
         try (TestMember member = start("jangada");
                 RealEtcd etcd = restoreInEtcd(save(member))) {
             ServedState.assertServes(SampleData.asRoot(etcd.channel()), original);

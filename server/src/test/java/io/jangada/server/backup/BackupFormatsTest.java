@@ -72,6 +72,7 @@ final class BackupFormatsTest {
                         "restore",
                         "" + backup,
                         "--data-dir=" + data,
+                        "--keep-revisions",
                         "--max-cluster-version=" + clusterVersion);
         assertThat(result.err()).isEmpty();
         assertThat(result.exit()).isZero();
@@ -98,7 +99,7 @@ final class BackupFormatsTest {
                 Client client = member.client().build()) {
             member.awaitLatestClusterVersion();
             assertThat(formatOf(member, null)).isEqualTo("etcd");
-            assertThat(formatOf(member, "jangada")).isEqualTo("jangada 2");
+            assertThat(formatOf(member, "jangada")).isEqualTo("jangada 4");
             assertThatThrownBy(() -> formatOf(member, "zip"))
                     .hasMessage(
                             "INVALID_ARGUMENT: the metadata jangada-backup-format must be one of"
@@ -126,7 +127,7 @@ final class BackupFormatsTest {
     void flagChoosesForCallsThatDoNot() throws Exception {
         try (TestMember member = TestMember.start(folder.resolve("a"), "--backup-format=jangada")) {
             member.awaitLatestClusterVersion();
-            assertThat(formatOf(member, null)).isEqualTo("jangada 2");
+            assertThat(formatOf(member, null)).isEqualTo("jangada 4");
             assertThat(formatOf(member, "etcd")).isEqualTo("etcd");
         }
     }
@@ -140,7 +141,7 @@ final class BackupFormatsTest {
             Path fits = save(member.channel(), "etcd");
             assertThat(CommandResult.run("snapshot", "status", "" + fits).exit()).isZero();
             client.users().addRole("r".repeat(32_769));
-            assertThat(formatOf(member, null)).isEqualTo("jangada 2");
+            assertThat(formatOf(member, null)).isEqualTo("jangada 4");
             assertThatThrownBy(() -> formatOf(member, "etcd"))
                     .hasMessageContaining("FAILED_PRECONDITION")
                     .hasMessageContaining("name exceeds 32768 bytes");
@@ -149,7 +150,7 @@ final class BackupFormatsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"etcd", "jangada"})
-    void restoredMemberServesTheSameAtClusterVersionTwo(String format) throws Exception {
+    void restoredMemberServesTheSame(String format) throws Exception {
         List<String> state;
         Path backup;
         try (TestMember member = TestMember.start(folder.resolve("a"), "--bcrypt-cost=4")) {
@@ -164,9 +165,8 @@ final class BackupFormatsTest {
             assertThat(CommandResult.run("snapshot", "status", "" + backup).out())
                     .matches("\\p{XDigit}+, %d, %d, \\d+ kB, 3.6.0\n".formatted(revision, keys));
         }
-        // The hold shows that the version comes from the backup, and not from a later raise.
-        try (TestMember member = restore(backup, 2)) {
-            assertThat(member.replica().clusterVersion()).isEqualTo(2);
+        try (TestMember member = restore(backup, 4)) {
+            assertThat(member.replica().clusterVersion()).isEqualTo(4);
             ServedState.assertServes(SampleData.asRoot(member.channel()), state);
             SampleData.assertUsersHaveTheirAccess(member.channel());
         }

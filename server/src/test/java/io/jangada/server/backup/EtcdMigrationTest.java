@@ -33,6 +33,7 @@ import io.jangada.client.Operation;
 import io.jangada.client.Range;
 import io.jangada.client.Watch;
 import io.jangada.client.Watcher;
+import io.jangada.kv.History;
 import io.jangada.server.config.Flags;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.ConfigLoader;
@@ -196,15 +197,19 @@ final class EtcdMigrationTest {
                         "Restored %d keys at revision %d to "
                                 .formatted(ranges.getLast().size(), last))
                 .contains("History: from revision " + compacted + "; leases: 1; users: 0;");
-        // With this flag the version would stay at 1, had the restore not started it at 2.
+        // With this flag the version would stay at 1, had the restore not started it at 4.
         try (TestMember member = TestMember.start(restored(), TestMember.HELD_AT_VERSION_1);
                 Client client = member.client().build()) {
-            assertThat(member.replica().clusterVersion()).isEqualTo(2);
+            assertThat(member.replica().clusterVersion()).isEqualTo(4);
             assertThat(events(client, compacted, last)).isEqualTo(events);
             assertThat(ranges(client, compacted, last)).isEqualTo(ranges);
             assertThatThrownBy(() -> ranges(client, compacted - 1, compacted))
                     .hasMessageContaining(COMPACTED);
-            assertThat(client.put("next", "").header().revision()).isEqualTo(last + 1);
+            assertThat(client.put("next", "").header().revision())
+                    .isGreaterThan(last + 1_000_000_000);
+            assertThat(member.replica().store().histories().all())
+                    .extracting(History::cause)
+                    .containsExactly(History.Cause.IMPORTED);
 
             assertThat(ranges.getLast()).anyMatch(kv -> kv.lease() == lease);
             etcdctl(
@@ -282,7 +287,7 @@ final class EtcdMigrationTest {
         }
         try (TestMember member = TestMember.start(restored());
                 Client client = member.client().build()) {
-            assertThat(client.put("k", "v").header().revision()).isEqualTo(2);
+            assertThat(client.put("k", "v").header().revision()).isGreaterThan(1);
         }
     }
 
@@ -333,7 +338,7 @@ final class EtcdMigrationTest {
     @Test
     void servesWhatEtcd36Served() throws Exception {
         JsonObject served = served();
-        assertThat(restore(SAMPLE).exit()).isZero();
+        assertThat(restore(SAMPLE, "--keep-revisions").exit()).isZero();
         try (TestMember member = TestMember.start(restored())) {
             var _ = login(member, "app");
             Channel root = login(member, "root");

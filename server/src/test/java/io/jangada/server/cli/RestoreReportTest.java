@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.backup.etcdfile.EtcdSnapshotFile;
+import io.jangada.kv.History;
 import io.jangada.node.Seed;
 import io.jangada.server.config.InitialCluster;
 import io.jangada.server.config.StartupException;
@@ -25,7 +26,15 @@ final class RestoreReportTest {
                         _ -> {});
         InitialCluster cluster = InitialCluster.parse("c", "a=http://127.0.0.1:1", "t");
         return new RestoreReport(
-                new ServerRestore(DIRECTORY, cluster, "a", snapshot, revisionBump, 2));
+                new ServerRestore(
+                        DIRECTORY,
+                        cluster,
+                        "a",
+                        snapshot,
+                        revisionBump,
+                        2,
+                        History.Cause.RESTORED,
+                        true));
     }
 
     private static RestoreSpaceCheck free(long bytes) {

@@ -19,6 +19,7 @@ import io.jangada.backup.BackupFile;
 import io.jangada.backup.RestoreSource;
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.host.Host;
+import io.jangada.kv.History;
 import io.jangada.server.config.Flags;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
@@ -228,7 +229,7 @@ final class SnapshotCommandTest {
     @Test
     void restoredMemberHasKeysAndHistory() throws Exception {
         int port = FreePorts.free();
-        CommandResult result = restore(backup, "a", port);
+        CommandResult result = restore(backup, "a", port, "--keep-revisions");
         assertThat(result.err()).isEmpty();
         assertThat(result.exit()).isZero();
         assertThat(result.out())
@@ -262,16 +263,16 @@ final class SnapshotCommandTest {
         int port = FreePorts.free();
         assertThat(restore(backup, "raised", port).exit()).isZero();
         try (TestMember member = start("raised", port, TestMember.HELD_AT_VERSION_1)) {
-            assertThat(member.replica().clusterVersion()).isEqualTo(2);
+            assertThat(member.replica().clusterVersion()).isEqualTo(4);
             assertThat(range(member, 0).getCount()).isEqualTo(KEYS);
         }
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 4})
+    @ValueSource(ints = {1, 5})
     void refusesAClusterVersionThatItCannotStartAt(int version) {
         assertThat(restore(backup, "a", 1, "--max-cluster-version=" + version).err())
-                .contains("--max-cluster-version must be from 2 to 3, was " + version);
+                .contains("--max-cluster-version must be from 2 to 4, was " + version);
         assertThat(folder.resolve("a")).doesNotExist();
     }
 
@@ -581,6 +582,8 @@ final class SnapshotCommandTest {
                 config.name(),
                 backup,
                 bump,
-                config.maxClusterVersion());
+                config.maxClusterVersion(),
+                History.Cause.RESTORED,
+                true);
     }
 }

@@ -196,9 +196,9 @@ final class DataDirectoryTest {
         open(config("a", TWO));
         Files.delete(folder.resolve("data/member/cluster"));
         Path file = folder.resolve("data/member/cluster.copy");
-        Files.writeString(file, "jangada cluster 2\n");
+        Files.writeString(file, "jangada cluster 3\n");
         assertThatThrownBy(() -> open(config("a", TWO)))
-                .hasMessage(file + " has an unsupported format version: \"jangada cluster 2\"");
+                .hasMessage(file + " has an unsupported format version: \"jangada cluster 3\"");
         Files.writeString(file, "jangada cluster 1\n12\nxyz\n");
         assertThatThrownBy(() -> open(config("a", TWO)))
                 .isInstanceOf(StartupException.class)

@@ -49,6 +49,10 @@ import java.util.stream.Stream;
  * puts and the command that enables authentication are only in its log.
  */
 final class ReleasedDataTest {
+
+    /** Stands for the revision after a fork, which depends on the clock. */
+    private static final long JUMPED = -1;
+
     @TempDir private Path folder;
     private final String peerUrl = "http://127.0.0.1:" + FreePorts.free();
 
@@ -142,7 +146,7 @@ final class ReleasedDataTest {
 
         assertThat(restore("restored", folder.resolve(file).toString()))
                 .startsWith("Restored 23 keys at revision 31");
-        assertComplete(folder.resolve("restored"), 32);
+        assertComplete(folder.resolve("restored"), JUMPED);
     }
 
     /** Its only full backup is of the empty store, so the restore replays every change. */
@@ -157,7 +161,7 @@ final class ReleasedDataTest {
         assertThat(restore("timed", from, "--to-time=2027-01-02T02:30:15.500Z"))
                 .contains("Restored 8 keys at revision 15");
         assertThat(restore("newest", from)).contains("Restored 23 keys at revision 31");
-        assertComplete(folder.resolve("newest"), 32);
+        assertComplete(folder.resolve("newest"), JUMPED);
     }
 
     @Test
@@ -171,7 +175,7 @@ final class ReleasedDataTest {
         assertThat(restore("early", from, keys, "--to-revision=7"))
                 .contains("Restored 2 keys at revision 7");
         assertThat(restore("newest", from, keys)).contains("Restored 23 keys at revision 31");
-        assertComplete(folder.resolve("newest"), 32);
+        assertComplete(folder.resolve("newest"), JUMPED);
     }
 
     /** It followed "a" at cluster version 3 and was killed. */
@@ -272,7 +276,12 @@ final class ReleasedDataTest {
 
             assertLease(root.leaseTimeToLive(17, true), 3600, "leased/1");
             assertLease(root.leaseTimeToLive(18, true), 7200, "leased/2");
-            assertThat(root.put("new", "value").header().revision()).isEqualTo(nextRevision);
+            long revision = root.put("new", "value").header().revision();
+            if (nextRevision == JUMPED) {
+                assertThat(revision).isGreaterThan(1_000_000_000);
+            } else {
+                assertThat(revision).isEqualTo(nextRevision);
+            }
         }
     }
 

@@ -49,6 +49,7 @@ final class OlderServerTest {
                         "restore",
                         folder.resolve("backup.db").toString(),
                         "--name=a",
+                        "--keep-revisions",
                         "--data-dir=" + data,
                         "--initial-advertise-peer-urls=" + peer,
                         "--initial-cluster=a=" + peer);

@@ -51,8 +51,8 @@ final class ClusterVersionTest {
         try (TestMember member =
                 TestMember.launch(folder, FreePorts.free(1), 0, "--election-timeout=2000")) {
             member.awaitReady();
-            assertVersions(member, 2, 2);
-            awaitLine("the cluster version is 2");
+            assertVersions(member, 4, 4);
+            awaitLine("the cluster version is 4");
         }
     }
 
@@ -65,14 +65,14 @@ final class ClusterVersionTest {
                 holding.awaitReady();
                 awaitLine(
                         "the cluster version stays at 1: m1" + ID + "has --max-cluster-version 1");
-                assertVersions(free, 1, 2);
+                assertVersions(free, 1, 4);
                 assertVersions(holding, 1, 1);
             }
             try (TestMember released = TestMember.launch(folder, ports, 1)) {
                 released.awaitReady();
-                awaitLine("the cluster version rose from 1 to 2; no member can go back .*");
-                MetricsScrape.await(free, "jangada_cluster_version", version -> version == 2);
-                MetricsScrape.await(released, "jangada_cluster_version", version -> version == 2);
+                awaitLine("the cluster version rose from 1 to 4; no member can go back .*");
+                MetricsScrape.await(free, "jangada_cluster_version", version -> version == 4);
+                MetricsScrape.await(released, "jangada_cluster_version", version -> version == 4);
             }
         }
     }
@@ -84,9 +84,9 @@ final class ClusterVersionTest {
                 TestMember second = TestMember.launch(folder, ports, 1)) {
             first.awaitReady();
             second.awaitReady();
-            awaitLine("the cluster version (is 2|rose from 1 to 2.*)");
+            awaitLine("the cluster version (is 4|rose from 1 to 4.*)");
             first.awaitReady();
-            assertVersions(first, 2, 2);
+            assertVersions(first, 4, 4);
         }
     }
 
@@ -95,13 +95,13 @@ final class ClusterVersionTest {
         List<Integer> ports = FreePorts.free(1);
         try (TestMember member = TestMember.launch(folder, ports, 0)) {
             member.awaitReady();
-            MetricsScrape.await(member, "jangada_cluster_version", version -> version == 2);
+            MetricsScrape.await(member, "jangada_cluster_version", version -> version == 4);
         }
         try (TestMember member = TestMember.launch(folder, ports, 0, HOLD)) {
             member.awaitReady();
             awaitLine(
-                    "--max-cluster-version 1 has no effect: the cluster version is already 2, .*");
-            assertVersions(member, 2, 1);
+                    "--max-cluster-version 1 has no effect: the cluster version is already 4, .*");
+            assertVersions(member, 4, 1);
         }
     }
 
@@ -111,17 +111,17 @@ final class ClusterVersionTest {
         Files.writeString(
                 file, "data-dir: " + folder.resolve("data") + "\nmax-cluster-version: 3\n");
 
-        assertThat(maxClusterVersion(Map.of())).isEqualTo(2);
+        assertThat(maxClusterVersion(Map.of())).isEqualTo(4);
         assertThat(maxClusterVersion(Map.of("ETCD_MAX_CLUSTER_VERSION", "3"))).isEqualTo(3);
         assertThat(maxClusterVersion(Map.of(), "--config-file=" + file)).isEqualTo(3);
     }
 
     @Test
     void rejectsAVersionThatThisReleaseDoesNotHave() {
-        for (String version : List.of("1", "4")) {
+        for (String version : List.of("1", "5")) {
             assertThatThrownBy(
                             () -> maxClusterVersion(Map.of(), "--max-cluster-version=" + version))
-                    .hasMessage("--max-cluster-version must be between 2 and 3, was " + version);
+                    .hasMessage("--max-cluster-version must be between 2 and 4, was " + version);
         }
         assertThatThrownBy(() -> maxClusterVersion(Map.of(), "--max-cluster-version=0.4.0"))
                 .hasMessageContainingAll("--max-cluster-version", "0.4.0");

@@ -125,7 +125,8 @@ final class SourceStore {
                             false,
                             0,
                             image.leaseGrants(),
-                            image.leases().size()));
+                            image.leases().size(),
+                            image.histories()));
             for (Lease lease : image.leases()) {
                 writer.lease(new Lease(lease.id(), lease.number(), lease.ttl(), lease.ttl() / 2));
             }

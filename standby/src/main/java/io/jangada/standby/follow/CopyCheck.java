@@ -2,6 +2,7 @@ package io.jangada.standby.follow;
 
 import io.jangada.database.internal.snapshot.StoreSnapshotHeader;
 import io.jangada.database.internal.snapshot.StoreSnapshotReader;
+import io.jangada.kv.Histories;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Store;
 import io.jangada.raft.Bytes;
@@ -43,6 +44,10 @@ final class CopyCheck implements StoreSnapshotReader.Sink {
 
     @Override
     public void header(StoreSnapshotHeader header) {
+        Histories.Relation relation = stores.get().histories().relationTo(header.histories());
+        if (relation != Histories.Relation.SAME && relation != Histories.Relation.UNKNOWN) {
+            throw StandbyException.diverged("the source's snapshot belongs to another history");
+        }
         if (header.revision() < revision) {
             throw StandbyException.failed(
                     "the source's snapshot ends at revision %d, before the standby's %d"

@@ -1,5 +1,6 @@
 package io.jangada.standby.follow;
 
+import io.jangada.kv.Histories;
 import io.jangada.kv.Key;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Pin;
@@ -52,15 +53,15 @@ final class HistoryCheck {
         SortedSet<Key> keys = new TreeSet<>();
         Store store = link.store();
         long oldest = Math.max(store.compactRevision(), StoreHistory.FIRST_WRITE_REVISION);
-        try (Pin pin =
-                Objects.requireNonNull(
-                        store.pin(Math.min(revision, Math.max(oldest, revision - KEYS_MAX))))) {
+        Histories histories = store.histories();
+        long first = histories.ceiling(Math.max(oldest, histories.before(revision, KEYS_MAX)));
+        try (Pin pin = Objects.requireNonNull(store.pin(Math.min(revision, first)))) {
             // The compact revision may have no event, so one key is taken from elsewhere.
             pin.page(Span.ALL, 1, Long.MAX_VALUE, true).kvs().forEach(kv -> keys.add(kv.key()));
-            for (long at = revision; at >= Math.max(oldest, pin.revision()); at--) {
-                KeyVersion first = store.history().changes(at).peekVersion();
-                if (first != null) {
-                    keys.add(first.key());
+            for (long at = first; at <= revision; at = histories.ceiling(at + 1)) {
+                KeyVersion change = store.history().changes(at).peekVersion();
+                if (change != null) {
+                    keys.add(change.key());
                 }
             }
         }

@@ -64,6 +64,7 @@ public final class StoreCopy implements AutoCloseable {
                         source.revision(),
                         source.compactRevision(),
                         source.isFull());
+        assembly.histories(source.histories());
         assembly.leaseKeeper(source.leaseKeeper());
         assembly.leaseGrants(source.leaseGrants());
     }

@@ -70,6 +70,7 @@ public final class StoreRestorer implements Loader, StoreSnapshotReader.Sink {
                         header.revision(),
                         header.compactRevision(),
                         header.full());
+        started.histories(header.histories());
         started.leaseKeeper(header.leaseKeeper());
         started.leaseGrants(header.leaseGrants());
         eventOrders.drainTo(started::add);

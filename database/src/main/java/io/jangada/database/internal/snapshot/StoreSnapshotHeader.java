@@ -1,5 +1,7 @@
 package io.jangada.database.internal.snapshot;
 
+import io.jangada.kv.Histories;
+
 /**
  * The header record of a store snapshot.
  *
@@ -14,7 +16,8 @@ public record StoreSnapshotHeader(
         boolean full,
         long leaseKeeper,
         long leaseGrants,
-        long leases) {
+        long leases,
+        Histories histories) {
 
     /** Whether there is lease state, which needs format version 2. */
     boolean hasLeases() {

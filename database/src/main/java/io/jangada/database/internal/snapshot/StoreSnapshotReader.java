@@ -3,6 +3,7 @@ package io.jangada.database.internal.snapshot;
 import io.jangada.database.internal.codec.AuthCodec;
 import io.jangada.database.internal.codec.FieldDecoder;
 import io.jangada.kv.EventOrder;
+import io.jangada.kv.Histories;
 import io.jangada.kv.Key;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Lease;
@@ -44,6 +45,7 @@ public final class StoreSnapshotReader {
     private ByteBuffer buffer = ByteBuffer.allocate(1024);
 
     private @Nullable Key previousKey;
+    private Histories histories = Histories.NONE;
     private boolean authRead;
     private boolean headerRead;
 
@@ -89,7 +91,8 @@ public final class StoreSnapshotReader {
         if (ended) {
             throw from.malformed("a record follows the end marker");
         }
-        int preamble = !headerRead && !authRead && !bytes.isEmpty() ? bytes.at(0) : 0;
+        int type = !headerRead && histories.current() == null && !bytes.isEmpty() ? bytes.at(0) : 0;
+        int preamble = authRead ? 0 : type;
         if (preamble == StoreSnapshotWriter.EVENT_ORDER) {
             from.oneByte();
             sink.eventOrder(readEventOrder(from));
@@ -100,6 +103,9 @@ public final class StoreSnapshotReader {
             from.oneByte();
             authRead = true;
             sink.auth(AuthCodec.readState(from));
+        } else if (type == StoreSnapshotWriter.HISTORIES) {
+            from.oneByte();
+            readHistories(from);
         } else if (!headerRead) {
             readHeader(from);
             headerRead = true;
@@ -143,6 +149,13 @@ public final class StoreSnapshotReader {
         return Math.clamp(from.unsigned(), -1, Integer.MAX_VALUE);
     }
 
+    private void readHistories(FieldDecoder from) {
+        histories = Histories.decode(from.value().buffer());
+        if (histories.current() == null) {
+            throw from.malformed("the record of histories is empty");
+        }
+    }
+
     private void readHeader(FieldDecoder from) {
         int version = from.oneByte();
         if (version != StoreSnapshotWriter.VERSION
@@ -158,7 +171,13 @@ public final class StoreSnapshotReader {
         leasesLeft = leased ? from.signed() : 0;
         StoreSnapshotHeader header =
                 new StoreSnapshotHeader(
-                        revision, compactRevision, full, leaseKeeper, leaseGrants, leasesLeft);
+                        revision,
+                        compactRevision,
+                        full,
+                        leaseKeeper,
+                        leaseGrants,
+                        leasesLeft,
+                        histories);
         if (header.hasLeases() != leased || leasesLeft < 0) {
             throw from.malformed(
                     "invalid lease fields in the header, with a lease count of " + leasesLeft);

@@ -6,6 +6,7 @@ import io.jangada.kv.EventOrder;
 import io.jangada.kv.Key;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Lease;
+import io.jangada.kv.Value;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.raft.Bytes;
 
@@ -32,6 +33,9 @@ public final class StoreSnapshotWriter {
 
     /** The first byte of an event order record that lists runs of ranks. */
     public static final int EVENT_ORDER_RUNS = 5;
+
+    /** The first byte of the record of histories, which needs cluster version 4. */
+    static final int HISTORIES = 6;
 
     /** The order of a revision with more events is written as runs. */
     static final int LISTED_RANKS_MAX = 4096;
@@ -74,6 +78,12 @@ public final class StoreSnapshotWriter {
     }
 
     public void header(StoreSnapshotHeader header) {
+        if (header.histories().current() != null) {
+            int start = to.beginRecord();
+            to.oneByte(HISTORIES);
+            to.value(Value.wrap(header.histories().encode()));
+            to.endRecord(start);
+        }
         int start = to.beginRecord();
         to.oneByte(header.hasLeases() ? VERSION_WITH_LEASES : VERSION);
         to.oneByte(header.full() ? FULL : 0);

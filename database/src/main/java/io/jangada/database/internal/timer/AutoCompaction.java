@@ -50,7 +50,9 @@ public final class AutoCompaction implements Part {
         long current = store.revision();
         long now = clock.now();
         dueNanos = now + retention.checkInterval().toNanos();
-        long revision = retention.nextCompactRevision(now, current, store.compactRevision());
+        long revision =
+                retention.nextCompactRevision(
+                        now, current, store.compactRevision(), store.histories());
         if (revision > 0
                 && host.isLeader()
                 && !host.isStandby()

@@ -161,7 +161,7 @@ public final class LeaseExpirer {
         StoreTrust trust = host.trust();
         boolean hasAlarm = trust != StoreTrust.TRUSTED && trust != StoreTrust.UNCHECKED;
         Status status = host.status();
-        boolean leads = status.role() == Standing.LEADER && !host.isStandby();
+        boolean leads = status.role() == Standing.LEADER && !host.isStandby() && !host.awaitsFork();
         return leads && !hasAlarm ? status.currentTerm() : 0;
     }
 

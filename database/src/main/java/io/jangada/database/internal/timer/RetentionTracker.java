@@ -1,5 +1,7 @@
 package io.jangada.database.internal.timer;
 
+import io.jangada.kv.Histories;
+
 import java.time.Duration;
 import java.util.ArrayDeque;
 
@@ -39,10 +41,10 @@ final class RetentionTracker {
      * @param compacted the store's compact revision; a compaction that failed is therefore due
      *     again
      */
-    long nextCompactRevision(long nowNanos, long revision, long compacted) {
+    long nextCompactRevision(long nowNanos, long revision, long compacted, Histories histories) {
         long target = 0;
         switch (policy) {
-            case AutoCompaction.Revisions(long count) -> target = revision - count;
+            case AutoCompaction.Revisions(long count) -> target = histories.before(revision, count);
             case AutoCompaction.Time(Duration period) -> {
                 samples.add(new RevisionSample(nowNanos, revision));
                 while (nowNanos - samples.getFirst().timeNanos >= period.toNanos()) {

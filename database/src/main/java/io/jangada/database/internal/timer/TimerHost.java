@@ -39,6 +39,11 @@ public interface TimerHost {
         return false;
     }
 
+    /** See {@link HistoryStarter#isPending()}. */
+    default boolean awaitsFork() {
+        return false;
+    }
+
     default boolean isLeader() {
         return status().role() == Standing.LEADER;
     }

@@ -2,6 +2,8 @@ package io.jangada.database.internal.timer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.kv.Histories;
+
 import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
@@ -16,12 +18,13 @@ final class RetentionTrackerTest {
         RetentionTracker hour = new RetentionTracker(new AutoCompaction.Time(Duration.ofHours(1)));
         assertThat(hour.checkInterval()).isEqualTo(Duration.ofMinutes(6));
         for (int minute = 0; minute < 60; minute += 6) {
-            assertThat(hour.nextCompactRevision(minute * MINUTE, 100 + minute, -1)).isZero();
+            assertThat(hour.nextCompactRevision(minute * MINUTE, 100 + minute, -1, Histories.NONE))
+                    .isZero();
         }
-        assertThat(hour.nextCompactRevision(60 * MINUTE, 160, -1)).isEqualTo(100);
-        assertThat(hour.nextCompactRevision(66 * MINUTE, 166, 100)).isEqualTo(106);
-        assertThat(hour.nextCompactRevision(66 * MINUTE, 166, 106)).isZero();
-        assertThat(hour.nextCompactRevision(600 * MINUTE, 167, 106)).isEqualTo(166);
+        assertThat(hour.nextCompactRevision(60 * MINUTE, 160, -1, Histories.NONE)).isEqualTo(100);
+        assertThat(hour.nextCompactRevision(66 * MINUTE, 166, 100, Histories.NONE)).isEqualTo(106);
+        assertThat(hour.nextCompactRevision(66 * MINUTE, 166, 106, Histories.NONE)).isZero();
+        assertThat(hour.nextCompactRevision(600 * MINUTE, 167, 106, Histories.NONE)).isEqualTo(166);
     }
 
     @Test
@@ -39,12 +42,12 @@ final class RetentionTrackerTest {
     @Test
     void revisionModeKeepsLastRevisions() {
         RetentionTracker some = new RetentionTracker(new AutoCompaction.Revisions(1000));
-        assertThat(some.nextCompactRevision(0, 900, -1)).isZero();
-        assertThat(some.nextCompactRevision(1, 1500, -1)).isEqualTo(500);
-        assertThat(some.nextCompactRevision(2, 1500, -1))
+        assertThat(some.nextCompactRevision(0, 900, -1, Histories.NONE)).isZero();
+        assertThat(some.nextCompactRevision(1, 1500, -1, Histories.NONE)).isEqualTo(500);
+        assertThat(some.nextCompactRevision(2, 1500, -1, Histories.NONE))
                 .as("a failed compaction is due again")
                 .isEqualTo(500);
-        assertThat(some.nextCompactRevision(2, 1500, 500)).isZero();
-        assertThat(some.nextCompactRevision(3, 1501, 500)).isEqualTo(501);
+        assertThat(some.nextCompactRevision(2, 1500, 500, Histories.NONE)).isZero();
+        assertThat(some.nextCompactRevision(3, 1501, 500, Histories.NONE)).isEqualTo(501);
     }
 }

@@ -26,6 +26,7 @@ import java.util.TreeMap;
  * @param initialCluster the founding members as text, which peers compare in their handshake
  * @param restoreDigest a digest of the backup that the ids were derived from; empty if there is
  *     none, or the format does not keep it
+ * @param fork the server's request for a new history, as one line of text; empty if there is none
  * @param knownMembers the founding members, or the members that the seed reported
  */
 public record ClusterRecord(
@@ -35,7 +36,8 @@ public record ClusterRecord(
         String initialCluster,
         Mode mode,
         String restoreDigest,
-        List<KnownMember> knownMembers) {
+        List<KnownMember> knownMembers,
+        String fork) {
     /** How a member entered its cluster. The server stores the names. */
     public enum Mode {
         BEGUN,
@@ -61,6 +63,18 @@ public record ClusterRecord(
         knownMembers = List.copyOf(knownMembers);
     }
 
+    /** Without a request for a fork. */
+    public ClusterRecord(
+            String name,
+            long clusterId,
+            ServerId memberId,
+            String initialCluster,
+            Mode mode,
+            String restoreDigest,
+            List<KnownMember> knownMembers) {
+        this(name, clusterId, memberId, initialCluster, mode, restoreDigest, knownMembers, "");
+    }
+
     /** For members whose names are unknown. */
     public static ClusterRecord of(
             String name,
@@ -83,12 +97,25 @@ public record ClusterRecord(
     /** Returns this record after a new cluster with the id {@code next} was forced. */
     public ClusterRecord withClusterId(long next) {
         return new ClusterRecord(
-                name, next, memberId, initialCluster, mode, restoreDigest, knownMembers);
+                name, next, memberId, initialCluster, mode, restoreDigest, knownMembers, fork);
+    }
+
+    public ClusterRecord withFork(String request) {
+        return new ClusterRecord(
+                name,
+                clusterId,
+                memberId,
+                initialCluster,
+                mode,
+                restoreDigest,
+                knownMembers,
+                request);
     }
 
     /** Returns this record with another mode and members, and without a restore digest. */
     public ClusterRecord withMode(Mode next, List<KnownMember> members) {
-        return new ClusterRecord(name, clusterId, memberId, initialCluster, next, "", members);
+        return new ClusterRecord(
+                name, clusterId, memberId, initialCluster, next, "", members, fork);
     }
 
     public boolean isJoined() {

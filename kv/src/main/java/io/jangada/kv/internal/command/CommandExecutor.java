@@ -4,6 +4,9 @@ import io.jangada.kv.Command;
 import io.jangada.kv.Compact;
 import io.jangada.kv.DeleteRange;
 import io.jangada.kv.Disarm;
+import io.jangada.kv.Fork;
+import io.jangada.kv.Histories;
+import io.jangada.kv.History;
 import io.jangada.kv.LeaseCheckpoint;
 import io.jangada.kv.LeaseGrant;
 import io.jangada.kv.LeaseKeeper;
@@ -81,6 +84,7 @@ public final class CommandExecutor {
                         yield new Result.Done(history.revision());
                     }
                     case LeaseCheckpoint checkpoint -> checkpoint(checkpoint);
+                    case Fork fork -> fork(fork);
                     case Disarm ignored -> {
                         quotaAlarm.disarm();
                         yield new Result.Done(history.revision());
@@ -197,10 +201,46 @@ public final class CommandExecutor {
         if (revision > history.revision()) {
             return Refusal.FUTURE_REVISION;
         }
+        compactAt(history.histories().ceiling(revision));
+        return new Result.CompactResult(history.revision());
+    }
+
+    private void compactAt(long revision) {
         writer.compact(revision);
         history.compact(revision);
         compactedBytes = writer.compactedBytes() - compactedBytesAtStart;
-        return new Result.CompactResult(history.revision());
+    }
+
+    private Result fork(Fork fork) {
+        Histories before = history.histories();
+        History parent = before.current();
+        long current = history.revision();
+        if (fork.cause() == History.Cause.FOUNDED
+                ? parent != null
+                : before.hasToken(fork.token())) {
+            return new Result.Done(current);
+        }
+        long first = fork.firstRevision(current);
+        long parentId = parent == null ? 0 : parent.id();
+        if (before.all().size() == Histories.COUNT_MAX) {
+            compactAt(Math.max(history.compactRevision(), before.all().getFirst().firstRevision()));
+        }
+        storage.saveHistories(
+                before.with(
+                        new History(
+                                fork.id(),
+                                parentId,
+                                fork.token(),
+                                current,
+                                first,
+                                fork.cause(),
+                                fork.timeMillis())));
+        if (first > current) {
+            writer.skipTo(first);
+            history.markJump(first);
+        }
+
+        return new Result.Done(first);
     }
 
     public RevisionImporter importer() {

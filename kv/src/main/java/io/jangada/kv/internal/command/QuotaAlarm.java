@@ -4,6 +4,7 @@ import io.jangada.kv.Command;
 import io.jangada.kv.Compact;
 import io.jangada.kv.DeleteRange;
 import io.jangada.kv.Disarm;
+import io.jangada.kv.Fork;
 import io.jangada.kv.LeaseCheckpoint;
 import io.jangada.kv.LeaseGrant;
 import io.jangada.kv.LeaseKeeper;
@@ -75,6 +76,7 @@ final class QuotaAlarm {
             case LeaseKeeper ignored -> 0;
             case LeaseCheckpoint ignored -> 0;
             case Disarm ignored -> 0;
+            case Fork ignored -> 0;
         };
     }
 

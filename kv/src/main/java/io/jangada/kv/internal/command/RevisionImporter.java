@@ -124,7 +124,8 @@ public final class RevisionImporter {
         change(() -> {
             writer.skipTo(revision);
             writer.compact(revision);
-            history.bump(revision);
+            history.markJump(revision);
+            history.compact(revision);
         });
     }
 

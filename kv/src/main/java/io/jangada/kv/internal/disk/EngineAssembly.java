@@ -1,6 +1,7 @@
 package io.jangada.kv.internal.disk;
 
 import io.jangada.kv.EventOrder;
+import io.jangada.kv.Histories;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Lease;
 import io.jangada.kv.engine.EngineReader;
@@ -51,6 +52,7 @@ public final class EngineAssembly {
     private @Nullable RecordCursor orders;
     private @Nullable RecordCursor changes;
     private long nextSummary;
+    private Histories histories = Histories.NONE;
 
     public EngineAssembly(
             StorageEngine engine, long cacheBytes, long revision, long compactRevision) {
@@ -65,6 +67,11 @@ public final class EngineAssembly {
         this.buffer = new WriteBuffer(engine, memory.writeBufferBytes());
         this.buffered = buffer.over(engine);
         this.versionRecords = new VersionRecords(buffer);
+    }
+
+    public void setHistories(Histories all) {
+        histories = all;
+        nextSummary = all.ceiling(firstLoggedRevision);
     }
 
     public void add(KeyValue version) {
@@ -115,15 +122,18 @@ public final class EngineAssembly {
                 done += order.size();
             }
         }
-        // The compact revision may have no change; any other gap is rejected by the caller.
+        // The compact revision and a jump have no change; the caller rejects any other such
+        // revision.
         while (changes != null && nextSummary <= revision && done < changesMax) {
             RecordCursor.Entry first = changes.peek();
             if (first != null) {
                 revisions.accept(records.position(first.key()).revision());
-            } else if (nextSummary != firstLoggedRevision) {
+            } else if (nextSummary != firstLoggedRevision
+                    && histories.firstChangeFrom(nextSummary) == nextSummary) {
                 return false;
             }
-            done += summarize(nextSummary++, changes);
+            done += summarize(nextSummary, changes);
+            nextSummary = histories.ceiling(nextSummary + 1);
         }
         return changes == null || nextSummary <= revision;
     }
@@ -208,6 +218,9 @@ public final class EngineAssembly {
         for (Lease lease : leases) {
             buffer.put(Table.METADATA, Records.leaseKey(lease.id()), Records.encode(lease));
             buffer.writeIfFull();
+        }
+        if (histories.current() != null) {
+            buffer.put(Table.METADATA, Records.HISTORIES_KEY, histories.encode());
         }
         EngineVersionStorage.initialize(buffer, new Records.Commit(state, nextId));
         buffer.write();

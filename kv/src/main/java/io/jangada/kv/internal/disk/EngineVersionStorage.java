@@ -1,5 +1,6 @@
 package io.jangada.kv.internal.disk;
 
+import io.jangada.kv.Histories;
 import io.jangada.kv.Key;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Lease;
@@ -31,6 +32,7 @@ import io.jangada.kv.internal.salvage.DerivedKeyIndex;
 
 import org.jspecify.annotations.Nullable;
 
+import java.nio.ByteBuffer;
 import java.util.Iterator;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -63,11 +65,14 @@ public final class EngineVersionStorage implements VersionStorage {
     /** Written before the store publishes that revision. */
     private volatile long completedRevision;
 
+    private volatile Histories histories;
+
     // The remaining fields belong to the writer.
 
     /** The leases that changed since the last commit. Only a commit writes them. */
     private final TreeMap<Long, Optional<Lease>> changedLeases = new TreeMap<>();
 
+    private boolean historiesChanged;
     private StoreState committed;
     private long nextId;
     private long revisionChanges;
@@ -117,6 +122,7 @@ public final class EngineVersionStorage implements VersionStorage {
                         corruption.input(progress, "the garbage collection record"));
         reclaimer = new SpaceReclaimer(engine, buffer, collector);
         committed = commit.state();
+        histories = readHistories();
         completedRevision = committed.revision();
         nextId = commit.nextId();
         byte[] firstUncommitted = Position.startOf(committed.revision() + 1).key();
@@ -156,6 +162,26 @@ public final class EngineVersionStorage implements VersionStorage {
             throw corruption.missing("the " + name + " record");
         }
         return record;
+    }
+
+    private Histories readHistories() {
+        byte[] record = buffered.get(Table.METADATA, Records.HISTORIES_KEY);
+        try {
+            return record == null ? Histories.NONE : Histories.decode(ByteBuffer.wrap(record));
+        } catch (IllegalArgumentException malformed) {
+            throw corruption.record(String.valueOf(malformed.getMessage()));
+        }
+    }
+
+    @Override
+    public Histories histories() {
+        return histories;
+    }
+
+    @Override
+    public void saveHistories(Histories next) {
+        histories = next;
+        historiesChanged = true;
     }
 
     private SortedLeases readLeases() {
@@ -341,6 +367,10 @@ public final class EngineVersionStorage implements VersionStorage {
         changedLeases.forEach((id, lease) ->
                 setMetadata(Records.leaseKey(id), lease.map(Records::encode).orElse(null)));
         changedLeases.clear();
+        if (historiesChanged) {
+            setMetadata(Records.HISTORIES_KEY, histories.encode());
+            historiesChanged = false;
+        }
         buffer.put(Table.METADATA, Records.COMMIT_KEY, Records.encode(new Commit(state, nextId)));
         committed = state;
         awaitsCommit = false;

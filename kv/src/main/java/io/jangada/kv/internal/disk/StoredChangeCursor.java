@@ -74,14 +74,18 @@ final class StoredChangeCursor implements ChangeCursor {
             records.extendTo(Position.startOf(rangeRevision + 1).key());
         }
         RecordCursor.Entry record = records.poll();
-        if (record == null
-                || !reader.records()
-                        .position(record.key())
-                        .equals(Position.startOf(revision + 1))) {
+        Position position = record == null ? null : reader.records().position(record.key());
+        Records.Summary summary =
+                record == null || position == null || !position.isSummary()
+                        ? null
+                        : reader.records().summary(record.value());
+        // Only a jump, which changes nothing, skips revisions.
+        if (position == null
+                || summary == null
+                || (position.revision() != revision + 1 && summary.changes() > 0)) {
             throw reader.missing("the summary of revision " + (revision + 1));
         }
-        Records.Summary summary = reader.records().summary(record.value());
-        revision++;
+        revision = position.revision();
         unread = summary.changes();
         reordered = summary.reordered();
     }

@@ -1,5 +1,6 @@
 package io.jangada.kv.internal.mvcc;
 
+import io.jangada.kv.Histories;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Refusal;
 
@@ -55,10 +56,18 @@ public final class StoreHistory {
         compacted = revision;
     }
 
-    /** Compacts at a revision that is about to be published, and that skips others. */
-    public void bump(long revision) {
+    /** Notes that a revision which skips others is about to be published. */
+    public void markJump(long revision) {
         bumped = revision;
-        compacted = revision;
+    }
+
+    public Histories histories() {
+        return storage.histories();
+    }
+
+    /** Whether a revision is compacted, or lies in a gap and so belongs to another history. */
+    private boolean isGone(long revision) {
+        return revision < compacted || histories().gapAt(revision) != null;
     }
 
     /** Whether this object has skipped revisions after {@code from}, and up to {@code to}. */
@@ -82,7 +91,7 @@ public final class StoreHistory {
     }
 
     public @Nullable RevisionPin pin(long revision) {
-        boolean readable = revision >= 1 && revision >= compacted && revision <= published;
+        boolean readable = revision >= 1 && revision <= published && !isGone(revision);
         return readable ? tryPin(revision) : null;
     }
 
@@ -97,7 +106,7 @@ public final class StoreHistory {
         if (revision > current) {
             return Refusal.FUTURE_REVISION;
         }
-        return revision > 0 && revision < compacted ? Refusal.COMPACTED : null;
+        return revision > 0 && isGone(revision) ? Refusal.COMPACTED : null;
     }
 
     /** The events from {@code revision} on. The caller must have pinned it. */

@@ -1,5 +1,6 @@
 package io.jangada.kv.internal.mvcc;
 
+import io.jangada.kv.Histories;
 import io.jangada.kv.Key;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Lease;
@@ -47,4 +48,10 @@ public interface VersionStorage {
 
     /** The keys of a lease from {@code from} on, in order. Any thread may call this. */
     Iterable<Key> leasedKeys(long id, Key from);
+
+    /** Any thread may call this. */
+    Histories histories();
+
+    /** Replaces the histories, and stores them with the next commit. */
+    void saveHistories(Histories histories);
 }

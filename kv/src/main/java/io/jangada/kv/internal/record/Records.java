@@ -38,6 +38,7 @@ public final class Records {
 
     public static final byte[] COMMIT_KEY = {0, 'c'};
     public static final byte[] GARBAGE_KEY = {0, 'g'};
+    public static final byte[] HISTORIES_KEY = {0, 'h'};
 
     private static final int HEAD = 'k';
     private static final int HISTORY = 'h';

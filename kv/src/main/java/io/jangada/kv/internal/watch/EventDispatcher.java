@@ -1,5 +1,6 @@
 package io.jangada.kv.internal.watch;
 
+import io.jangada.kv.Fork;
 import io.jangada.kv.Watches;
 import io.jangada.kv.Watches.Count;
 import io.jangada.kv.engine.EngineException;
@@ -65,7 +66,11 @@ public final class EventDispatcher {
             watcherCount++;
             // The pass for synced watchers may still pin compacted versions. A watcher that starts
             // after that compaction must not see them.
-            if (watcher.nextRevision <= store.compactRevision()) {
+            if (Fork.isFromLaterJump(watcher.nextRevision, stores.get().revision())) {
+                // It would wait for good, and miss this history's changes in silence.
+                markRemoved(watcher);
+                watcher.listener.compacted(stores.get().revision());
+            } else if (watcher.nextRevision <= store.compactRevision()) {
                 unsynced.add(watcher);
             } else {
                 classify(watcher);
@@ -157,7 +162,8 @@ public final class EventDispatcher {
 
     private void cancel(Subscription watcher) {
         markRemoved(watcher);
-        watcher.listener.compacted(store.compactRevision());
+        watcher.listener.compacted(
+                Math.max(store.compactRevision(), store.histories().ceiling(watcher.nextRevision)));
     }
 
     private void markRemoved(Subscription watcher) {
@@ -193,7 +199,7 @@ public final class EventDispatcher {
             return false;
         }
         if (store.wasBumpedBetween(deliveredRevision, until)) {
-            switchStore(store); // Each watcher then finds its next revision compacted.
+            switchStore(store); // Each watcher then finds out whether its next revision exists.
         } else if (synced.size() == 0) {
             cursor = null;
             largeRevision = null;

@@ -148,7 +148,8 @@ final class UnsyncedWatchers {
 
     /**
      * Pins the revision before {@code revision} if possible, so that previous versions are
-     * available.
+     * available. Within a gap that succeeds only for its first revision, whose watcher has missed
+     * nothing.
      */
     private static @Nullable RevisionPin pinBefore(StoreHistory store, long revision) {
         RevisionPin pin = store.pin(Math.max(1, revision - 1));
@@ -197,6 +198,7 @@ final class UnsyncedWatchers {
             long next = group.getKey().next();
             if (next >= from
                     && next <= last
+                    && store.histories().gapAt(next) == null
                     && group.getValue().getFirst().locationOfNext(store) == null) {
                 taken.addAll(retainUnsynced(group.getValue()));
                 waiting.remove();

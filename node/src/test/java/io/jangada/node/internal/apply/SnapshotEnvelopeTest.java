@@ -100,7 +100,7 @@ class SnapshotEnvelopeTest {
     void namesBothVersionsOfLaterFormat() {
         assertThatThrownBy(() -> restore(envelope("0700000009abcdef")))
                 .hasMessageContaining(
-                        "at cluster version 9, but release 0.5.0 supports cluster versions 1 to 3");
+                        "at cluster version 9, but release 0.5.0 supports cluster versions 1 to 4");
     }
 
     @Test

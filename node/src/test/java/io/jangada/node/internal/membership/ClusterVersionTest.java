@@ -266,8 +266,8 @@ class ClusterVersionTest {
 
     @Test
     void rejectsInvalidSupport() {
-        assertThatThrownBy(() -> VersionSupport.of("0.5.0", 4))
-                .hasMessage("the allowed cluster version must be from 1 to 3, was 4");
+        assertThatThrownBy(() -> VersionSupport.of("0.5.0", 5))
+                .hasMessage("the allowed cluster version must be from 1 to 4, was 5");
         assertThatThrownBy(() -> VersionSupport.of("two\nlines", 1))
                 .hasMessageStartingWith("a release name must be");
     }

@@ -112,7 +112,7 @@ public record KeysService(RequestExecutor executor) implements KeysGrpc.AsyncSer
         KeyTreePage page =
                 query.apply(new KeyTree(store, parent, RequestMapper.key(delimiter), readable));
         if (page == null) {
-            boolean compacted = revision < store.compactRevision();
+            boolean compacted = revision <= store.revision();
             throw EtcdError.of(compacted ? Refusal.COMPACTED : Refusal.FUTURE_REVISION).exception();
         }
         return page;

@@ -7,6 +7,7 @@ import io.jangada.backup.StoreBackupHeader;
 import io.jangada.backup.bbolt.BboltWriter;
 import io.jangada.backup.etcdfile.EtcdSnapshotWriter;
 import io.jangada.database.Database;
+import io.jangada.database.ForkRequest;
 import io.jangada.database.StoreImage;
 import io.jangada.raft.Bytes;
 import io.jangada.server.etcd.state.EtcdError;
@@ -52,8 +53,11 @@ public record BackupEncoder(
     public EncodedBackup encode(
             BackupFormat choice, long index, StoreImage snapshot, Runnable onProgress) {
         // Read after the snapshot was taken, so it is no lower than the snapshot's format needs.
-        // Version 3 adds nothing to a store, so its backups have version 2.
-        int version = Math.min(clusterVersion.getAsInt(), Database.WRITE_ORDER_CLUSTER_VERSION);
+        // Later versions add only histories to a store.
+        int version =
+                snapshot.histories().current() != null
+                        ? ForkRequest.CLUSTER_VERSION
+                        : Math.min(clusterVersion.getAsInt(), Database.WRITE_ORDER_CLUSTER_VERSION);
         BackupFormat format = choice.at(version);
         if (format == BackupFormat.ETCD && !EtcdSnapshotWriter.canHold(snapshot.auth())) {
             if (choice == BackupFormat.ETCD) {

@@ -1,8 +1,10 @@
 package io.jangada.server.etcd.state;
 
 import io.jangada.database.Commands;
+import io.jangada.database.ForkRequest;
 import io.jangada.database.consistency.ConsistencyChecker;
 import io.jangada.database.consistency.StoreTrust;
+import io.jangada.database.internal.timer.HistoryStarter;
 import io.jangada.database.internal.timer.TimerHost;
 import io.jangada.kv.Command;
 import io.jangada.kv.LeaseGrant;
@@ -67,12 +69,14 @@ public final class Replica implements TimerHost {
      * @param commandBytesMax the largest encoded command
      * @param reads how linearizable reads are confirmed
      * @param maxClusterVersion the highest cluster version that this member allows
+     * @param fork what the data directory asks for; null if nothing
      */
     public record ReplicaSettings(
             LongSupplier quotaBytes,
             int commandBytesMax,
             ReadMode reads,
             int maxClusterVersion,
+            @Nullable ForkRequest fork,
             Duration electionTimeout,
             Clock clock) {}
 
@@ -102,7 +106,8 @@ public final class Replica implements TimerHost {
         this.readiness =
                 new ServerReadiness(
                         node,
-                        checker::trust,
+                        this::trust,
+                        this::awaitsFork,
                         counters.snapshotLoad(),
                         () -> timeoutClassifier.isConnectedToQuorum(self, System.nanoTime()),
                         settings.electionTimeout(),
@@ -207,7 +212,18 @@ public final class Replica implements TimerHost {
     /** The member serves clients only while this is {@link StoreTrust#TRUSTED}. */
     @Override
     public StoreTrust trust() {
-        return checker.trust();
+        StoreTrust checked = checker.trust();
+        return checked == StoreTrust.TRUSTED && awaitsFork() ? StoreTrust.UNCHECKED : checked;
+    }
+
+    /** What the data directory asks for; null if nothing. */
+    public @Nullable ForkRequest forkRequest() {
+        return settings.fork();
+    }
+
+    @Override
+    public boolean awaitsFork() {
+        return HistoryStarter.isPending(settings.fork(), this);
     }
 
     /** Whether this member has raised its CORRUPT alarm. */

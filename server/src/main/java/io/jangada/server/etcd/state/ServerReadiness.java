@@ -34,6 +34,7 @@ public final class ServerReadiness {
 
     private final NodeRuntime<?> node;
     private final Supplier<StoreTrust> trust;
+    private final BooleanSupplier awaitsFork;
     private final SnapshotLoadProgress load;
     private final BooleanSupplier connectedToQuorum;
     private final long electionTimeoutNanos;
@@ -45,6 +46,7 @@ public final class ServerReadiness {
     public ServerReadiness(
             NodeRuntime<?> node,
             Supplier<StoreTrust> trust,
+            BooleanSupplier awaitsFork,
             SnapshotLoadProgress load,
             BooleanSupplier connectedToQuorum,
             Duration electionTimeout,
@@ -52,6 +54,7 @@ public final class ServerReadiness {
         this.clock = clock;
         this.node = node;
         this.trust = trust;
+        this.awaitsFork = awaitsFork;
         this.load = load;
         this.connectedToQuorum = connectedToQuorum;
         this.electionTimeoutNanos = electionTimeout.toNanos();
@@ -63,6 +66,10 @@ public final class ServerReadiness {
     public Readiness current() {
         Readiness state = node.readiness();
         StoreTrust store = trust.get();
+        if (awaitsFork.getAsBoolean() && hasUsableState(state)) {
+            return Readiness.notReady(
+                    Cause.UNVERIFIED, "the cluster has not begun its new history yet");
+        }
         if (store != StoreTrust.TRUSTED && hasUsableState(state)) {
             return Readiness.notReady(
                     Cause.UNVERIFIED,

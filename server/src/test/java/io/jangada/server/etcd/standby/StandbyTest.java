@@ -162,6 +162,29 @@ final class StandbyTest {
     }
 
     @Test
+    void followsSourceWhoseRevisionHasJumpedAlsoAfterARestart() throws Exception {
+        Path data = folder.resolve("source");
+        try (TestMember source = TestMember.start(data)) {
+            put(source.channel(), "before", 0);
+        }
+        try (TestMember source = TestMember.start(data, "--force-new-cluster")) {
+            String endpoint = "http://127.0.0.1:" + source.address().getPort();
+            try (TestMember standby = follow(endpoint)) {
+                awaitRevision(standby, source.replica().store().revision());
+            }
+            long last = put(source.channel(), "after", 0);
+            try (TestMember standby = follow(endpoint)) {
+                awaitRevision(standby, last);
+                assertThat(history(standby.channel(), 2, last))
+                        .hasSize(2)
+                        .isEqualTo(history(source.channel(), 2, last));
+                assertThat(standby.replica().store().histories())
+                        .isEqualTo(source.replica().store().histories());
+            }
+        }
+    }
+
+    @Test
     void holdsTheHistoryAndLeasesOfEtcdAndTakesOver() throws Exception {
         try (RealEtcd etcd = RealEtcd.start(directory("etcd"))) {
             Channel source = etcd.channel();

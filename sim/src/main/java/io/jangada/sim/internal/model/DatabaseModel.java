@@ -4,6 +4,7 @@ import io.jangada.kv.Command;
 import io.jangada.kv.Compact;
 import io.jangada.kv.DeleteRange;
 import io.jangada.kv.Disarm;
+import io.jangada.kv.Fork;
 import io.jangada.kv.LeaseCheckpoint;
 import io.jangada.kv.LeaseGrant;
 import io.jangada.kv.LeaseKeeper;
@@ -103,6 +104,7 @@ public final class DatabaseModel {
                     authorizeLease(caller, id, Permission.Type.WRITE);
             case Compact ignored -> auth.checkRoot(caller);
             case Disarm ignored -> auth.checkRoot(caller);
+            case Fork ignored -> auth.checkRoot(caller);
             // Only a leader proposes these, and it has no user.
             case LeaseRevoke ignored -> null;
             case LeaseKeeper ignored -> null;

@@ -5,6 +5,7 @@ import io.jangada.kv.Compact;
 import io.jangada.kv.DeleteRange;
 import io.jangada.kv.Disarm;
 import io.jangada.kv.Event;
+import io.jangada.kv.Fork;
 import io.jangada.kv.Key;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Lease;
@@ -180,6 +181,8 @@ public final class StoreModel {
                 remaining.forEach(this::checkpoint);
             }
             case Disarm ignored -> {}
+            case Fork fork ->
+                    throw new IllegalArgumentException("the model has one history: " + fork);
         }
         return new Result.Done(pendingRevision());
     }

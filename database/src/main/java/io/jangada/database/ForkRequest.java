@@ -1,0 +1,62 @@
+package io.jangada.database;
+
+import io.jangada.kv.Fork;
+import io.jangada.kv.Histories;
+import io.jangada.kv.History.Cause;
+
+import java.util.Locale;
+
+/**
+ * What a tool leaves in a data directory whose cluster must begin a new history. The first leader
+ * commits the {@link Fork}, so members that were restored one by one agree on it.
+ *
+ * @param token equal on all members that are to fork together, and different for any later request
+ * @param jumps see {@link Fork#jumps}
+ */
+public record ForkRequest(Cause cause, long token, boolean jumps) {
+
+    /** The cluster version from which members know histories. */
+    public static final int CLUSTER_VERSION = 4;
+
+    /** Gives a cluster its first history, unless it has one. */
+    public static final ForkRequest FOUNDING = keep(Cause.FOUNDED, 0);
+
+    public static ForkRequest jump(Cause cause, long token) {
+        return new ForkRequest(cause, token, true);
+    }
+
+    public static ForkRequest keep(Cause cause, long token) {
+        return new ForkRequest(cause, token, false);
+    }
+
+    public boolean isFulfilledBy(Histories histories) {
+        return cause == Cause.FOUNDED ? histories.current() != null : histories.hasToken(token);
+    }
+
+    public Fork toCommand(long historyId, long timeMillis) {
+        return new Fork(historyId, token, cause, timeMillis, jumps);
+    }
+
+    /** One line of text. */
+    public String encode() {
+        return "%s %s %s"
+                .formatted(
+                        cause.name().toLowerCase(Locale.ROOT),
+                        Long.toHexString(token),
+                        jumps ? "jump" : "keep");
+    }
+
+    /**
+     * @throws IllegalArgumentException if {@link #encode} has not written {@code text}
+     */
+    public static ForkRequest parse(String text) {
+        String[] parts = text.split(" ", -1);
+        if (parts.length != 3 || !parts[2].matches("jump|keep")) {
+            throw new IllegalArgumentException("not a fork request: " + text);
+        }
+        return new ForkRequest(
+                Cause.valueOf(parts[0].toUpperCase(Locale.ROOT)),
+                Long.parseUnsignedLong(parts[1], 16),
+                parts[2].equals("jump"));
+    }
+}
