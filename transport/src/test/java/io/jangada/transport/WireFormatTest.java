@@ -113,7 +113,8 @@ class WireFormatTest {
                         Math.max(1, hello.getClusterVersion()),
                         CodecSupport.DEFAULT,
                         claim,
-                        Map.of()),
+                        Map.of(),
+                        hello.getHasLeader()),
                 Objects.requireNonNull(ConnectionType.ofCode(hello.getLane())),
                 List.copyOf(hello.getPeerUrlsList()),
                 hello.getElectionTimeoutMillis());
@@ -129,6 +130,7 @@ class WireFormatTest {
                 List.of(
                         FULL_HELLO,
                         FULL_HELLO.toBuilder().clearBoots().build(),
+                        FULL_HELLO.toBuilder().setHasLeader(true).build(),
                         helloWith(Boots.newBuilder()),
                         helloWith(Boots.newBuilder().setEmptyLog(true)),
                         helloWith(Boots.newBuilder().setSoleVoter(true)))) {

@@ -112,6 +112,50 @@ public record Advice(Wording wording) {
                 .formatted(peer, wording.forceNewCluster("stop them too and "));
     }
 
+    /** For a member that is called by another cluster, and was restored or forced. */
+    public String calledByOtherCluster(String peer) {
+        return ("TWO HISTORIES: this member's data was restored or forced into a new cluster, but"
+                    + " member %s of another cluster still expects a member at this address. While"
+                    + " that cluster has a leader, a member that has not served yet serves no"
+                    + " clients. If that cluster is the one to keep, stop this member, move its"
+                    + " data directory away, and start it with %s; it then says how to re-admit it."
+                    + " Otherwise stop the members of that cluster")
+                .formatted(peer, wording.joinSettings());
+    }
+
+    /** For a member that finds another cluster at the address of a peer. */
+    public String otherClusterAnswers(String peer) {
+        return ("TWO HISTORIES: the server that answers for member %s has the data of another"
+                    + " cluster, and clients may be reading the wrong data. Either it or this"
+                    + " member was restored or forced, or the address is wrong. Stop the side whose"
+                    + " data you do not want, move its data directories away, and start it with %s")
+                .formatted(peer, wording.joinSettings());
+    }
+
+    /** For a member whose leader lacks the committed entries from {@code first} to {@code last}. */
+    public String keepsLostEntries(ServerId self, long first, long last) {
+        return describeLoss(self, first, last)
+                + ". It neither votes nor serves clients, so that they are not overwritten. "
+                + remedyForLoss(self);
+    }
+
+    /** For the peers of such a member. */
+    public String peerKeepsLostEntries(ServerId peer, long first, long last) {
+        return describeLoss(peer, first, last) + ". " + remedyForLoss(peer);
+    }
+
+    private String describeLoss(ServerId holder, long first, long last) {
+        return ("LOST ENTRIES: the cluster has lost at least the committed entries %d to %d,"
+                    + " probably because a member's disk was rolled back. Member %s still has them")
+                .formatted(first, last, wording.id(holder));
+    }
+
+    private String remedyForLoss(ServerId holder) {
+        String member = wording.id(holder);
+        return "%s. To accept the loss, stop member %s, move its data directory away, start it again, and run %s"
+                .formatted(wording.rescue(member), member, readmitCommand(member));
+    }
+
     /** The leader holds an acknowledgement for entries that are not in this member's log. */
     public String entriesMissing(ServerId self, long acknowledgedIndex, long durableIndex) {
         return lostData(

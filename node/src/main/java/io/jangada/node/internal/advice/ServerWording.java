@@ -63,6 +63,13 @@ public final class ServerWording implements Wording {
     }
 
     @Override
+    public String rescue(String member) {
+        return ("Save its state with \"jangada snapshot save --local\" against member %s. \"jangada"
+                        + " recover\" compares the copies, and shows how to continue from that one")
+                .formatted(member);
+    }
+
+    @Override
     public String forceAgain() {
         return "start it once more with --force-new-cluster";
     }

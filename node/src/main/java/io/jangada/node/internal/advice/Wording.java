@@ -56,4 +56,12 @@ public interface Wording {
 
     /** The clause that completes an interrupted {@link #forceNewCluster}. */
     String forceAgain();
+
+    /**
+     * The sentence on how to save the state of a member that takes no part, and to go back to it.
+     */
+    default String rescue(String member) {
+        return "Copy the data directory of member %s. To continue from its state, %s"
+                .formatted(member, forceNewCluster("stop all members and "));
+    }
 }

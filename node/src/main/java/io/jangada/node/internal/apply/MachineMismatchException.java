@@ -13,7 +13,7 @@ public final class MachineMismatchException extends IllegalStateException {
      */
     public MachineMismatchException(Position stored, String evidence) {
         super(
-                "the state machine has stored the entries up to index %d of term %d, but %s. Its data belongs to another cluster, or the log has lost entries. Delete the state machine's data so that another member sends it; if there is none, force a new cluster"
+                "the state machine has stored the entries up to index %d of term %d, but %s. Its data belongs to another cluster, or the log has lost entries. It may be the last copy of those entries, so keep it. To continue from it, force a new cluster on this member; to continue without it, move it away, and another member sends its own"
                         .formatted(stored.index(), stored.term(), evidence));
     }
 }

@@ -9,6 +9,7 @@ import io.jangada.node.internal.protocol.admission.BootRules.ConnectedBoot;
 import io.jangada.node.internal.protocol.admission.BootRules.RefusedDirectory;
 import io.jangada.node.internal.protocol.admission.BootState;
 import io.jangada.node.internal.protocol.admission.CloneDetector;
+import io.jangada.node.internal.protocol.admission.Divergence;
 import io.jangada.node.internal.runtime.Chance;
 import io.jangada.node.internal.runtime.Clock;
 import io.jangada.node.internal.storage.BootFile;
@@ -55,6 +56,7 @@ public final class BootGuard {
     private final LongSupplier random;
     private final LongSupplier clock;
     private final FoundingGuard founding;
+    private final RivalClusters rivals;
     private final CloneDetector clones = new CloneDetector();
     private final Map<ServerId, RefusedDirectory> refusedPeers = new ConcurrentSkipListMap<>();
     private final Set<ServerId> acceptedBy = new ConcurrentSkipListSet<>();
@@ -70,6 +72,7 @@ public final class BootGuard {
     // Written by the Raft thread.
     private volatile SortedMap<ServerId, Readmission> latest = Collections.emptySortedMap();
     private volatile Committed committed = Committed.NONE;
+    private volatile @Nullable Divergence divergence;
     private volatile boolean soleVoter;
     private volatile boolean emptyLog;
     private volatile boolean leads;
@@ -90,6 +93,8 @@ public final class BootGuard {
         this.state = state;
         this.random = random;
         this.clock = clock;
+        this.divergence = state.divergence();
+        this.rivals = new RivalClusters(clock);
         this.founding = new FoundingGuard(identity.memberId(), this, clock);
     }
 
@@ -236,6 +241,29 @@ public final class BootGuard {
     /** No message depends on such a change, so its delay is like a later arrival of its cause. */
     void restrictOnExecutor(UnaryOperator<BootState> change) {
         writeExecutor.execute(() -> restrict(change));
+    }
+
+    /**
+     * Records that the cluster has lost committed entries of this directory. Neither a restart nor
+     * a re-admission ends that, but a new cluster id does. For the Raft thread.
+     */
+    public void onDiverged(Divergence found) {
+        divergence = found;
+        restrictOnExecutor(now -> now.withDivergence(found));
+    }
+
+    /** Not null if this member keeps committed entries that its cluster has lost. */
+    public @Nullable Divergence divergence() {
+        return divergence;
+    }
+
+    public RivalClusters rivals() {
+        return rivals;
+    }
+
+    /** Whether this member leads or follows a leader. */
+    public boolean isLeaderKnown() {
+        return leaderKnown;
     }
 
     /** The rules for this directory while it is empty. */

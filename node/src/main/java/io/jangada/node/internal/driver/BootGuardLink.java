@@ -5,6 +5,7 @@ import io.jangada.node.internal.advice.Advice;
 import io.jangada.node.internal.boot.BootGuard;
 import io.jangada.node.internal.boot.FoundingGuard;
 import io.jangada.node.internal.protocol.admission.Admission;
+import io.jangada.node.internal.protocol.admission.Divergence;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Standing;
@@ -41,12 +42,12 @@ final class BootGuardLink {
                         : founding.mayFound()
                                 ? Admission.Founding.OPEN
                                 : Admission.Founding.JOIN_ONLY;
-        return new Admission(guard.isRefused(), guard.catchUpPosition(), stage);
+        return new Admission(isRefused(), guard.catchUpPosition(), stage);
     }
 
-    /** Whether this member's directory is refused. Any thread. */
+    /** Whether this member's directory is refused, or has diverged. Any thread. */
     boolean isRefused() {
-        return guard.isRefused();
+        return guard.isRefused() || guard.divergence() != null;
     }
 
     /** The founders that this member has found absent; none unless the cluster is new. */
@@ -75,6 +76,15 @@ final class BootGuardLink {
     /** Records that the leader has found acknowledged entries missing. May wait for the disk. */
     void onEntriesLost() {
         guard.onEntriesLost();
+    }
+
+    /** Records that a leader lacks committed entries. May wait for the disk. */
+    void onDiverged(Divergence divergence) {
+        try {
+            guard.onDiverged(divergence);
+        } catch (UncheckedIOException ignored) {
+            // The driver finds it in diskFailure, and stops the member.
+        }
     }
 
     /** Called when a configuration takes effect, before its entry is sent to any follower. */

@@ -54,7 +54,7 @@ public final class CatchUpWorker implements Part {
     public boolean turn() {
         if (!started) {
             started = true;
-            localState.onHintRead(hint.read());
+
             localState.wakeOnCommit(wake);
         }
         if (driver.isStopped()) {

@@ -77,7 +77,7 @@ public final class CommitHint {
             warned = true;
             LOG.log(
                     System.Logger.Level.WARNING,
-                    "the file %s of member %s cannot be %s, which matters only for a backup after a restart without a quorum: %s"
+                    "the file %s of member %s cannot be %s, so after a restart it may not know which of its entries are committed: %s"
                             .formatted(FILE, identity.memberId(), verb, failure.getMessage()));
         }
     }

@@ -5,6 +5,7 @@ import io.jangada.node.DurableStateMachine.Position;
 import io.jangada.node.Frame;
 import io.jangada.node.Reason;
 import io.jangada.node.VersionSupport;
+import io.jangada.node.boot.LogPosition;
 import io.jangada.node.internal.apply.CommitDispatcher;
 import io.jangada.node.internal.apply.MachineMismatchException;
 import io.jangada.node.internal.boot.BootGuard;
@@ -25,6 +26,7 @@ import io.jangada.node.internal.protocol.ProtocolInput;
 import io.jangada.node.internal.protocol.ProtocolOutput;
 import io.jangada.node.internal.protocol.ProtocolSettings;
 import io.jangada.node.internal.protocol.admission.Admission;
+import io.jangada.node.internal.protocol.admission.Divergence;
 import io.jangada.node.internal.queue.DeadlineQueue;
 import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.internal.queue.MessageSender;
@@ -56,6 +58,7 @@ import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * The event loop around the {@link Protocol}: drains the inbox, steps the protocol, and executes
@@ -78,6 +81,7 @@ public final class Driver<R> implements Part, ProtocolRunner {
     private final Protocol protocol;
     private final FlightRecorder recorder;
     private final BootGuardLink boots;
+    private final CommittedLogGuard committedLog;
     private final StatusPublisher published;
     private final ProposalCoordinator<R> proposals;
     private final ReadDispatcher reads;
@@ -107,6 +111,7 @@ public final class Driver<R> implements Part, ProtocolRunner {
     public Driver(
             MemberContext<R> member,
             Opening.Recovered storage,
+            CommitHint hintFile,
             Chance chance,
             Member.Instruments instruments,
             LatencyReporter latencies,
@@ -139,6 +144,20 @@ public final class Driver<R> implements Part, ProtocolRunner {
         this.boots = new BootGuardLink(guard, raft, member.inbox()::wakeDriver);
         this.admission = boots.admission();
         this.published = new StatusPublisher(member, raft, latencies);
+        LogPosition hint = Objects.requireNonNullElse(hintFile.read(), LogPosition.START);
+        Position machine = member.applier().stored();
+        this.committedLog =
+                new CommittedLogGuard(
+                        raft,
+                        hint,
+                        new LogPosition(machine.index(), machine.term()),
+                        journal::firstSuspectIndex,
+                        this::onDiverged);
+        published.localState().setHint(hint);
+        Divergence divergence = guard.divergence();
+        if (divergence != null) {
+            published.localState().setHint(divergence.committed());
+        }
         this.proposals = new ProposalCoordinator<>(member, this, this::receive);
         this.reads = new ReadDispatcher(member, this);
         this.commits =
@@ -496,9 +515,26 @@ public final class Driver<R> implements Part, ProtocolRunner {
             }
             default -> {}
         }
-        if (storable) {
+        if (storable && committedLog.admit(core.message())) {
             step(new ProtocolInput.Received(from, core));
         }
+    }
+
+    private void onDiverged(Divergence divergence) {
+        if (boots.isRefused()) {
+            return; // One step may confirm many reads.
+        }
+        boots.onDiverged(divergence);
+        admission = boots.admission(); // For the other messages of this turn.
+        published.localState().setHint(divergence.committed());
+        member.log().log(
+                LOG,
+                Level.ERROR,
+                boots.advice()
+                        .keepsLostEntries(
+                                member.config().self(),
+                                divergence.firstIndex(),
+                                divergence.committed().index()));
     }
 
     @Override
@@ -569,7 +605,11 @@ public final class Driver<R> implements Part, ProtocolRunner {
                 published.latencies().onCommitted(index, raft);
                 proposals.phases().onCommitted(index);
             }
-            case Output.ReadReady(var ticket, var index) -> reads.onReadReady(ticket, index);
+            case Output.ReadReady(var ticket, var index) -> {
+                if (committedLog.admitReadIndex(index)) {
+                    reads.onReadReady(ticket, index);
+                }
+            }
             case Output.Refuse(var ticket, var why) -> {
                 proposals.forwarder().onRejected(why);
                 reads.onRejected(ticket);
@@ -737,7 +777,7 @@ public final class Driver<R> implements Part, ProtocolRunner {
                 || isRefused();
     }
 
-    /** Whether the cluster refuses this member's data directory. Any thread. */
+    /** Whether this member's data directory is refused, or has diverged. Any thread. */
     public boolean isRefused() {
         return boots.isRefused();
     }

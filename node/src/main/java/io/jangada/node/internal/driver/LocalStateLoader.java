@@ -24,8 +24,8 @@ public final class LocalStateLoader {
 
     private final Applier<?> applier;
 
-    /** Null until the file is read, and {@link LogPosition#START} if it gave no hint. */
-    private volatile @Nullable LogPosition hintAtStart;
+    /** {@link LogPosition#START} if there is none. */
+    private LogPosition hint = LogPosition.START;
 
     private volatile boolean requested;
     private volatile long targetIndex = UNDECIDED;
@@ -36,8 +36,9 @@ public final class LocalStateLoader {
         this.applier = applier;
     }
 
-    public void onHintRead(@Nullable LogPosition hint) {
-        hintAtStart = hint == null ? LogPosition.START : hint;
+    /** Takes a committed entry up to which to load, unless a later one is known. */
+    void setHint(LogPosition position) {
+        hint = position.index() > hint.index() ? position : hint;
     }
 
     /** The last entry that is both committed and durable here: the hint for the next start. */
@@ -53,7 +54,9 @@ public final class LocalStateLoader {
     public void update(Raft raft) {
         Status status = raft.status();
         long index = Math.min(status.commitIndex(), status.durableIndex());
-        if (index > committed.index() && index >= status.snapshotIndex()) {
+        // After a restart in an older term, the hint would make a deposed leader look like a loss.
+        boolean termDurable = raft.durableTerm() == status.currentTerm();
+        if (index > committed.index() && index >= status.snapshotIndex() && termDurable) {
             committed = new LogPosition(index, raft.term(index));
             Runnable wake = onCommit;
             if (wake != null) {
@@ -70,10 +73,10 @@ public final class LocalStateLoader {
     /** Serves a request. {@code commit} passes an index to {@link Raft#restoreCommitIndex}. */
     public void restoreCommit(Raft raft, LongConsumer commit) {
         Status status = raft.status();
-        LogPosition hint = hintAtStart;
-        if (hint != null && status.leader() == null) {
+
+        if (status.leader() == null) {
             requested = false;
-            long target = findTarget(raft, status, hint);
+            long target = findTarget(raft, status);
             if (target > status.commitIndex()) {
                 commit.accept(target);
             }
@@ -81,7 +84,7 @@ public final class LocalStateLoader {
         }
     }
 
-    private long findTarget(Raft raft, Status status, LogPosition hint) {
+    private long findTarget(Raft raft, Status status) {
         Position machine = applier.stored();
         if (!contains(raft, status, machine.index(), machine.term())) {
             return IMPOSSIBLE;

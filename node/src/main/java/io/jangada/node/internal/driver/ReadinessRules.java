@@ -10,6 +10,7 @@ import io.jangada.node.internal.boot.BootGuard;
 import io.jangada.node.internal.codec.PeerCodecs;
 import io.jangada.node.internal.handshake.Handshake;
 import io.jangada.node.internal.progress.Stall;
+import io.jangada.node.internal.protocol.admission.Divergence;
 import io.jangada.raft.Status;
 
 import java.util.function.Supplier;
@@ -42,6 +43,16 @@ public record ReadinessRules(
         Status status = driver.published().status();
         if (driver.isStopped()) {
             return Readiness.notReady(Cause.STOPPED, "this member has stopped");
+        }
+        Divergence divergence = guard.divergence();
+        if (divergence != null) {
+            return Readiness.notReady(
+                    Cause.REFUSED,
+                    new Advice(wording())
+                            .keepsLostEntries(
+                                    status.self(),
+                                    divergence.firstIndex(),
+                                    divergence.committed().index()));
         }
         String founding = guard.founding().describe();
         if (founding != null) {

@@ -1,9 +1,12 @@
 package io.jangada.node.internal.handshake;
 
 import io.jangada.node.internal.advice.Advice;
+import io.jangada.node.internal.advice.LogText;
 import io.jangada.node.internal.boot.BootClaim;
 import io.jangada.node.internal.boot.BootGuard;
 import io.jangada.node.internal.boot.FoundingGuard;
+import io.jangada.node.internal.boot.RivalClusters.Kind;
+import io.jangada.node.internal.boot.RivalClusters.Sign;
 import io.jangada.raft.ServerId;
 
 import java.util.Collection;
@@ -32,10 +35,19 @@ final class FoundingReports {
     }
 
     /** Takes a hello that was meant for another cluster or member. */
-    void onMisdirectedHello(Hello hello, String callerAddress) {
+    void onMisdirectedHello(Hello hello, String callerAddress, boolean otherCluster) {
         BootClaim claim = hello.claim();
         boolean showsData =
                 claim == null ? hello.belongsAt() > 0 : !claim.emptyLog() && !claim.refused();
+        if (otherCluster && showsData) {
+            guard.rivals()
+                    .record(
+                            new Sign(
+                                    Kind.CALLS,
+                                    hello.from(),
+                                    LogText.sanitize(callerAddress),
+                                    hello.hasLeader()));
+        }
         if (founding.isSoleFounder() && showsData) {
             founding.onCalledByOtherCluster(hello.from());
             logRefusal();
@@ -65,10 +77,10 @@ final class FoundingReports {
         } else {
             logStoredRefusal();
         }
-        if (refusal.hasData()
-                && (otherDirectory
-                        || otherCluster
-                        || HandshakeErrors.isOtherHistory(refusal.description()))) {
+        if (refusal.isFromOtherCluster()) {
+            report(Kind.ANSWERS, peer);
+        } else if (refusal.hasData()
+                && (otherDirectory || HandshakeErrors.isOtherHistory(refusal.description()))) {
             onOtherHistory(peer);
         }
     }
@@ -84,8 +96,14 @@ final class FoundingReports {
 
     /** Reports that the data of {@code peer} does not stem from this member's. */
     void onOtherHistory(ServerId peer) {
+        report(Kind.OTHER_FOUNDING, peer);
+    }
+
+    private void report(Kind kind, ServerId peer) {
         if (!guard.hasEmptyLog()) {
-            logTwoHistories(peer, log.addressOf(peer));
+            Sign sign = new Sign(kind, peer, log.addressOf(peer), false);
+            guard.rivals().record(sign);
+            log.lastingError(sign.describe(guard.wording()));
         }
     }
 

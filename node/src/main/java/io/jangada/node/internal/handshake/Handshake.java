@@ -162,7 +162,8 @@ public final class Handshake {
         }
         try {
             if (founding != null && callerAddress != null) {
-                founding.onMisdirectedHello(hello, callerAddress);
+                founding.onMisdirectedHello(
+                        hello, callerAddress, HandshakeErrors.isOtherCluster(mismatch));
             }
         } catch (UncheckedIOException failure) {
             return onStorageFailure(failure);
@@ -290,7 +291,8 @@ public final class Handshake {
                 member.clusterVersion(),
                 ownCodec(),
                 guard == null ? null : guard.claim(),
-                guard == null ? Map.of() : guard.partners());
+                guard == null ? Map.of() : guard.partners(),
+                guard != null && guard.isLeaderKnown());
     }
 
     /** Takes the acceptance of a hello. Call it before the connection carries a frame. */

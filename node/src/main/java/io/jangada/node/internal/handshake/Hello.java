@@ -18,6 +18,7 @@ import java.util.Map;
  * @param clusterVersion the cluster version that the caller has applied
  * @param claim null from a member without a boot guard, such as a plain {@code Node} of 0.7.0
  * @param partners the incarnations of the peers that have shared a log with the caller
+ * @param hasLeader whether the caller knows a leader; always false from release 0.7.0
  */
 public record Hello(
         long clusterId,
@@ -30,4 +31,5 @@ public record Hello(
         int clusterVersion,
         CodecSupport codec,
         @Nullable BootClaim claim,
-        Map<ServerId, Long> partners) {}
+        Map<ServerId, Long> partners,
+        boolean hasLeader) {}

@@ -14,6 +14,11 @@ import org.jspecify.annotations.Nullable;
  */
 public record HelloRefusal(
         String description, @Nullable Ruling ruling, boolean removed, boolean hasData) {
+    /** Whether the refusing member has the data of another cluster. */
+    public boolean isFromOtherCluster() {
+        return hasData && HandshakeErrors.isOtherCluster(description);
+    }
+
     /** Whether the caller should try again soon. */
     public boolean isTemporary() {
         return ruling instanceof Ruling.Deferred || ruling instanceof Ruling.Readmitted;

@@ -253,10 +253,12 @@ public final class Member<R> {
                         stop,
                         budget,
                         new DriverLog());
+        CommitHint hint = new CommitHint(journal.disk(), storage.identity());
         this.driver =
                 new Driver<>(
                         context,
                         storage,
+                        hint,
                         chance,
                         instruments,
                         latencies,
@@ -269,7 +271,7 @@ public final class Member<R> {
                 new CatchUpWorker(
                         driver,
                         startupGate,
-                        new CommitHint(journal.disk(), storage.identity()),
+                        hint,
                         () -> read(ReadMode.READ_INDEX),
                         budget.idle.hintPauseNanos());
         this.sessions = new SessionProposer<>(this, applier.entries().sessions().hasCodec());

@@ -242,6 +242,10 @@ public final class NodeRuntime<R> extends Node<R> {
         return member.driver.published().status();
     }
 
+    public BootGuard bootGuard() {
+        return member.context.inbox().bootGuard();
+    }
+
     /** What the member and its peers can decode. */
     public PeerCodecs codecs() {
         return commands.peers();

@@ -379,7 +379,8 @@ public final class OutboundConnection {
         if (current.wasStable()) {
             consecutiveFailures = 0;
         }
-        Duration wait = refused ? limits.backoffRefused() : backoff(limits, consecutiveFailures++);
+        HelloRefusal refusal = RefusalTrailers.decode(status, trailers);
+        Duration wait = refused ? waitAfter(refusal) : backoff(limits, consecutiveFailures++);
         reconnect =
                 host.timer()
                         .schedule(
@@ -390,7 +391,16 @@ public final class OutboundConnection {
         if (mayHaveLostFrames) {
             receiver.lost(peer);
         }
-        reportToHandshake(current, RefusalTrailers.decode(status, trailers));
+        reportToHandshake(current, refusal);
+    }
+
+    /** A restored member at the peer's address waits only briefly for a call when it starts. */
+    private Duration waitAfter(@Nullable HelloRefusal refusal) {
+        boolean rival =
+                type == ConnectionType.CONTROL && refusal != null && refusal.isFromOtherCluster();
+        return rival && limits.backoffMax().compareTo(limits.backoffRefused()) < 0
+                ? limits.backoffMax()
+                : limits.backoffRefused();
     }
 
     private void reportToHandshake(Attempt ended, @Nullable HelloRefusal refusal) {

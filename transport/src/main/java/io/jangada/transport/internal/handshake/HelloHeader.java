@@ -61,7 +61,8 @@ public record HelloHeader(
                         .uint32(21, versions.lowest())
                         .uint32(22, versions.highest())
                         .uint32(23, versions.allowed())
-                        .uint32(24, hello.clusterVersion());
+                        .uint32(24, hello.clusterVersion())
+                        .bool(25, hello.hasLeader());
         BootClaim claim = hello.claim();
         if (claim != null) {
             out.message(
@@ -134,7 +135,8 @@ public record HelloHeader(
                         Math.max(ClusterVersion.INITIAL, in.uint32(24)),
                         codec,
                         decodeClaim(in.message(30), incarnation),
-                        decodePartners(headers.get(PARTNERS)));
+                        decodePartners(headers.get(PARTNERS)),
+                        in.bool(25));
         return new HelloHeader(hello, type, in.repeatedString(9), in.uint64(10));
     }
 

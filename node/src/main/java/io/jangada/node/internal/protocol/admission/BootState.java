@@ -35,6 +35,7 @@ import java.util.TreeSet;
  * @param objections the peers that object to this directory while it is empty
  * @param newCluster whether each peer that this founder met before its first entry began with an
  *     empty log, and no member has held the initial cluster version
+ * @param divergence set once a leader has lacked committed entries of this directory
  */
 public record BootState(
         long clusterId,
@@ -45,7 +46,8 @@ public record BootState(
         SequencedMap<ServerId, PeerBoot> peers,
         SortedSet<ServerId> partners,
         SortedMap<ServerId, Objection> objections,
-        boolean newCluster) {
+        boolean newCluster,
+        @Nullable Divergence divergence) {
     /** As many as a configuration can have. Only removed members are ever evicted in practice. */
     static final int PEERS_MAX = 64;
 
@@ -73,7 +75,8 @@ public record BootState(
                 new LinkedHashMap<>(),
                 new TreeSet<>(),
                 new TreeMap<>(),
-                false);
+                false,
+                null);
     }
 
     /** The state after a start. {@code body} is the stored one, or null. */
@@ -162,7 +165,16 @@ public record BootState(
 
     private BootState withOwn(BootHistory boots, long number, LogPosition at, boolean refuse) {
         return new BootState(
-                clusterId, boots, number, at, refuse, peers, partners, objections, newCluster);
+                clusterId,
+                boots,
+                number,
+                at,
+                refuse,
+                peers,
+                partners,
+                objections,
+                newCluster,
+                divergence);
     }
 
     BootState withNextBoot(long id) {
@@ -217,7 +229,8 @@ public record BootState(
                 all,
                 shared,
                 objections,
-                newCluster);
+                newCluster,
+                divergence);
     }
 
     BootState withObjections(SortedMap<ServerId, Objection> next) {
@@ -230,7 +243,8 @@ public record BootState(
                 peers,
                 partners,
                 next,
-                newCluster);
+                newCluster,
+                divergence);
     }
 
     public BootState withNewCluster(boolean next) {
@@ -243,11 +257,30 @@ public record BootState(
                 peers,
                 partners,
                 objections,
-                next);
+                next,
+                divergence);
+    }
+
+    public BootState withDivergence(Divergence found) {
+        return new BootState(
+                clusterId,
+                history,
+                readmission,
+                catchUp,
+                refused,
+                peers,
+                partners,
+                objections,
+                newCluster,
+                found);
     }
 
     public ByteBuffer encode() {
-        int longs = 5 + history.ids().size() + 5 * peers.size() + objections.size();
+        int longs =
+                (divergence == null ? 5 : 8)
+                        + history.ids().size()
+                        + 5 * peers.size()
+                        + objections.size();
         ByteBuffer out =
                 ByteBuffer.allocate(longs * Long.BYTES + 5 + peers.size() + objections.size());
         out.putLong(clusterId).putLong(readmission);
@@ -263,6 +296,10 @@ public record BootState(
         out.put((byte) objections.size());
         objections.forEach((peer, objection) -> out.putLong(peer.value()).put(objection.code()));
         out.put((byte) (newCluster ? 1 : 0));
+        if (divergence != null) {
+            out.putLong(divergence.firstIndex()).putLong(divergence.committed().index());
+            out.putLong(divergence.committed().term());
+        }
         return out.flip();
     }
 
@@ -296,6 +333,10 @@ public record BootState(
             }
         }
         boolean newCluster = in.hasRemaining() && in.get() != 0;
+        Divergence divergence =
+                in.hasRemaining()
+                        ? new Divergence(in.getLong(), new LogPosition(in.getLong(), in.getLong()))
+                        : null;
         return new BootState(
                 clusterId,
                 new BootHistory(epoch, ids),
@@ -305,6 +346,7 @@ public record BootState(
                 peers,
                 partners,
                 objections,
-                newCluster);
+                newCluster,
+                divergence);
     }
 }

@@ -1,0 +1,159 @@
+package io.jangada.node.internal.driver;
+
+import static io.jangada.node.support.VirtualCluster.MILLISECOND;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.node.Outcome;
+import io.jangada.node.Readiness.Cause;
+import io.jangada.node.SaveSnapshotOutcome;
+import io.jangada.node.SnapshotPolicy;
+import io.jangada.node.internal.runtime.Part;
+import io.jangada.node.support.DurableClusterTestBase;
+import io.jangada.node.support.DurableCounter;
+import io.jangada.node.support.HeapDisk;
+import io.jangada.node.support.VirtualCluster;
+import io.jangada.node.support.VirtualCluster.VirtualMember;
+import io.jangada.raft.Message;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+
+/** A rolled-back member and a lagging one elect a leader, and the holder of the writes returns. */
+class LostCommittedEntriesTest {
+    private static final int WRITES = 10;
+
+    /** How the holder knows that its entries are committed. */
+    enum Knowledge {
+        COMMIT_INDEX,
+        HINT,
+        MACHINE,
+        SNAPSHOT
+    }
+
+    private VirtualCluster world;
+    private VirtualMember holder;
+    private long lastCommitted;
+
+    private void until(VirtualMember one, BooleanSupplier done) {
+        Part worker = one.member.catchUpWorker(() -> {});
+        world.until(() -> !worker.turn() && done.getAsBoolean());
+    }
+
+    private void add(VirtualMember through, int count) {
+        for (int i = 0; i < count; i++) {
+            assertThat(world.await(through.add(1))).isInstanceOf(Outcome.Applied.class);
+        }
+        world.run(100 * MILLISECOND);
+    }
+
+    private static HeapDisk copy(HeapDisk disk) throws IOException {
+        HeapDisk image = new HeapDisk();
+        for (String file : disk.list()) {
+            image.create(file, disk.size(file));
+            image.write(file, 0, ByteBuffer.wrap(disk.bytes(file)));
+        }
+        return image;
+    }
+
+    /** Leaves the holder cut off, and the others with a leader that lacks its writes. */
+    private void loseWrites(Knowledge knowledge) throws IOException {
+        world =
+                knowledge == Knowledge.MACHINE
+                        ? VirtualCluster.durable(1, 3, SnapshotPolicy.DEFAULT)
+                        : new VirtualCluster(1, 3, DurableClusterTestBase.OFTEN);
+        holder = world.leader();
+        List<VirtualMember> others = world.all().stream().filter(one -> !one.isLeader()).toList();
+        VirtualMember rolledBack = others.getFirst();
+        world.run(500 * MILLISECOND);
+        HeapDisk image = copy(rolledBack.disk);
+        world.partitioned.add(others.getLast().id);
+        add(holder, WRITES);
+        lastCommitted = holder.member.status().commitIndex();
+        if (knowledge == Knowledge.HINT) {
+            until(holder, () -> holder.disk.list().contains(CommitHint.FILE));
+        } else if (knowledge == Knowledge.SNAPSHOT) {
+            assertThat(world.await(holder.member.saveSnapshot()))
+                    .isInstanceOf(SaveSnapshotOutcome.Saved.class);
+        }
+        world.partitioned.clear();
+        world.partitioned.add(holder.id);
+        rolledBack.member.close();
+        world.start(rolledBack.id, image, new DurableCounter.Storage());
+        if (knowledge != Knowledge.COMMIT_INDEX) {
+            holder = world.restart(holder);
+        }
+        add(world.leader(), 1);
+    }
+
+    private void reconnect() {
+        world.partitioned.clear();
+        until(holder, () -> holder.guard.divergence() != null || !holder.fatal.isEmpty());
+        world.run(1_000 * MILLISECOND);
+    }
+
+    private void assertKeepsItsCopy() {
+        assertThat(holder.fatal).isEmpty();
+        assertThat(holder.member.readiness().cause()).isSameAs(Cause.REFUSED);
+        assertThat(holder.member.readiness().reason())
+                .contains("LOST ENTRIES", " to " + lastCommitted + ",", "snapshot save --local");
+        assertThat(holder.member.status().lastLogIndex()).isEqualTo(lastCommitted);
+        until(holder, () -> holder.member.loadLocalState().cause() != Cause.CATCHING_UP);
+        assertThat(holder.counter.sum).isEqualTo(WRITES);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void holderKeepsItsCopyAlsoAfterARestart(Knowledge knowledge) throws IOException {
+        loseWrites(knowledge);
+        reconnect();
+        assertKeepsItsCopy();
+
+        holder = world.restart(holder);
+        long term = holder.member.status().currentTerm();
+        world.await(world.leader().member.transferLeadership(null));
+        add(world.leader(), 1);
+        assertKeepsItsCopy();
+        assertThat(holder.member.status().currentTerm()).isEqualTo(term);
+        assertThat(holder.member.status().leader()).isNull();
+    }
+
+    @Test
+    void readIndexProvesTheLossBeforeAnyEntryArrives() throws IOException {
+        loseWrites(Knowledge.MACHINE);
+        world.lost = message -> message instanceof Message.AppendEntries;
+        reconnect();
+        assertKeepsItsCopy();
+    }
+
+    @Test
+    void snapshotOfferWithinTheCommittedEntriesIsNotInstalled() throws IOException {
+        loseWrites(Knowledge.HINT);
+        world.await(world.leader().member.saveSnapshot());
+        world.lost =
+                message ->
+                        message instanceof Message.ReadIndex
+                                || (message instanceof Message.AppendEntries append
+                                        && append.prevLogIndex() < lastCommitted);
+        reconnect();
+        assertKeepsItsCopy();
+    }
+
+    @Test
+    void forcingANewClusterContinuesFromTheKeptCopy() throws IOException {
+        loseWrites(Knowledge.MACHINE);
+        reconnect();
+        world.partitioned.add(holder.id);
+        world.forcing = true;
+        holder = world.restart(holder);
+        until(holder, () -> holder.member.readiness().isReady());
+        add(holder, 1);
+        assertThat(holder.counter.sum).isEqualTo(WRITES + 1);
+    }
+}
