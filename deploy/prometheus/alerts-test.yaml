@@ -321,6 +321,21 @@ tests:
 
   - interval: 1m
     input_series:
+      - series: jangada_history_alarm{job="jangada", instance="a", kind="lost_entries"}
+        values: 0x5 1 0x30
+    alert_rule_test:
+      - {alertname: JangadaHistoriesConflict, eval_time: 5m, exp_alerts: []}
+      - alertname: JangadaHistoriesConflict
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: jangada, instance: a, kind: lost_entries}
+            exp_annotations:
+              summary: Member a has raised the alarm lost_entries.
+              runbook: docs/operate/members.md#history-alarms
+      - {alertname: JangadaHistoriesConflict, eval_time: 15m, exp_alerts: []}
+
+  - interval: 1m
+    input_series:
       - series: jangada_certificate_expiry_timestamp_seconds{job="jangada", instance="a", use="server", subject="CN=a", serial="1"}
         values: 1210200x30
       - series: jangada_certificate_expiry_timestamp_seconds{job="jangada", instance="b", use="server", subject="CN=b", serial="2"}

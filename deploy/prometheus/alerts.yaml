@@ -180,6 +180,14 @@ groups:
           summary: Member {{ $labels.instance }} has raised the CORRUPT alarm.
           runbook: docs/operate/recovery.md#stores-that-differ
 
+      - alert: JangadaHistoriesConflict
+        expr: max_over_time(jangada_history_alarm{job=~".*jangada.*"}[5m]) > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: Member {{ $labels.instance }} has raised the alarm {{ $labels.kind }}.
+          runbook: docs/operate/members.md#history-alarms
+
       - alert: JangadaCertificateExpiring
         expr: >-
           min without (serial) (jangada_certificate_expiry_timestamp_seconds{job=~".*jangada.*"})

@@ -3,8 +3,15 @@ package io.jangada.server.datadir;
 import io.jangada.database.ForkRequest;
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.kv.History;
+import io.jangada.node.internal.storage.Opening;
+import io.jangada.raft.ServerId;
+import io.jangada.server.config.ServerConfig;
 
 import org.jspecify.annotations.Nullable;
+
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Set;
 
 /** Keeps a data directory's {@link ForkRequest} in its {@link ClusterRecord}. */
 public final class ForkRequests {
@@ -30,5 +37,26 @@ public final class ForkRequests {
         return record.fork().isEmpty()
                 ? configured
                 : Math.max(configured, ForkRequest.CLUSTER_VERSION);
+    }
+
+    /** Whether the flags or an earlier configuration name a member that the latest one lacks. */
+    public static boolean leavesMembersBehind(
+            ClusterRecord record, ServerConfig config, Opening.Recovered storage) {
+        Set<ServerId> members = record.latestMembers(storage).all();
+        // The founders' configuration is in no entry, and a snapshot replaces it.
+        long founders = storage.snapshot() == null ? countNames(record.initialCluster()) : 0;
+        Collection<String> names = record.names().values();
+        return founders > members.size()
+                || config.cluster().peerUrls().keySet().stream()
+                        .anyMatch(name -> !name.equals(config.name()) && !names.contains(name))
+                || ClusterRecord.storedConfigurations(storage).stream()
+                        .anyMatch(earlier -> !members.containsAll(earlier.all()));
+    }
+
+    private static long countNames(String initialCluster) {
+        return Arrays.stream(initialCluster.split(","))
+                .map(member -> member.split("=", 2)[0])
+                .distinct()
+                .count();
     }
 }

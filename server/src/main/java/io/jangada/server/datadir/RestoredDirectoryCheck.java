@@ -38,15 +38,6 @@ public final class RestoredDirectoryCheck {
             return warnings;
         }
         Members members = bootstrap.latestMembers(storage);
-        int listed = config.cluster().peerUrls().size();
-        if (members.all().size() == 1 && listed > 1) {
-            warnings.add(
-                    ("this restored member is a cluster of its own, although --initial-cluster"
-                                    + " lists %d members; to restore them as one cluster, give"
-                                    + " each restore --name, --initial-cluster and"
-                                    + " --initial-advertise-peer-urls")
-                            .formatted(listed));
-        }
         List<String> advertised = MemberUrl.texts(config.advertisePeerUrls());
         List<String> urls = new ForcedCluster(bootstrap, advertised).peerUrls(members);
         if (!urls.equals(advertised) && !advertised.equals(List.of(DEFAULT_PEER_URL))) {

@@ -8,6 +8,7 @@ import io.jangada.frontend.http.EventLoops;
 import io.jangada.kubernetes.PodMember;
 import io.jangada.kubernetes.StatefulSetConfig;
 import io.jangada.node.Stop;
+import io.jangada.node.internal.boot.ForkGate;
 import io.jangada.node.internal.member.NodeRuntime;
 import io.jangada.node.internal.runtime.Clock;
 import io.jangada.node.internal.runtime.Part;
@@ -51,6 +52,7 @@ final class Housekeeping implements AutoCloseable {
             MemberState state,
             Replica replica,
             @Nullable Source source,
+            ForkGate forkGate,
             Stop stop,
             Runnable onTrustChanged) {
         this.config = config;
@@ -82,7 +84,7 @@ final class Housekeeping implements AutoCloseable {
                                 InstantSource.system(),
                                 new SecureRandom()::nextLong,
                                 node::clusterVersion,
-                                () -> true),
+                                forkGate::isOpen),
                         replica.forkRequest());
         state.applied.connect(() -> {
             if (history.hasWork()) {
@@ -100,12 +102,17 @@ final class Housekeeping implements AutoCloseable {
     }
 
     /** Starts the parts that run once the member accepts connections. */
-    void onListening(ReadinessMonitor readiness, AdmissionController admission) {
+    void onListening(
+            ReadinessMonitor readiness, HistoryAlarmMonitor alarms, AdmissionController admission) {
         BackgroundJobs.Slot checkSlot = background.newBlockingSlot("the consistency check");
         state.checkerWork.connect(checkSlot::wake);
         checkSlot.start(checks);
         node.addListener(ReadinessMonitor.listener(readinessSlot::wake));
         readinessSlot.start(readiness);
+        BackgroundJobs.Slot alarmSlot = background.newSlot("reporting the history alarms");
+        replica.historyAlarms().setListener(alarmSlot::wake);
+        node.addListener(ReadinessMonitor.listener(alarmSlot::wake));
+        alarmSlot.start(alarms);
         BackgroundJobs.Slot lagSlot = background.newSlot("sampling the lag of the event loops");
         lagSlot.start(admission.monitor(EventLoops.connections(), state.clock, lagSlot::wake));
         StatefulSetConfig set = config.statefulSet();

@@ -14,6 +14,7 @@ import io.jangada.node.Reason;
 import io.jangada.node.SaveSnapshotOutcome;
 import io.jangada.node.Stop;
 import io.jangada.node.VersionSupport;
+import io.jangada.node.internal.boot.ForkGate;
 import io.jangada.node.internal.member.NodeRuntime;
 import io.jangada.node.storage.ScrubPolicy;
 import io.jangada.raft.ServerId;
@@ -84,6 +85,8 @@ public final class MemberServer implements AutoCloseable {
         this.host = host;
         this.store = store;
         this.snapshotLost = host.storage().isLost();
+        boolean expectsCalls =
+                ForkRequests.leavesMembersBehind(host.record(), config, host.storage());
         MemoryAccount memory = MemoryAccount.of(budget, config.receiveBytesMax());
         MemberAttributes attributes = new MemberAttributes(host.record().names());
         PeerEndpoints peerEndpoints =
@@ -137,7 +140,8 @@ public final class MemberServer implements AutoCloseable {
                         host::isConnectedSince,
                         ForkRequests.of(host.record()));
         Duration timeout = Duration.ofNanos(nodeConfig.requestTimeout());
-        services = new MemberServices(config, host, state, replica, timeout, timed, stop);
+        ForkGate forkGate = new ForkGate(host.bootGuard().rivals(), state.clock, expectsCalls);
+        services = new MemberServices(config, host, state, replica, timeout, timed, forkGate, stop);
     }
 
     /**

@@ -16,6 +16,7 @@ import io.jangada.node.LatencyListener;
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.Readiness;
 import io.jangada.node.Stop;
+import io.jangada.node.internal.boot.ForkGate;
 import io.jangada.node.internal.member.NodeRuntime;
 import io.jangada.server.audit.AuditLog;
 import io.jangada.server.config.MemberUrl;
@@ -108,6 +109,7 @@ final class MemberServices implements AutoCloseable {
             Replica replica,
             Duration timeout,
             HeartbeatMonitor heartbeats,
+            ForkGate forkGate,
             Stop stop)
             throws StartupException {
         this.state = state;
@@ -119,7 +121,8 @@ final class MemberServices implements AutoCloseable {
         }
         PeerTransport transport = host.transport();
         housekeeping =
-                new Housekeeping(config, state, replica, source, stop, this::followReadiness);
+                new Housekeeping(
+                        config, state, replica, source, forkGate, stop, this::followReadiness);
         leaseRenewals =
                 new LeaseRenewalBatcher(
                         replica,
@@ -138,7 +141,9 @@ final class MemberServices implements AutoCloseable {
                                 LineageRpc.answerBefore(
                                         state.spool,
                                         standbyLeader.answerBefore(
-                                                leaseRenewals::handlePeerRequest)))));
+                                                LostEntriesRpc.answerBefore(
+                                                        replica.historyAlarms(),
+                                                        leaseRenewals::handlePeerRequest))))));
         tracing = config.tracing() == null ? null : new Tracing(config.tracing());
         services = services(config, host, timeout, stopCheck, standbyLeader);
         backup = ContinuousBackup.of(config, host, state, replica, () -> ready);
@@ -178,6 +183,7 @@ final class MemberServices implements AutoCloseable {
         housekeeping.onListening(
                 new ReadinessMonitor(
                         replica.readiness(), () -> ready && !stopping, this::followReadiness),
+                new HistoryAlarmMonitor(replica, transport, state.clock),
                 admission);
     }
 

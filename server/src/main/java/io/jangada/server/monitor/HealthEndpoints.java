@@ -78,10 +78,13 @@ public record HealthEndpoints(Replica replica, MemberMetrics metrics, RouteHandl
     private void health(HttpExchange exchange, RequestTarget target) {
         Readiness state = replica.readiness().current();
         String missingCopy = replica.standby().missingCopy();
+        String historyAlarm = replica.historyAlarms().describeUnhealthy();
         if (replica.isCorrupt() && !target.parameter("exclude").contains("CORRUPT")) {
             respondHealth(exchange, "ALARM CORRUPT");
         } else if (replica.isFull() && !target.parameter("exclude").contains("NOSPACE")) {
             respondHealth(exchange, "ALARM NOSPACE");
+        } else if (historyAlarm != null) {
+            respondHealth(exchange, "ALARM " + historyAlarm);
         } else if (target.parameter("serializable").indexOf("true") == 0) {
             respondHealth(exchange, "");
         } else if (state.cause() == Readiness.Cause.NO_LEADER) {

@@ -9,6 +9,7 @@ import io.jangada.node.Stats;
 import io.jangada.raft.Standing;
 import io.jangada.raft.Status;
 import io.jangada.server.etcd.session.SessionMetrics;
+import io.jangada.server.etcd.state.HistoryAlarms;
 import io.jangada.server.etcd.state.ReadinessText;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.etcd.state.ReportedVersions;
@@ -17,6 +18,7 @@ import io.jangada.server.metrics.JvmMetrics;
 import io.jangada.server.metrics.PrometheusWriter;
 
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -46,6 +48,7 @@ public record MemberMetrics(
         writeJangada(out);
         writeFollowers(out);
         writeStalls(out);
+        writeHistoryAlarms(out);
         RepairMetrics.write(replica.node().metrics(), out);
         out.gauge(
                 "jangada_corrupt_alarm",
@@ -141,6 +144,19 @@ public record MemberMetrics(
             out.sample(
                     labels("stage", ReadinessText.nameOf(stage)),
                     stalled.equals(Optional.of(stage)) ? 1 : 0);
+        }
+    }
+
+    private void writeHistoryAlarms(PrometheusWriter out) {
+        out.beginGauge(
+                "jangada_history_alarm",
+                "Whether this member has evidence of a second history, or of lost committed"
+                        + " entries.");
+        List<HistoryAlarms.Alarm> raised = replica.historyAlarms().current();
+        for (HistoryAlarms.Kind kind : HistoryAlarms.Kind.values()) {
+            out.sample(
+                    labels("kind", kind.name().toLowerCase(Locale.ROOT)),
+                    raised.stream().anyMatch(alarm -> alarm.kind() == kind) ? 1 : 0);
         }
     }
 

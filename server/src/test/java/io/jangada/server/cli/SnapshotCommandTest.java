@@ -425,18 +425,14 @@ final class SnapshotCommandTest {
     }
 
     @Test
-    void warnsWhenFlagsDescribeAnotherClusterThanTheRestore() throws Exception {
+    void warnsWhenFlagsAdvertiseOtherPeerUrlsThanTheRestore() throws Exception {
         CommandResult.run(
                 "snapshot", "restore", backup + "", "--data-dir=" + folder.resolve("alone"));
         assertThat(warnings(config("alone")))
-                .satisfiesExactly(
-                        first ->
-                                assertThat(first)
-                                        .contains("a cluster of its own", "lists 2 members"),
-                        second ->
-                                assertThat(second)
-                                        .contains("http://localhost:2380", "member update")
-                                        .endsWith("--peer-urls=http://127.0.0.1:1"));
+                .singleElement()
+                .asString()
+                .contains("http://localhost:2380", "member update")
+                .endsWith("--peer-urls=http://127.0.0.1:1");
         restored(config("same"), 0);
         assertThat(warnings(config("same"))).isEmpty();
     }

@@ -38,6 +38,7 @@ import io.jangada.server.etcd.rpc.LocalBackup;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.state.BackupDiskLimit;
 import io.jangada.server.etcd.state.EtcdError;
+import io.jangada.server.etcd.state.HistoryAlarms;
 import io.jangada.server.etcd.state.ReadinessText;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.etcd.state.ReportedVersions;
@@ -137,8 +138,13 @@ public final class MaintenanceService implements MaintenanceGrpc.AsyncService {
             answer.addErrors(EtcdError.NO_LEADER.text());
         }
         Readiness readiness = replica.readiness().current();
+        List<String> alarms =
+                replica.historyAlarms().current().stream().map(HistoryAlarms.Alarm::text).toList();
+        answer.addAllErrors(alarms);
         if (readiness.stage().isPresent()
-                || (!readiness.isReady() && replica.readiness().turnsClientsAway())) {
+                || (!readiness.isReady()
+                        && !alarms.contains(readiness.reason())
+                        && replica.readiness().turnsClientsAway())) {
             answer.addErrors("not ready: " + ReadinessText.describe(readiness));
         }
         if (replica.isFull()) {

@@ -47,15 +47,20 @@ public final class LocalFallback {
      */
     Readiness prepare(String method, CallContext call) {
         boolean due =
-                method.equals(LOGIN)
-                        ? isLoginDue(call)
-                        : isBackupOrHash(method) && readiness.isQuorumLost();
+                method.equals(LOGIN) ? isLoginDue(call) : isBackupOrHash(method) && isCutOff();
         return due ? readiness.loadLocalState() : AWAITS_QUORUM;
+    }
+
+    /**
+     * A member that keeps lost entries never reaches a quorum again, and its store has to be saved.
+     */
+    private boolean isCutOff() {
+        return readiness.isQuorumLost() || replica.node().bootGuard().divergence() != null;
     }
 
     /** etcdctl logs in even for a status, and gives the login only two seconds. */
     private boolean isLoginDue(CallContext call) {
-        return readiness.isQuorumLost()
+        return isCutOff()
                 || (!replica.hasCaughtUp()
                         && replica.leader() == null
                         && call.clientKind() == ClientKind.GO);

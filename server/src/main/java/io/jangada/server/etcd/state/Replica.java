@@ -7,6 +7,7 @@ import io.jangada.database.consistency.StoreTrust;
 import io.jangada.database.internal.timer.HistoryStarter;
 import io.jangada.database.internal.timer.TimerHost;
 import io.jangada.kv.Command;
+import io.jangada.kv.History;
 import io.jangada.kv.LeaseGrant;
 import io.jangada.kv.Operation;
 import io.jangada.kv.Put;
@@ -32,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -58,6 +60,7 @@ public final class Replica implements TimerHost {
     private final ConsistencyChecker checker;
     private final StandbyGate standby;
     private final ServerReadiness readiness;
+    private final HistoryAlarms historyAlarms;
     private final ServerId self;
     private final long clusterId;
 
@@ -103,11 +106,12 @@ public final class Replica implements TimerHost {
         this.counters = counters;
         this.self = node.status().self();
         this.clusterId = clusterId;
+        this.historyAlarms = new HistoryAlarms(node.bootGuard(), this::isForked, settings.clock());
         this.readiness =
                 new ServerReadiness(
                         node,
                         this::trust,
-                        this::awaitsFork,
+                        this::describeForkWait,
                         counters.snapshotLoad(),
                         () -> timeoutClassifier.isConnectedToQuorum(self, System.nanoTime()),
                         settings.electionTimeout(),
@@ -203,6 +207,25 @@ public final class Replica implements TimerHost {
     @Override
     public boolean isStandby() {
         return standby.isActive();
+    }
+
+    public HistoryAlarms historyAlarms() {
+        return historyAlarms;
+    }
+
+    private boolean isForked() {
+        return awaitsFork()
+                || store().histories().all().stream()
+                        .anyMatch(history -> history.cause() != History.Cause.FOUNDED);
+    }
+
+    /** Returns null unless the member awaits a fork. */
+    private @Nullable String describeForkWait() {
+        return awaitsFork()
+                ? Objects.requireNonNullElse(
+                        historyAlarms.describeUnhealthy(),
+                        "the cluster has not begun its new history yet")
+                : null;
     }
 
     public ServerReadiness readiness() {

@@ -8,6 +8,8 @@ import io.jangada.node.internal.member.NodeRuntime;
 import io.jangada.node.internal.runtime.Clock;
 import io.jangada.raft.Status;
 
+import org.jspecify.annotations.Nullable;
+
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -34,7 +36,7 @@ public final class ServerReadiness {
 
     private final NodeRuntime<?> node;
     private final Supplier<StoreTrust> trust;
-    private final BooleanSupplier awaitsFork;
+    private final Supplier<@Nullable String> forkWait;
     private final SnapshotLoadProgress load;
     private final BooleanSupplier connectedToQuorum;
     private final long electionTimeoutNanos;
@@ -46,7 +48,7 @@ public final class ServerReadiness {
     public ServerReadiness(
             NodeRuntime<?> node,
             Supplier<StoreTrust> trust,
-            BooleanSupplier awaitsFork,
+            Supplier<@Nullable String> forkWait,
             SnapshotLoadProgress load,
             BooleanSupplier connectedToQuorum,
             Duration electionTimeout,
@@ -54,7 +56,7 @@ public final class ServerReadiness {
         this.clock = clock;
         this.node = node;
         this.trust = trust;
-        this.awaitsFork = awaitsFork;
+        this.forkWait = forkWait;
         this.load = load;
         this.connectedToQuorum = connectedToQuorum;
         this.electionTimeoutNanos = electionTimeout.toNanos();
@@ -66,9 +68,9 @@ public final class ServerReadiness {
     public Readiness current() {
         Readiness state = node.readiness();
         StoreTrust store = trust.get();
-        if (awaitsFork.getAsBoolean() && hasUsableState(state)) {
-            return Readiness.notReady(
-                    Cause.UNVERIFIED, "the cluster has not begun its new history yet");
+        String wait = forkWait.get();
+        if (wait != null && hasUsableState(state)) {
+            return Readiness.notReady(Cause.UNVERIFIED, wait);
         }
         if (store != StoreTrust.TRUSTED && hasUsableState(state)) {
             return Readiness.notReady(

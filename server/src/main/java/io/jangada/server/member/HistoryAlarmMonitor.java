@@ -1,0 +1,69 @@
+package io.jangada.server.member;
+
+import io.jangada.node.internal.protocol.admission.Divergence;
+import io.jangada.node.internal.runtime.Clock;
+import io.jangada.node.internal.runtime.Part;
+import io.jangada.server.etcd.state.HistoryAlarms;
+import io.jangada.server.etcd.state.Replica;
+import io.jangada.transport.internal.connection.PeerTransport;
+
+import java.lang.System.Logger.Level;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Logs when {@link HistoryAlarms} are raised and end, and tells the peers of entries that only this
+ * member has. Evidence wakes it, and it then polls, because evidence expires.
+ */
+final class HistoryAlarmMonitor implements Part {
+
+    private static final System.Logger LOG = System.getLogger(HistoryAlarmMonitor.class.getName());
+    private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private final Replica replica;
+    private final PeerTransport transport;
+    private final Clock clock;
+    private List<String> logged = List.of();
+    private long nextPollNanos;
+    private boolean wokenEarly;
+
+    HistoryAlarmMonitor(Replica replica, PeerTransport transport, Clock clock) {
+        this.replica = replica;
+        this.transport = transport;
+        this.clock = clock;
+        this.nextPollNanos = clock.now();
+    }
+
+    @Override
+    public boolean turn() {
+        long now = clock.now();
+        wokenEarly = now - nextPollNanos < 0;
+        if (wokenEarly) {
+            return false;
+        }
+        nextPollNanos = now + POLL_NANOS;
+        log(replica.historyAlarms().current().stream().map(HistoryAlarms.Alarm::text).toList());
+        Divergence divergence = replica.node().bootGuard().divergence();
+        if (divergence != null) {
+            LostEntriesRpc.tellAll(replica, transport, divergence);
+        }
+        return false;
+    }
+
+    private void log(List<String> raised) {
+        raised.stream()
+                .filter(text -> !logged.contains(text))
+                .forEach(text -> LOG.log(Level.ERROR, text));
+        if (raised.isEmpty() && !logged.isEmpty()) {
+            LOG.log(Level.INFO, "the alarm about the cluster's history has ended");
+        }
+        logged = raised;
+    }
+
+    @Override
+    public long patience(long usual) {
+        return logged.isEmpty() && !wokenEarly
+                ? usual
+                : Math.clamp(nextPollNanos - clock.now(), 0, usual);
+    }
+}

@@ -1,0 +1,64 @@
+package io.jangada.server.member;
+
+import io.jangada.node.internal.protocol.admission.Divergence;
+import io.jangada.raft.Bytes;
+import io.jangada.raft.ServerId;
+import io.jangada.server.etcd.state.HistoryAlarms;
+import io.jangada.server.etcd.state.Replica;
+import io.jangada.transport.internal.connection.Answerer;
+import io.jangada.transport.internal.connection.PeerTransport;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.function.Consumer;
+
+/**
+ * The call in which a member tells its peers that it keeps committed entries which they have lost.
+ * The request is a tag, and the first and last of those indexes.
+ */
+final class LostEntriesRpc {
+
+    /** A batch of lease queries begins with 0 or 1. */
+    private static final byte TAG = 'D';
+
+    private static final int REQUEST_BYTES = 1 + 2 * Long.BYTES;
+
+    /** The first cluster version whose releases know this call. */
+    private static final int CLUSTER_VERSION = 4;
+
+    private static final Duration TIMEOUT = Duration.ofMillis(500);
+
+    private LostEntriesRpc() {}
+
+    /** Returns a handler that responds to this call, and passes on all others. */
+    static Answerer answerBefore(HistoryAlarms alarms, Answerer others) {
+        return (ServerId from, Bytes request, Consumer<@Nullable Bytes> callback) -> {
+            ByteBuffer fields = request.buffer();
+            if (request.size() == REQUEST_BYTES && fields.get() == TAG) {
+                alarms.onLossReported(from, fields.getLong(), fields.getLong());
+                callback.accept(Bytes.EMPTY);
+            } else {
+                others.answer(from, request, callback);
+            }
+        };
+    }
+
+    /**
+     * Tells each peer whose release knows the call, and does not wait. The caller applies no log,
+     * so it may not know the cluster version.
+     */
+    static void tellAll(Replica replica, PeerTransport transport, Divergence divergence) {
+        ByteBuffer fields = ByteBuffer.allocate(REQUEST_BYTES).put(TAG);
+        fields.putLong(divergence.firstIndex()).putLong(divergence.committed().index());
+        Bytes request = Bytes.copyOf(fields.array());
+        replica.node()
+                .memberVersions()
+                .forEach((member, versions) -> {
+                    if (!member.equals(replica.self()) && versions.highest() >= CLUSTER_VERSION) {
+                        transport.ask(member, request, TIMEOUT, _ -> {});
+                    }
+                });
+    }
+}
