@@ -37,8 +37,8 @@ class LostCommittedEntriesTest {
         SNAPSHOT
     }
 
-    private VirtualCluster world;
-    private VirtualMember holder;
+    private VirtualCluster world = new VirtualCluster(1, 3, DurableClusterTestBase.OFTEN);
+    private VirtualMember holder = world.leader();
     private long lastCommitted;
 
     private void until(VirtualMember one, BooleanSupplier done) {
@@ -64,11 +64,10 @@ class LostCommittedEntriesTest {
 
     /** Leaves the holder cut off, and the others with a leader that lacks its writes. */
     private void loseWrites(Knowledge knowledge) throws IOException {
-        world =
-                knowledge == Knowledge.MACHINE
-                        ? VirtualCluster.durable(1, 3, SnapshotPolicy.DEFAULT)
-                        : new VirtualCluster(1, 3, DurableClusterTestBase.OFTEN);
-        holder = world.leader();
+        if (knowledge == Knowledge.MACHINE) {
+            world = VirtualCluster.durable(1, 3, SnapshotPolicy.DEFAULT);
+            holder = world.leader();
+        }
         List<VirtualMember> others = world.all().stream().filter(one -> !one.isLeader()).toList();
         VirtualMember rolledBack = others.getFirst();
         world.run(500 * MILLISECOND);
@@ -128,19 +127,6 @@ class LostCommittedEntriesTest {
     void readIndexProvesTheLossBeforeAnyEntryArrives() throws IOException {
         loseWrites(Knowledge.MACHINE);
         world.lost = message -> message instanceof Message.AppendEntries;
-        reconnect();
-        assertKeepsItsCopy();
-    }
-
-    @Test
-    void snapshotOfferWithinTheCommittedEntriesIsNotInstalled() throws IOException {
-        loseWrites(Knowledge.HINT);
-        world.await(world.leader().member.saveSnapshot());
-        world.lost =
-                message ->
-                        message instanceof Message.ReadIndex
-                                || (message instanceof Message.AppendEntries append
-                                        && append.prevLogIndex() < lastCommitted);
         reconnect();
         assertKeepsItsCopy();
     }

@@ -1,0 +1,95 @@
+package io.jangada.node.internal.driver;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.node.boot.LogPosition;
+import io.jangada.node.internal.protocol.admission.Divergence;
+import io.jangada.raft.Entries;
+import io.jangada.raft.Members;
+import io.jangada.raft.Message;
+import io.jangada.raft.ServerId;
+import io.jangada.raft.Settings;
+import io.jangada.raft.Sizes;
+import io.jangada.raft.Snapshot;
+import io.jangada.raft.internal.HardState;
+import io.jangada.raft.internal.Probes;
+import io.jangada.raft.internal.Raft;
+import io.jangada.raft.internal.Start;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** A member has restarted in term 3, with the terms 1, 1, 3, 3, 3 in its log. */
+class CommittedLogGuardTest {
+    private static final Members MEMBERS =
+            Members.of(new ServerId(1), new ServerId(2), new ServerId(3));
+    private static final LogPosition NONE = LogPosition.START;
+    private static final LogPosition FOURTH = new LogPosition(4, 3);
+
+    private final List<Divergence> found = new ArrayList<>();
+
+    private CommittedLogGuard guard(LogPosition hint, LogPosition machine) {
+        Entries log = Entries.of(1, new long[] {1, 1, 3, 3, 3}, Sizes.of(1, 1, 1, 1, 1));
+        Start start =
+                new Start(
+                        new ServerId(1),
+                        Snapshot.none(MEMBERS),
+                        new HardState(3, null),
+                        0,
+                        log,
+                        6,
+                        0);
+        Raft raft = new Raft(start, Settings.of(30, 150), (min, _) -> min, Probes.NONE);
+        return new CommittedLogGuard(raft, hint, machine, () -> Long.MAX_VALUE, found::add);
+    }
+
+    private static Message append(long term, long prevIndex, long prevTerm, long leaderCommit) {
+        return new Message.AppendEntries(
+                term,
+                prevIndex,
+                prevTerm,
+                leaderCommit,
+                Entries.of(prevIndex + 1, term, Sizes.of(1)));
+    }
+
+    private static Message offer(long index, long term) {
+        return new Message.InstallSnapshot(4, new Snapshot(index, term, MEMBERS));
+    }
+
+    @Test
+    void admitsWhatCannotOverwriteACommittedEntry() {
+        CommittedLogGuard guard = guard(FOURTH, NONE);
+        assertThat(List.of(append(4, 4, 3, 5), append(2, 2, 1, 2), offer(4, 3), offer(9, 4)))
+                .allMatch(guard::admit);
+        assertThat(guard.admitReadIndex(4)).isTrue();
+        assertThat(found).isEmpty();
+    }
+
+    @Test
+    void findsAConflictInEntriesPreviousTermsAndOffers() {
+        CommittedLogGuard guard = guard(FOURTH, NONE);
+        assertThat(List.of(append(4, 2, 1, 0), append(4, 4, 4, 0), offer(3, 4), offer(9, 2)))
+                .noneMatch(guard::admit);
+        assertThat(found).extracting(Divergence::firstIndex).containsExactly(3L, 4L, 3L, 4L);
+        assertThat(found).extracting(Divergence::committed).containsOnly(FOURTH);
+    }
+
+    @Test
+    void machineAloneProvesNoLossUntilTheLeaderHasCommittedTheConflict() {
+        CommittedLogGuard guard = guard(NONE, FOURTH);
+        assertThat(guard.admit(append(4, 2, 1, 2))).isFalse();
+        assertThat(found).isEmpty();
+        assertThat(guard.admit(append(4, 2, 1, 3))).isFalse();
+        assertThat(found).containsExactly(new Divergence(3, FOURTH));
+    }
+
+    @Test
+    void positionCountsOnlyAsFarAsTheLogLeadsToIt() {
+        assertThat(guard(new LogPosition(4, 2), new LogPosition(9, 4)).admit(append(4, 2, 1, 9)))
+                .isTrue();
+        assertThat(guard(NONE, new LogPosition(9, 3)).admit(append(4, 4, 3, 9))).isFalse();
+        assertThat(found).containsExactly(new Divergence(5, new LogPosition(5, 3)));
+    }
+}
