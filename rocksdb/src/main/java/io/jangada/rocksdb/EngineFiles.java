@@ -1,5 +1,6 @@
 package io.jangada.rocksdb;
 
+import java.io.InputStream;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
@@ -121,6 +122,35 @@ final class EngineFiles {
         return new FileAttribute<?>[] {
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(mode))
         };
+    }
+
+    /** Gives {@code target} an engine with the active one's tables and copies of its other files. */
+    void linkActive(Path target) throws IOException {
+        Path active = findActive();
+        if (active == null) {
+            return;
+        }
+        Path engine = Files.createDirectories(target.resolve(name(active)), ownerOnly());
+        try (Stream<Path> entries = Files.list(active)) {
+            for (Path file : entries.filter(Files::isRegularFile).toList()) {
+                if (name(file).endsWith(".sst") || name(file).endsWith(".blob")) {
+                    link(engine.resolve(name(file)), file);
+                } else {
+                    // Not Files.copy of paths, which would keep a file read-only.
+                    try (InputStream contents = Files.newInputStream(file)) {
+                        Files.copy(contents, engine.resolve(name(file)));
+                    }
+                }
+            }
+        }
+    }
+
+    private static void link(Path link, Path existing) throws IOException {
+        try {
+            Files.createLink(link, existing);
+        } catch (IOException otherDiskOrOwner) {
+            Files.createSymbolicLink(link, existing.toAbsolutePath());
+        }
     }
 
     /** Returns an unused path for a checkpoint. */

@@ -101,6 +101,20 @@ public final class RocksDbDirectory implements EngineDirectory {
     }
 
     /**
+     * Makes the new directory {@code target} a copy of the closed one at {@code source}. Table files
+     * never change, so they are linked. Writing to the copy leaves the source as it is.
+     *
+     * @throws EngineException if that fails
+     */
+    public static void linkActiveEngine(Path source, Path target) {
+        try {
+            new EngineFiles(source).linkActive(target);
+        } catch (IOException error) {
+            throw RocksDbErrors.translate(source, error);
+        }
+    }
+
+    /**
      * Whether the active engine in {@code path} has a damaged or missing file {@code CURRENT} that
      * opening it for writing derives again. This does not load RocksDB.
      *

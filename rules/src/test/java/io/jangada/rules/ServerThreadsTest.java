@@ -40,7 +40,7 @@ final class ServerThreadsTest {
                         "backup.archive.ChangePrefetcher",
                         "backup.archive.Downloads",
                         "server.cli.DemoCommand",
-                        "server.cli.ScratchDirectory",
+                        "server.datadir.ScratchDirectory",
                         "server.datadir.StoreInspection",
                         "server.Training",
                         "server.TrainingClients");

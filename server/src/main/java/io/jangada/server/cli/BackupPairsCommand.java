@@ -1,5 +1,6 @@
 package io.jangada.server.cli;
 
+import io.jangada.server.datadir.ScratchDirectory;
 import io.jangada.api.internal.PairStream;
 import io.jangada.backup.BackupFile;
 import io.jangada.backup.RestoreSource;

@@ -1,5 +1,6 @@
 package io.jangada.server.cli;
 
+import io.jangada.server.datadir.ScratchDirectory;
 import io.jangada.api.internal.ByteSize;
 import io.jangada.api.internal.ProgressLine;
 import io.jangada.backup.BackupFile;

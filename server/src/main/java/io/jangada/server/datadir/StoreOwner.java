@@ -57,6 +57,11 @@ final class StoreOwner {
                         .array());
     }
 
+    static long incarnation(Bytes record) {
+        ByteBuffer fields = record.buffer();
+        return fields.getLong(fields.position() + 2 * Long.BYTES);
+    }
+
     /** Throws unless the store has no owner yet, or belongs to {@code identity}. */
     static void check(Path store, @Nullable Bytes record, Identity identity)
             throws StartupException {

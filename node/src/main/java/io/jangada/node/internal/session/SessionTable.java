@@ -50,6 +50,15 @@ public final class SessionTable {
         enforceLimits();
     }
 
+    /** Opens a session whose opening entry is lost, and returns false if it is open already. */
+    public boolean openIfAbsent(SessionId id) {
+        if (byOpeningIndex.containsKey(id.index())) {
+            return false;
+        }
+        open(id, Integer.MAX_VALUE);
+        return true;
+    }
+
     /** Records a request at {@code index}, and forgets the requests that it declares complete. */
     void use(Session session, long index, long firstIncomplete) {
         byLastUsedIndex.remove(session.lastUsedIndex);

@@ -1,5 +1,6 @@
 package io.jangada.server.etcd.state;
 
+import java.time.Duration;
 import io.jangada.database.Commands;
 import io.jangada.database.DatabaseResultCodec;
 import io.jangada.database.DurableDatabase;
@@ -37,12 +38,17 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
 
     private static final String ATTRIBUTES_RECORD = "attributes";
 
+    private static final long OFFLINE_RESPONSE_BYTES_MAX = 1 << 20;
+
     private final DurableDatabase database;
     private final StandbyMachine standby;
     private final MemberAttributes attributes;
     private final AuthTokens tokens;
     private final ServerCounters counters;
-    private final ConsistencyChecker checker;
+    
+    /** Null in an {@link #offline} machine: a check would pin a snapshot that no thread hashes. */
+    private final @Nullable ConsistencyChecker checker;
+
     private final Runnable onCheckerWork;
     private final Runnable onBatchApplied;
     private final List<ApplyListener> listeners;
@@ -107,7 +113,7 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
             MemberAttributes attributes,
             AuthTokens tokens,
             ServerCounters counters,
-            ConsistencyChecker checker,
+            @Nullable ConsistencyChecker checker,
             Runnable onCheckerWork,
             Runnable onBatchApplied,
             List<ApplyListener> listeners) {
@@ -126,6 +132,20 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
         tokens.keepIn(database);
         attributesBytes = StateCosts.ofMembers(attributes);
         measureUsers();
+    }
+
+    /** Returns a machine that only applies entries to an open database, for a stopped member. */
+    public static ServerStateMachine offline(DurableDatabase database) {
+        return new ServerStateMachine(
+                database,
+                new WriteBudgets(OFFLINE_RESPONSE_BYTES_MAX),
+                new MemberAttributes(Map.of()),
+                new AuthTokens(database::auth, null, Duration.ofMinutes(1)),
+                new ServerCounters(),
+                null,
+                () -> {},
+                () -> {},
+                List.of());
     }
 
     /** From now on, charges the state on the heap to {@code memory} after each batch. */
@@ -189,8 +209,9 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
     /** A store that may differ from the others must not spread its values. */
     @Override
     public @Nullable Patcher patcher() {
-        return checker.hasAlarm() ? null : database.patcher();
-    }
+        return hasAlarm() ? null : database.patcher(); }
+
+    private boolean hasAlarm() { return checker != null && checker.hasAlarm(); }
 
     @Override
     public boolean isCausedByDamage(Throwable thrown) {
@@ -262,7 +283,7 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
             publish(index, PublishAttributes.decode(command));
             counters.recordApply("ClusterMemberAttrSet", true, System.nanoTime() - startNanos);
         } else if (ConsistencyChecker.matches(command)) {
-            checker.apply(index, command, database::snapshot);
+            if (checker != null) { checker.apply(index, command, database::snapshot); }
             onCheckerWork.run();
         } else if (RejectedRequest.matches(command)) {
             return RejectedRequest.decode(command);
@@ -387,7 +408,7 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
 
     @Override
     public @Nullable Image snapshotForFollower() {
-        if (checker.hasAlarm()) {
+        if (hasAlarm()) {
             return null;
         }
         snapshotListener.snapshotExported(database.store().revision());
@@ -466,7 +487,7 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
             public void end() {
                 whole.end();
                 listeners.forEach(ApplyListener::storeRestored);
-                checker.restored();
+                if (checker != null) { checker.restored(); }
                 onCheckerWork.run();
                 counters.snapshotLoad().end();
                 storeAttributes();

@@ -1,4 +1,4 @@
-package io.jangada.server.cli;
+package io.jangada.server.datadir;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
@@ -10,7 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** A tool's temporary files. They are deleted on close, and when a signal ends the tool. */
-final class ScratchDirectory implements AutoCloseable {
+public final class ScratchDirectory implements AutoCloseable {
     private final Path path;
     private final Thread hook = new Thread(this::delete, "jangada-cleanup");
 
@@ -20,24 +20,24 @@ final class ScratchDirectory implements AutoCloseable {
     }
 
     /** Creates one under a new name in {@code parent}. */
-    static ScratchDirectory in(Path parent) throws IOException {
+    public static ScratchDirectory in(Path parent) throws IOException {
         return new ScratchDirectory(Files.createTempDirectory(parent, "jangada-"));
     }
 
     /** Creates one at {@code path}, in place of what a killed tool has left there. */
-    static ScratchDirectory at(Path path) throws IOException {
+    public static ScratchDirectory at(Path path) throws IOException {
         ScratchDirectory scratch = new ScratchDirectory(path);
         scratch.delete();
         FileDisk.create(path);
         return scratch;
     }
 
-    Path resolve(String name) {
+    public Path resolve(String name) {
         return path.resolve(name);
     }
 
     /** Deletes a file or folder within it. */
-    void delete(String name) {
+    public void delete(String name) {
         deleteTree(path.resolve(name));
     }
 
