@@ -1,5 +1,6 @@
 package io.jangada.server;
 
+import io.jangada.server.cli.ResetRootPasswordCommand;
 import io.jangada.api.internal.ToolMemoryGuard;
 import io.jangada.frontend.memory.MemoryBudget;
 import io.jangada.server.cli.BackupCommand;
@@ -38,6 +39,7 @@ import java.util.concurrent.atomic.AtomicReference;
             BackupCommand.class,
             VerifyCommand.class,
             RepairCommand.class,
+ ResetRootPasswordCommand.class,
             CertificatesCommand.class,
             RaftCommand.class
         },

@@ -1,5 +1,14 @@
 package io.jangada.server.cli;
 
+import java.io.UncheckedIOException;
+import java.util.Objects;
+import java.security.SecureRandom;
+import io.jangada.kv.History;
+import io.jangada.database.ForkRequest;
+import io.jangada.embedded.internal.host.ClusterRecord.Mode;
+import io.jangada.embedded.internal.host.ClusterRecord;
+import io.jangada.server.datadir.ServerDirectory;
+import io.jangada.server.datadir.DirectoryRebuild;
 import io.jangada.api.internal.ProgressLine;
 import io.jangada.backup.archive.ChangeSpool;
 import io.jangada.backup.archive.SpoolDirectory;
@@ -30,11 +39,10 @@ import java.util.concurrent.Callable;
 @Command(
         name = "repair",
         description = {
-            "Discards the corrupt data of a stopped single-member cluster, so that the server can"
-                + " start with the rest. LOG ENTRIES ARE LOST: copy the directory first, and prefer"
-                + " restoring a backup if you have a recent one.",
-            "In any cluster, sets a corrupt store aside if the log or other members can replace"
-                    + " it.",
+            "Makes a stopped single-member cluster start again with all that its store and its log"
+                    + " still hold. DAMAGED LOG ENTRIES THAT THE STORE LACKS ARE LOST, with all later"
+                    + " ones: prefer restoring a backup if you have a newer one.",
+            "In any cluster, sets a corrupt store aside if the log or other members can replace it.",
             "Without --yes, only prints what would be lost."
         },
         footer =
@@ -58,6 +66,12 @@ public final class RepairCommand implements Callable<Integer> {
                         + " entries from them. Entries that this member acknowledged may be lost.")
     private boolean force;
 
+    @Option(
+            names = "--keep-revisions",
+            description = "Continue at the next revision, which clients may have seen for a lost write"
+                    + " (default: jump to a revision that was never used).")
+    private boolean keepRevisions;
+
     @Override
     public Integer call() {
         try {
@@ -69,38 +83,109 @@ public final class RepairCommand implements Callable<Integer> {
     }
 
     private int repair() throws StartupException {
+        if (new DirectoryRebuild(directory).isUnfinished()) {
+            System.out.println(directory + ": an earlier repair was not finished");
+            return yes ? resumeRebuild() : endDryRun();
+        }
         ServerVerifier.Report report = new ServerVerifier(directory, false).report();
         boolean storeCorrupt = report.store().corruption() != null;
         // Without its peers, a member with damaged entries can only start once they are cut off.
-        boolean cutsDamage =
-                force && report.directory().awaitsEntries() && !plan(report).damages().isEmpty();
-        if (report.directory().canStart() && !cutsDamage) {
-            return storeCorrupt
-                    ? replaceStore(report, "its log or the other members")
-                    : endWithoutRepair(report);
+        boolean cutsDamage = force && report.directory().awaitsEntries() && !plan(report).damages().isEmpty();
+        boolean lacksSnapshot = (force || report.isOnlyMember()) && awaitsSnapshot(report) && canRebuild(report);
+        if (report.directory().canStart() && !cutsDamage && !lacksSnapshot) {
+            return storeCorrupt ? replaceStore(report, "its log or the other members") : endWithoutRepair(report);
         }
         if (report.directory().diagnoses().stream().anyMatch(this::hasOtherRemedy)) {
             return stillCorrupt(
                     "cannot be repaired until this is resolved: %s; run \"jangada verify\" for the remedy"
                             .formatted(refusalReason(report)));
         }
+
         Repair.Plan plan = plan(report);
         if (storeCorrupt && plan.impossible() == null && plan.damages().isEmpty()) {
             return replaceStore(report, "its log");
         }
-        if (!force && !report.directory().isOnlyMember()) {
+        if (!force && !report.isOnlyMember()) {
             throw new StartupException(
                     directory
                             + " belongs to a cluster with other members: remove this member from"
                             + " the cluster and add it again with an empty data directory; --force"
                             + " repairs it anyway, but entries that it acknowledged may be lost");
         }
+
+        // Cutting the log needs no space and leaves a member its vote, so it has precedence.
+        boolean canCut = plan.impossible() == null && !plan.damages().isEmpty();
+        DirectoryContents contents = report.contents();
+        if (contents != null && canRebuild(report) && (!canCut || plan.kept() < contents.index())) {
+            printRebuild(report, contents);
+            return yes ? rebuild(report) : endDryRun();
+        }
         print(plan, report);
-        if (plan.impossible() != null || plan.damages().isEmpty()) {
+        if (!canCut) {
             String why = plan.impossible() == null ? refusalReason(report) : plan.impossible();
             return stillCorrupt("cannot be repaired: " + why);
         }
-        return yes ? execute(report) : endDryRun();
+        return yes ? cutLog(report) : endDryRun();
+    }
+
+    private static boolean awaitsSnapshot(ServerVerifier.Report report) {
+        return report.directory().findings().stream().anyMatch(finding -> finding.effect() == Finding.Effect.AWAITED);
+    }
+
+    private static boolean canRebuild(ServerVerifier.Report report) {
+        DirectoryContents contents = report.contents();
+        return contents != null && contents.index() > 0 && report.directory().record() != null;
+    }
+
+    private void printRebuild(ServerVerifier.Report report, DirectoryContents contents) {
+        System.out.println(directory);
+        report.directory().findings().stream().filter(Finding::isCorruption).forEach(finding -> System.out.println("  corrupt        " + finding.what()));
+        System.out.println("  kept           %d keys at revision %d, up to index %d".formatted(contents.keys(), contents.revision(), contents.index()));
+        if (contents.omissions().isEmpty()) {
+            System.out.println("  lost           no entry, as far as the remaining data shows");
+        }
+        contents.omissions().forEach(line -> System.out.println("  lost           " + line));
+    }
+
+    private int rebuild(ServerVerifier.Report report) throws StartupException {
+        ClusterRecord record = Objects.requireNonNull(report.directory().record());
+        Path kept;
+        try (Disk disk = FileDisk.open(directory.resolve("member"))) {
+            markBackupSpool();
+            kept = new DirectoryRebuild(directory).run(disk, report.isOnlyMember() ? withFork(record) : allowingForce(record));
+        } catch (IOException | UncheckedIOException | EngineException failed) {
+            throw cannotWrite(failed);
+        }
+        return endRebuild(kept);
+    }
+
+    private int resumeRebuild() throws StartupException {
+        Path kept;
+        try (Disk disk = FileDisk.open(directory.resolve("member"))) {
+            disk.lock("a repair");
+            kept = new DirectoryRebuild(directory).resume();
+        } catch (IOException failed) {
+            throw cannotWrite(failed);
+        }
+        return endRebuild(kept);
+    }
+
+    private int endRebuild(Path kept) throws StartupException {
+        boolean needsForce = new ServerVerifier(directory, false).reportFindings().directory().diagnoses().stream().anyMatch(each -> each.cause() == Diagnosis.Cause.INTERRUPTED_FORCE);
+        System.out.println("REPAIRED. The replaced files are saved in " + kept + (needsForce ? "; the member now starts only with --force-new-cluster, as a cluster of its own" : "; you can now start the server"));
+        return 0;
+    }
+
+    /** Nothing proves that no entry is lost, and clients may have seen the revisions of those. */
+    private ClusterRecord withFork(ClusterRecord record) {
+        long token = new SecureRandom().nextLong();
+        ForkRequest request = keepRevisions ? ForkRequest.keep(History.Cause.REPAIRED, token) : ForkRequest.jump(History.Cause.REPAIRED, token);
+        return record.withFork(request.encode());
+    }
+
+    /** A start ignores the flag while the record says that it was just applied. */
+    private static ClusterRecord allowingForce(ClusterRecord record) {
+        return record.mode() == Mode.FORCED ? record.withMode(Mode.KEPT, record.knownMembers()) : record;
     }
 
     private int endWithoutRepair(ServerVerifier.Report report) {
@@ -173,7 +258,7 @@ public final class RepairCommand implements Callable<Integer> {
 
     /** Inspects the repaired directory, and says so if the server still cannot start on it. */
     private ServerVerifier.Report inspectAgain() throws StartupException {
-        ServerVerifier.Report after = new ServerVerifier(directory, false).report();
+        ServerVerifier.Report after = new ServerVerifier(directory, false).reportFindings();
         if (!after.directory().canStart()) {
             stillCorrupt("still cannot be started after the repair: " + refusalReason(after));
         }
@@ -187,24 +272,48 @@ public final class RepairCommand implements Callable<Integer> {
             return Repair.plan(
                     disk,
                     report.directory().expectedIdentity(),
-                    report.directory().isOnlyMember(),
+                    report.isOnlyMember(),
                     positionAfterRepair(report));
         } catch (IOException failed) {
             throw new StartupException("data directory " + directory + " cannot be read", failed);
         }
     }
 
-    private int execute(ServerVerifier.Report report) throws StartupException {
-        try (Disk disk = FileDisk.open(directory.resolve("member"))) {
-            SpoolDirectory spool = SpoolDirectory.in(directory);
-            if (spool.exists()) {
-                ChangeSpool.markRewritten(spool, InstantSource.system());
+    private void markBackupSpool() throws IOException {
+        SpoolDirectory spool = SpoolDirectory.in(directory);
+        if (spool.exists()) {
+            ChangeSpool.markRewritten(spool, InstantSource.system());
+        }
+    }
+
+    /** Comes before the cut, so that no kill leaves a shorter log without the request. */
+    private void requestFork(ServerVerifier.Report report) throws StartupException {
+        ClusterRecord record = report.directory().record();
+        if (record == null) {
+            if (keepRevisions) {
+                return;
             }
+            throw new StartupException(directory + " has no file member/cluster, so its revisions cannot jump; put that file back, or add --keep-revisions");
+        }
+        try (Disk disk = FileDisk.open(directory.resolve("member"))) {
+            disk.lock("a repair");
+            new ServerDirectory(directory).writeRecord(withFork(record));
+        } catch (IOException failed) {
+            throw cannotWrite(failed);
+        }
+    }
+
+    private int cutLog(ServerVerifier.Report report) throws StartupException {
+        if (report.isOnlyMember()) {
+            requestFork(report);
+        }
+        try (Disk disk = FileDisk.open(directory.resolve("member"))) {
+            markBackupSpool();
             Repair.Plan done =
                     Repair.carryOut(
                             disk,
                             report.directory().expectedIdentity(),
-                            report.directory().isOnlyMember(),
+                            report.isOnlyMember(),
                             positionAfterRepair(report));
             if (done.impossible() != null) {
                 throw new StartupException(directory + " cannot be repaired: " + done.impossible());
@@ -220,7 +329,7 @@ public final class RepairCommand implements Callable<Integer> {
         if (!after.directory().canStart()) {
             return EXIT_CORRUPT;
         }
-        if (report.directory().isOnlyMember() && !after.directory().isOnlyMember()) {
+        if (report.isOnlyMember() && !after.directory().isOnlyMember()) {
             System.out.println(
                     "the repair also discarded the configuration that made this the only member:"
                             + " start it once with --force-new-cluster");
@@ -245,6 +354,9 @@ public final class RepairCommand implements Callable<Integer> {
                                 ? "at least entries %d to %d, and the revisions that they created"
                                         .formatted(plan.kept() + 1, plan.lost())
                                 : "no entry, as far as the remaining data shows"));
+        if (report.replayFailure() != null) {
+            System.out.println("  note           " + report.replayFailure());
+        }
         plan.aside().forEach(file -> System.out.println("  discarded      " + file));
     }
 }

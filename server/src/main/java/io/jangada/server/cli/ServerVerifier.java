@@ -1,5 +1,7 @@
 package io.jangada.server.cli;
 
+import io.jangada.server.datadir.DirectoryRebuild;
+import io.jangada.server.datadir.DirectoryCopy;
 import io.jangada.api.internal.ProgressLine;
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.host.DataDirectory;
@@ -31,11 +33,18 @@ import java.util.function.Supplier;
  * The server's part of a verification: its record, its store, its flight recorder and its texts.
  */
 final class ServerVerifier extends DirectoryVerifier<StartupException> {
+
     /**
      * @param snapshot null if the newest snapshot has no store that can be parsed
+     * @param contents null if the log was not replayed
+     * @param replayFailure why that was impossible; null if it was done or not asked for
      */
-    record Report(
-            VerifiedDirectory directory, StoreInspection store, @Nullable SnapshotCheck snapshot) {}
+    record Report(VerifiedDirectory directory, StoreInspection store, @Nullable SnapshotCheck snapshot, @Nullable DirectoryContents contents, @Nullable String replayFailure) {
+        /** The contents also tell this when the identity or a part of the log is lost. */
+        boolean isOnlyMember() {
+            return contents == null ? directory.isOnlyMember() : contents.isOnlyMember();
+        }
+    }
 
     private final boolean withBlackBox;
     private final ProgressLine progress = ProgressLine.onStderr();
@@ -49,15 +58,37 @@ final class ServerVerifier extends DirectoryVerifier<StartupException> {
 
     /** Throws if this is not a data directory, or a server is running on it. */
     Report report() throws StartupException {
+        return report(true);
+    }
+
+    /** Like {@link #report()}, but without the contents, which take time and scratch space. */
+    Report reportFindings() throws StartupException {
+        return report(false);
+    }
+
+    private Report report(boolean withContents) throws StartupException {
         ForeignDataCheck.checkOffline(directory);
         requireMemberData();
         Path member = directory.resolve(DataDirectory.MEMBER);
         try (progress;
                 Disk disk = ReadOnlyDisk.open(member, progress::addBytesRead)) {
             VerifiedDirectory verified = verify(disk);
-            return new Report(verified, store, snapshot);
+            return withContents ? replay(disk, verified) : new Report(verified, store, snapshot, null, null);
         } catch (IOException | EngineException failed) {
             throw new StartupException("data directory " + directory + " cannot be read", failed);
+        }
+    }
+
+    private Report replay(Disk disk, VerifiedDirectory verified) {
+        progress.update(() -> "jangada: applying the log to a copy of the store");
+        var source = new DirectoryCopy.Source(directory, disk, verified.record(), verified.storage(), store);
+        try {
+            new ServerDirectory(directory).requireNoUnfinishedRestore();
+            try (DirectoryCopy copy = DirectoryCopy.open(source, DirectoryCopy.defaultScratchParent())) {
+                return new Report(verified, store, snapshot, DirectoryContents.of(copy), null);
+            }
+        } catch (StartupException impossible) {
+            return new Report(verified, store, snapshot, null, impossible.userMessage());
         }
     }
 
@@ -108,6 +139,9 @@ final class ServerVerifier extends DirectoryVerifier<StartupException> {
                     DataDirectory.RESTORING + ": a restore into the directory was not finished",
                     Cause.UNFINISHED_RESTORE);
         }
+        if (new DirectoryRebuild(directory).isUnfinished()) {
+            add(Finding.Effect.REFUSED, "a repair of the directory was not finished");
+        }
         return record;
     }
 
@@ -137,6 +171,9 @@ final class ServerVerifier extends DirectoryVerifier<StartupException> {
 
     @Override
     protected void checkMachine(VerifiedDirectory soFar) {
+        if (soFar.storage().identity() == null) {
+            Position _ = machineOpener().get(); // The inspection has not come that far.
+        }
         if (store.corruption() != null) {
             add(
                     soFar.hasOtherVoters() ? Finding.Effect.UNUSED : Finding.Effect.REFUSED,

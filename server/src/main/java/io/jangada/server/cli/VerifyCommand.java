@@ -1,5 +1,9 @@
 package io.jangada.server.cli;
 
+import java.time.temporal.ChronoUnit;
+import java.time.Instant;
+import io.jangada.kv.Histories;
+import io.jangada.kv.History;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 
@@ -101,7 +105,7 @@ public final class VerifyCommand implements Callable<Integer> {
         for (Diagnosis diagnosis : directory.diagnoses()) {
             Finding finding = diagnosis.finding();
             RecoveryAdvice advice =
-                    RecoveryAdvice.of(diagnosis, directory.path(), directory.isOnlyMember());
+                    RecoveryAdvice.of(diagnosis, directory.path(), report.isOnlyMember());
             text.add(finding, advice.atNextStart(), advice.action());
         }
         return text.finish(directory.isSound());
@@ -136,29 +140,70 @@ public final class VerifyCommand implements Callable<Integer> {
         for (Manifest snapshot : storage.snapshots()) {
             summary.merge("snapshots", describe(snapshot), (a, b) -> a + "; " + b);
         }
-        EngineInspection store = report.store().contents();
-        SnapshotCheck snapshot = report.snapshot();
-        if (store != null) {
-            summary.put(
-                    "store",
-                    "%d keys at revision %d, up to index %d of term %d, %d bytes on disk"
-                            .formatted(
-                                    store.keys(),
-                                    store.revision(),
-                                    store.position().index(),
-                                    store.position().term(),
-                                    report.store().diskBytes()));
-        }
-        if (snapshot != null && (store == null || snapshot.revision() > store.revision())) {
-            String loads = snapshot.loaded() ? ", which loads" : "";
-            summary.put("revision", snapshot.revision() + " in the newest snapshot" + loads);
-        } else if (store != null) {
-            summary.put("revision", store.revision() + " in the store");
-        }
+        describeData(report, summary);
         summary.put("configuration", describe(report.directory().configuration()));
         summary.put("journal", storage.segments() + " segment files");
         summary.put("bytes", Long.toString(storage.bytes()));
         return summary;
+    }
+
+    private static void describeData(ServerVerifier.Report report, Map<String, String> summary) {
+        EngineInspection store = report.store().contents();
+        DirectoryContents contents = report.contents();
+        boolean isStoreWhole = store != null && contents != null && contents.index() == store.position().index();
+        if (store != null) {
+            // The figures of a store that lacks entries would be mistaken for those of the member.
+            String figures = isStoreWhole ? "%d keys at revision %d, ".formatted(store.keys(), store.revision()) : "";
+            summary.put("store", "%sup to index %d of term %d, %d bytes on disk".formatted(figures, store.position().index(), store.position().term(), report.store().diskBytes()));
+        }
+        if (contents == null) {
+            describeWithoutLog(report, summary);
+            return;
+        }
+        summary.put("contents", "%d keys at revision %d, up to index %d".formatted(contents.keys(), contents.revision(), contents.index()));
+        summary.put("revision", contents.revision() + (isStoreWhole ? " in the store" : " with the snapshot and the log"));
+        History history = contents.histories().current();
+        if (history != null) {
+            summary.put("history", describe(history));
+        }
+        if (!contents.omissions().isEmpty()) {
+            summary.put("omitted", String.join("; ", contents.omissions()));
+        }
+    }
+
+    private static String describe(History history) {
+        Instant time = Instant.ofEpochMilli(history.timeMillis()).truncatedTo(ChronoUnit.SECONDS);
+        String parent = history.parentId() == 0 ? "" : ", after revision %d of %016x".formatted(history.forkRevision(), history.parentId());
+        return "%s, %s at %s%s".formatted(history.name(), history.cause().text(), time, parent);
+    }
+
+    private static void describeWithoutLog(ServerVerifier.Report report, Map<String, String> summary) {
+        EngineInspection store = report.store().contents();
+        SnapshotCheck snapshot = report.snapshot();
+        if (countsSnapshot(report) && snapshot != null) {
+            String loads = snapshot.loaded() ? ", which loads" : "";
+            summary.put("revision", snapshot.revision() + " in the newest snapshot" + loads);
+        } else if (store != null) {
+            summary.put("revision", "%d in the store, which has %d keys".formatted(store.revision(), store.keys()));
+        }
+        summary.put("omitted", "at least %d entries of the log are not applied: %s".formatted(entriesLeftOut(report), report.replayFailure()));
+    }
+
+    private static boolean countsSnapshot(ServerVerifier.Report report) {
+        EngineInspection store = report.store().contents();
+        SnapshotCheck snapshot = report.snapshot();
+        return snapshot != null && (store == null || snapshot.revision() > store.revision());
+    }
+
+    private static long entriesLeftOut(ServerVerifier.Report report) {
+        DirectoryContents contents = report.contents();
+        if (contents != null) {
+            return contents.entriesLeftOut();
+        }
+        Inspection storage = report.directory().storage();
+        Entries log = storage.log();
+        long counted = countsSnapshot(report) ? storage.snapshots().getLast().index() : report.store().position().index();
+        return log == null ? 0 : Math.max(0, log.last() - counted);
     }
 
     private static String entries(Entries log) {
@@ -223,21 +268,44 @@ public final class VerifyCommand implements Callable<Integer> {
             json.addProperty("store_revision", store.revision());
             json.addProperty("store_keys", store.keys());
         }
+        DirectoryContents contents = report.contents();
+        if (contents != null) {
+            json.addProperty("revision", contents.revision());
+            json.addProperty("keys", contents.keys());
+            json.add("histories", histories(contents.histories()));
+        }
+        json.addProperty("unapplied_entries", entriesLeftOut(report));
+
         summary.remove("bytes");
         summary.remove("starts");
         JsonObject facts = new JsonObject();
         summary.forEach(facts::addProperty);
         json.add("facts", facts);
-        json.add("findings", findings(report.directory()));
+        json.add("findings", findings(report));
         return json;
     }
 
-    private static JsonArray findings(VerifiedDirectory directory) {
+    private static JsonArray histories(Histories histories) {
+        JsonArray all = new JsonArray();
+        for (History history : histories.all()) {
+            JsonObject json = new JsonObject();
+            json.addProperty("id", history.name());
+            json.addProperty("cause", history.cause().name());
+            json.addProperty("time", Instant.ofEpochMilli(history.timeMillis()).toString());
+            json.addProperty("fork_revision", history.forkRevision());
+            json.addProperty("first_revision", history.firstRevision());
+            all.add(json);
+        }
+        return all;
+    }
+
+    private static JsonArray findings(ServerVerifier.Report report) {
+ VerifiedDirectory directory = report.directory();
         JsonArray findings = new JsonArray();
         for (Diagnosis diagnosis : directory.diagnoses()) {
             Finding finding = diagnosis.finding();
             RecoveryAdvice advice =
-                    RecoveryAdvice.of(diagnosis, directory.path(), directory.isOnlyMember());
+                    RecoveryAdvice.of(diagnosis, directory.path(), report.isOnlyMember());
             JsonObject json = new JsonObject();
             json.addProperty("what", finding.what());
             json.addProperty("damage", finding.isCorruption());

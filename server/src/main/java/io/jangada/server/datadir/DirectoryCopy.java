@@ -1,5 +1,10 @@
 package io.jangada.server.datadir;
 
+import io.jangada.node.internal.boot.BootGuard;
+import io.jangada.node.internal.storage.BootFile;
+import io.jangada.raft.ServerId;
+import io.jangada.raft.Members;
+import com.google.common.base.Suppliers;
 import io.jangada.database.DurableDatabase;
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.host.DataDirectory;
@@ -38,23 +43,54 @@ public final class DirectoryCopy implements AutoCloseable {
     /** Room for the engine's write buffer and its small files. */
     private static final long SCRATCH_BYTES_MIN = 64 << 20;
 
+    /**
+     * A directory that its reader has locked and inspected.
+     *
+     * @param member its subdirectory {@code member/}
+     * @param record null if it is lost
+     */
+    public record Source(Path dataDir, Disk member, @Nullable ClusterRecord record, Inspection storage, StoreInspection store) {
+        /** Locks {@code member} until the caller closes it. */
+        static Source inspect(Path dataDir, Disk member) throws IOException, StartupException {
+            ClusterRecord record = new ServerDirectory(dataDir).readRecord();
+            Supplier<StoreInspection> store = Suppliers.memoize(() -> StoreInspection.of(dataDir, _ -> {}));
+            boolean alone = record != null && record.isOnlyMember();
+            Inspection storage = Inspection.of(member, null, alone, () -> store.get().position());
+            return new Source(dataDir, member, record, storage, store.get());
+        }
+    }
+
     private final ScratchDirectory scratch;
     private final DurableDatabase database;
     private final ServerStateMachine machine;
     private final LogReplay.Outcome replay;
-    private final @Nullable String storeCorruption;
+    private final boolean isStoreCorrupt;
+    private final long incarnation;
+    private final Members members;
+    private final boolean isOnlyMember;
 
-    private DirectoryCopy(
-            ScratchDirectory scratch,
-            DurableDatabase database,
-            ServerStateMachine machine,
-            LogReplay.Outcome replay,
-            @Nullable String storeCorruption) {
+    private DirectoryCopy(Source source, ScratchDirectory scratch, DurableDatabase database)
+            throws IOException, StartupException {
         this.scratch = scratch;
         this.database = database;
-        this.machine = machine;
-        this.replay = replay;
-        this.storeCorruption = storeCorruption;
+        this.isStoreCorrupt = source.store().corruption() != null;
+        if (!isStoreCorrupt) {
+            RocksDbDirectory.linkActiveEngine(ServerDirectory.storeOf(source.dataDir()), scratch.resolve(ServerDirectory.STORE));
+        }
+        Position _ = database.open();
+        Bytes owner = database.records().get(StoreOwner.RECORD);
+        this.machine = ServerStateMachine.offline(database);
+        this.replay = LogReplay.run(source.member(), source.storage(), machine);
+        this.incarnation = owner == null ? replay.incarnation() : StoreOwner.incarnation(owner);
+        requireOneMember(source, owner, replay);
+        requireContents(source, replay);
+        this.members = findMembers(source, replay);
+        this.isOnlyMember = members.all().size() == 1 && !(replay.mayHideMembers() && mayHaveMetPeers(source, incarnation));
+    }
+
+    /** The system's directory for temporary files. */
+    public static Path defaultScratchParent() {
+        return Path.of(System.getProperty("java.io.tmpdir"));
     }
 
     /**
@@ -73,13 +109,8 @@ public final class DirectoryCopy implements AutoCloseable {
         }
         directory.requireNoUnfinishedRestore();
         directory.requireLinkTarget();
-        ClusterRecord record = directory.readRecord();
         try (Disk disk = ReadOnlyDisk.open(member, (_, _) -> {})) {
-            disk.lock("a copy");
-            StoreInspection store = StoreInspection.of(dataDir, _ -> {});
-            boolean alone = record != null && record.isOnlyMember();
-            Supplier<Position> position = store::position;
-            return open(dataDir, disk, Inspection.of(disk, null, alone, position), store, scratchParent);
+            return open(Source.inspect(dataDir, disk), scratchParent);
         } catch (IOException failed) {
             throw directory.unusable(failed);
         } catch (EngineException failed) {
@@ -88,31 +119,17 @@ public final class DirectoryCopy implements AutoCloseable {
     }
 
     /** Like {@link #open(Path, Path)}, for a caller that has locked and inspected the directory. */
-    public static DirectoryCopy open(
-            Path dataDir, Disk member, Inspection storage, StoreInspection store, Path scratchParent)
-            throws StartupException {
-        Identity identity = storage.identity();
-        if (identity != null) {
-            store.checkOwner(dataDir, identity);
-        }
+    public static DirectoryCopy open(Source source, Path scratchParent) throws StartupException {
         ScratchDirectory scratch = createScratch(scratchParent);
-        Path engines = scratch.resolve(ServerDirectory.STORE);
         DurableDatabase database =
-                new DurableDatabase(RocksDbDirectory.of(engines, ENGINE_MEMORY_BYTES), CACHE_BYTES);
+                new DurableDatabase(RocksDbDirectory.of(scratch.resolve(ServerDirectory.STORE), ENGINE_MEMORY_BYTES), CACHE_BYTES);
         DirectoryCopy copy = null;
         try {
-            if (store.corruption() == null) {
-                RocksDbDirectory.linkActiveEngine(ServerDirectory.storeOf(dataDir), engines);
-            }
-            Position _ = database.open();
-            Bytes owner = database.records().get(StoreOwner.RECORD);
-            ServerStateMachine machine = ServerStateMachine.offline(database);
-            LogReplay.Outcome replay = LogReplay.run(member, storage, machine);
-            requireContents(dataDir, store, replay, owner);
-            copy = new DirectoryCopy(scratch, database, machine, replay, store.corruption());
+            copy = new DirectoryCopy(source, scratch, database);
             return copy;
-        } catch (IOException | EngineException | IllegalArgumentException | IllegalStateException failed) {
-            throw new StartupException("the log of " + dataDir + " cannot be replayed", failed);
+        } catch (IOException | RuntimeException failed) {
+            // An entry that stops a member when it is applied throws here too.
+            throw new StartupException("the log of " + source.dataDir() + " cannot be replayed", failed);
         } finally {
             if (copy == null) {
                 database.close();
@@ -132,19 +149,44 @@ public final class DirectoryCopy implements AutoCloseable {
         }
     }
 
-    private static void requireContents(
-            Path dataDir, StoreInspection store, LogReplay.Outcome replay, @Nullable Bytes owner)
+    private static void requireOneMember(Source source, @Nullable Bytes owner, LogReplay.Outcome replay)
             throws StartupException {
-        ServerDirectory directory = new ServerDirectory(dataDir);
-        if (owner != null && replay.incarnation() != 0 && replay.incarnation() != StoreOwner.incarnation(owner)) {
-            throw directory.refusal("its store and its log belong to different members");
+        Identity identity = source.storage().identity();
+        ClusterRecord record = source.record();
+        if (identity != null) {
+            source.store().checkOwner(source.dataDir(), identity);
         }
-        boolean wasEmpty = replay.lastKnown().index() == 0 && replay.incarnation() != 0;
-        if (replay.position().index() == 0 && (!wasEmpty || store.corruption() != null)) {
-            throw directory.refusal(
-                    (store.corruption() == null ? "it has no store" : "its store is corrupt")
+        boolean isForeignStore = owner != null && replay.incarnation() != 0 && replay.incarnation() != StoreOwner.incarnation(owner);
+        ServerId self = identity != null ? identity.memberId() : owner == null ? null : StoreOwner.memberId(owner);
+        if (isForeignStore || (record != null && self != null && !self.equals(record.memberId()))) {
+            throw new ServerDirectory(source.dataDir()).refusal("its files belong to different members; " + ServerDirectory.MERGED_ADVICE);
+        }
+    }
+
+    private static void requireContents(Source source, LogReplay.Outcome replay) throws StartupException {
+        boolean isStoreCorrupt = source.store().corruption() != null;
+        boolean isNew = replay.lastKnown().index() == 0 && !source.storage().isRefused() && !isStoreCorrupt;
+        if (replay.position().index() == 0 && !isNew) {
+            throw new ServerDirectory(source.dataDir()).refusal(
+                    (isStoreCorrupt ? "its store is corrupt" : "its store is empty")
                             + ", and its log does not reach back to the first entry or to a snapshot");
         }
+    }
+
+    /** An inspection also reads the configurations beyond the damage that ends a replay. */
+    private static Members findMembers(Source source, LogReplay.Outcome replay) {
+        Members inspected = source.storage().members();
+        Members replayed = replay.members();
+        if (inspected != null && (replayed == null || !source.storage().hides() || inspected.all().size() > 1)) {
+            return inspected;
+        }
+        ClusterRecord record = source.record();
+        return replayed != null ? replayed : record == null ? Members.NONE : record.initialConfiguration();
+    }
+
+    private static boolean mayHaveMetPeers(Source source, long incarnation) {
+        ClusterRecord record = source.record();
+        return record == null || incarnation == 0 || ServerDirectory.mayHaveMetPeers(source.member(), Identity.expected(record.clusterId(), record.memberId(), incarnation, record.name()));
     }
 
     /** The keys, leases, users and histories. Writing to it changes only the copy. */
@@ -165,7 +207,7 @@ public final class DirectoryCopy implements AutoCloseable {
     /** What the copy leaves out or had to assume, one sentence each; usually nothing. */
     public List<String> omissions() {
         List<String> lines = new ArrayList<>();
-        if (storeCorruption != null) {
+        if (isStoreCorrupt) {
             lines.add("the store is corrupt, and was not used");
         }
         if (entriesLeftOut() > 0) {
@@ -181,6 +223,23 @@ public final class DirectoryCopy implements AutoCloseable {
                             + " in a session may be applied once too often");
         }
         return lines;
+    }
+
+    /** The latest configuration that can be read. */
+    public Members members() {
+        return members;
+    }
+
+    /**
+     * Whether the cluster has no other member. If damage may hide a configuration, this holds only
+     * for a member that knows of no peer.
+     */
+    public boolean isOnlyMember() {
+        return isOnlyMember;
+    }
+
+    long incarnation() {
+        return incarnation;
     }
 
     ServerStateMachine machine() {

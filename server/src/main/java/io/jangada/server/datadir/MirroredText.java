@@ -69,7 +69,7 @@ record MirroredText(Path original, Path mirror) {
         }
     }
 
-    private static String withChecksum(String text) {
+    static String withChecksum(String text) {
         CRC32C checksum = new CRC32C();
         checksum.update(text.getBytes(StandardCharsets.UTF_8));
         return "crc32c %08x\n%s".formatted(checksum.getValue(), text);

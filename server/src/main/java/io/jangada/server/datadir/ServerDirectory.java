@@ -1,5 +1,9 @@
 package io.jangada.server.datadir;
 
+import io.jangada.node.internal.boot.BootGuard;
+import io.jangada.node.internal.storage.BootFile;
+import io.jangada.rocksdb.RocksDbDirectory;
+import java.util.stream.Stream;
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.host.DataDirectory;
 import io.jangada.node.internal.storage.ReadOnlyDisk;
@@ -54,6 +58,9 @@ public final class ServerDirectory extends DataDirectory<StartupException> {
         if (hasUnfinishedRestore()) {
             throw refusal("a restore into it was not finished; delete it and restore again");
         }
+        if (new DirectoryRebuild(path).isUnfinished()) {
+            throw refusal("a repair of it was not finished; run: jangada repair --yes " + path);
+        }
     }
 
     /** Returns null if {@code member/} is new or its identity is damaged. */
@@ -62,6 +69,15 @@ public final class ServerDirectory extends DataDirectory<StartupException> {
             return Recovery.readIdentity(disk);
         } catch (IOException _) {
             return null; // Recovery reports it.
+        }
+    }
+
+    /** The file of the boots remembers the peers that the member has talked to. */
+    static boolean mayHaveMetPeers(Disk member, Identity identity) {
+        try {
+            return !member.list().contains(BootFile.FILE) || !BootGuard.readPeerIncarnations(member, identity).isEmpty();
+        } catch (IOException _) {
+            return true;
         }
     }
 
@@ -98,6 +114,12 @@ public final class ServerDirectory extends DataDirectory<StartupException> {
         } catch (IOException _) {
             return false;
         }
+    }
+
+    /** Whether the store is all that is left of the member's storage. */
+    boolean hasOnlyStore() {
+        String[] names = path.resolve(MEMBER).toFile().list();
+        return names != null && Stream.of(names).noneMatch(Recovery::isStorageFile) && RocksDbDirectory.hasActiveEngine(storeOf(path));
     }
 
     /** Refuses a store on another disk that would hide the member's own. */

@@ -57,6 +57,11 @@ final class StoreOwner {
                         .array());
     }
 
+    static ServerId memberId(Bytes record) {
+        ByteBuffer fields = record.buffer();
+        return new ServerId(fields.getLong(fields.position() + Long.BYTES));
+    }
+
     static long incarnation(Bytes record) {
         ByteBuffer fields = record.buffer();
         return fields.getLong(fields.position() + 2 * Long.BYTES);

@@ -1,5 +1,6 @@
 package io.jangada.server.member;
 
+import io.jangada.server.datadir.RootPasswordFile;
 import io.jangada.database.internal.timer.AutoCompaction;
 import io.jangada.database.internal.timer.HistoryStarter;
 import io.jangada.database.internal.timer.LeaseTimer;
@@ -152,6 +153,11 @@ final class Housekeeping implements AutoCloseable {
         if (!log.tryAnnounce()) {
             background.newSlot("awaiting the first copy").start(log);
         }
+    }
+
+    /** Waits until a requested reset of root's password is done. Returns false if that failed. */
+    boolean resetRootPassword() {
+        return new RootPasswordReset(new RootPasswordFile(config.dataDir()), replica, state.store.database()::auth).carryOut();
     }
 
     /** Waits until the member's attributes are published. Returns false if that failed. */

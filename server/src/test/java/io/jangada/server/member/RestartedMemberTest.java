@@ -94,7 +94,10 @@ final class RestartedMemberTest {
                         MaintenanceGrpc.newBlockingStub(member.channel())
                                 .status(StatusRequest.getDefaultInstance())
                                 .getErrorsList())
-                .containsExactly("etcdserver: no leader", "not ready: " + NO_LEADER);
+                .satisfiesExactly(
+ error -> assertThat(error).isEqualTo("etcdserver: no leader"),
+ error -> assertThat(error).matches("up to [1-9][0-9]* log entries are not yet applied.*"),
+ error -> assertThat(error).isEqualTo("not ready: " + NO_LEADER));
         assertThat(
                         HealthGrpc.newBlockingStub(member.channel())
                                 .check(HealthCheckRequest.getDefaultInstance())

@@ -10,6 +10,9 @@ public sealed interface StartRefusal {
     /** The identity, the vote or a part of the log is lost, so only peers can restore it. */
     record LostLog(String what) implements StartRefusal {}
 
+    /** The identity, the vote or the only snapshot that the log continues is corrupt or missing. */
+    record Corrupt(String what) implements StartRefusal {}
+
     /** The files stem from different members, or from different times. */
     record MixedFiles(String what) implements StartRefusal {}
 
@@ -34,7 +37,8 @@ public sealed interface StartRefusal {
     default String describe(Wording wording) {
         return switch (this) {
             case LostLog(String what) -> what;
-            case MixedFiles(String what) -> what;
+            case Corrupt(String what) -> what;
+ case MixedFiles(String what) -> what;
             case OtherIdentity(String what) -> what;
             case MachineMismatch(String what) -> what;
             case Unusable(String what) -> what;

@@ -1,5 +1,6 @@
 package io.jangada.node.internal.offline;
 
+import io.jangada.raft.internal.HardState;
 import io.jangada.node.DurableStateMachine;
 import io.jangada.node.DurableStateMachine.Position;
 import io.jangada.node.Loader;
@@ -36,7 +37,7 @@ public final class LogReplay {
      * What the state machine holds after a replay.
      *
      * @param position its last entry
-     * @param lastKnown the last entry of which the directory has a trace; at least {@code position}
+     * @param lastKnown the highest index and term of which the directory has a trace
      * @param isLogLost whether the readable log ends before {@code position}, with nothing to show
      *     that it should
      * @param members the last configuration that was read; null if there is none
@@ -102,12 +103,14 @@ public final class LogReplay {
         Position position = applier.finish();
 
         long lastIndex = Math.max(log.lastIndex(), recovered == null ? 0 : recovered.last());
-        long lastTerm = Math.max(log.lastTerm(), position.term());
+        HardState vote = inspection.hardState();
+        long lastTerm = Math.max(Math.max(log.lastTerm(), position.term()), vote == null ? 0 : vote.currentTerm());
+        boolean isLogLost = inspection.isRefused() && log.lastIndex() < position.index() && restored < position.index();
         return new Outcome(
                 position,
-                new Position(Math.max(lastIndex, position.index()), lastTerm), inspection.isRefused() && log.lastIndex() < position.index(),
+                new Position(Math.max(lastIndex, position.index()), lastTerm), isLogLost,
                 members,
-                Math.max(applier.lastMissingIndex(), log.lastConfigurationIndex()) > membersIndex,
+                inspection.identity() == null ? applier.lastMissingIndex() > membersIndex || lastIndex > position.index() : inspection.hides(),
                 applier.clusterVersion(),
                 applier.hasAssumedSession(),
                 storageId.incarnation());
@@ -126,8 +129,10 @@ public final class LogReplay {
                 block = MetadataBlock.read(disk, file, MetadataBlock.Kind.SEGMENT, 0);
             }
         }
-        if (block == null && files.contains(VoteFile.FILE)) {
-            block = DualCopyFile.read(disk, VoteFile.FILE, MetadataBlock.Kind.VOTE).best();
+        if (files.contains(VoteFile.FILE)) {
+            // It is read in any case, so that a newer format is not mistaken for damage.
+            MetadataBlock vote = DualCopyFile.read(disk, VoteFile.FILE, MetadataBlock.Kind.VOTE).best();
+            block = block == null ? vote : block;
         }
         return block == null ? null : block.storageId();
     }

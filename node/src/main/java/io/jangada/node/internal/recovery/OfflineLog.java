@@ -36,7 +36,7 @@ public final class OfflineLog {
     private final TreeMap<Long, Long> terms = new TreeMap<>();
 
     private long lastIndex;
-    private long lastConfigurationIndex;
+    
 
     private OfflineLog(Disk disk, StorageId storageId) {
         this.disk = disk;
@@ -47,7 +47,7 @@ public final class OfflineLog {
     public static OfflineLog of(Disk disk, StorageId storageId, Entries recovered, long lastIndex) {
         OfflineLog log = new OfflineLog(disk, storageId);
         for (long index = recovered.first(); index <= Math.min(lastIndex, recovered.last()); index++) {
-            log.add(index, recovered.term(index), recovered.configurations().containsKey(index));
+            log.add(index, recovered.term(index));
         }
         return log;
     }
@@ -67,28 +67,26 @@ public final class OfflineLog {
     private void replay(WalRecordHeader header) {
         WalRecordType type = header.type();
         if (type.isEntry()) {
-            add(header.index(), header.term(), type == WalRecordType.CONFIGURATION);
+            add(header.index(), header.term());
         } else if (type == WalRecordType.TRUNCATE || type == WalRecordType.RESET) {
             truncateAfter(type == WalRecordType.RESET ? 0 : header.index());
             lastIndex = header.index();
         }
     }
 
-    private void add(long index, long term, boolean isConfiguration) {
+    private void add(long index, long term) {
         if (termAt(index) != term) {
             truncateAfter(index - 1);
             terms.put(index, term);
         }
         lastIndex = Math.max(lastIndex, index);
-        if (isConfiguration) {
-            lastConfigurationIndex = Math.max(lastConfigurationIndex, index);
-        }
+        
     }
 
     private void truncateAfter(long index) {
         terms.tailMap(index, false).clear();
         lastIndex = Math.min(lastIndex, index);
-        lastConfigurationIndex = Math.min(lastConfigurationIndex, index);
+        
     }
 
     private long termAt(long index) {
@@ -103,11 +101,6 @@ public final class OfflineLog {
 
     public long lastTerm() {
         return termAt(lastIndex);
-    }
-
-    /** No known configuration has a higher index. */
-    public long lastConfigurationIndex() {
-        return lastConfigurationIndex;
     }
 
     /**

@@ -133,7 +133,7 @@ public final class RecoveryReader {
         }
         if (block.body().limit() != VoteFile.Content.BYTES) {
             throw new RecoveryException(
-                    new StartRefusal.Unusable(
+                    new StartRefusal.Corrupt(
                             VoteFile.FILE
                                     + ": the contents do not match format "
                                     + block.version()));
@@ -309,7 +309,7 @@ public final class RecoveryReader {
     private static StartRefusal gap(boolean machineIsBehind, String what) {
         return machineIsBehind
                 ? new StartRefusal.MachineMismatch(what)
-                : new StartRefusal.Unusable(what);
+                : new StartRefusal.Corrupt(what);
     }
 
     /** Null unless the state machine lacks entries that a checkpoint relies on. */
@@ -401,7 +401,7 @@ public final class RecoveryReader {
         DualCopyFile copies = DualCopyFile.read(disk, file, kind);
         if (copies.best() == null) {
             throw new RecoveryException(
-                    new StartRefusal.Unusable(
+                    new StartRefusal.Corrupt(
                             file
                                     + " at offsets 0 and "
                                     + MetadataBlock.BYTES
@@ -410,7 +410,7 @@ public final class RecoveryReader {
         // A shorter file has lost its second copy, which is rewritten like a corrupt one.
         if (disk.size(file) > DualCopyFile.BYTES) {
             throw new RecoveryException(
-                    new StartRefusal.Unusable(
+                    new StartRefusal.Corrupt(
                             file
                                     + ": the file has "
                                     + disk.size(file)

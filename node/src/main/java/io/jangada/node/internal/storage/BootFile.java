@@ -77,7 +77,7 @@ public final class BootFile {
      * Clears what keeps the member from voting, or deletes the file if it is unreadable. The
      * re-admission number stays, because a member that is added later refuses a lower one.
      */
-    static void liftRestrictions(Disk disk, Identity identity) throws IOException {
+    public static void liftRestrictions(Disk disk, Identity identity) throws IOException {
         BootFile file;
         try {
             file = open(disk, identity);

@@ -144,6 +144,20 @@ public final class Recovery {
     }
 
     /**
+     * Makes a stopped member refuse every start but one that forces a new cluster, which then gets
+     * {@code clusterId}. To recovery it looks as if {@link #forceNewCluster} had been interrupted.
+     */
+    public static void requireForce(Disk disk, long clusterId) throws IOException {
+        try {
+            RecoveryReader reader = new RecoveryReader(disk, List.of(), new FindingCollector());
+            IdentityFile identity = reader.readIdentity();
+            identity.write(identity.content().withForcedCluster(clusterId), 1 - reader.identityBlock().copy());
+        } catch (RecoveryException | MetadataBlock.NewerFormatException unusable) {
+            throw new IOException(unusable.getMessage(), unusable);
+        }
+    }
+
+    /**
      * Like the methods above, but a refusal is an exception. Internal to Jangada, whose products
      * choose a remedy by the reason that it carries.
      *
@@ -273,7 +287,8 @@ public final class Recovery {
         }
     }
 
-    static boolean isStorageFile(String file) {
+    /** Whether {@code file} is the identity, the vote, or a part of the log or of a snapshot. */
+    public static boolean isStorageFile(String file) {
         return file.equals(IdentityFile.FILE)
                 || file.equals(VoteFile.FILE)
                 || SnapshotFiles.isSnapshotFile(file)

@@ -28,9 +28,9 @@ import java.util.concurrent.TimeUnit;
  * Hashes and verifies passwords with bcrypt. That is slow by design, so it runs on dedicated
  * threads, where password guessing cannot delay reads.
  */
-final class PasswordHasher {
+public final class PasswordHasher {
     /** bcrypt ignores any further bytes. */
-    private static final int BYTES_MAX = 72;
+    public static final int BYTES_MAX = 72;
 
     private static final int THREADS = 2;
     private static final int WAITING_MAX = 1000;
@@ -64,7 +64,10 @@ final class PasswordHasher {
         return pool;
     }
 
-    String hash(String password) {
+    String hash(String password) { return hash(password, cost); }
+
+    /** Returns the hash as the auth store keeps it. It blocks for as long as {@code cost} demands. */
+    public static String hash(String password, int cost) {
         if (password.getBytes(UTF_8).length > BYTES_MAX) {
             throw Status.UNKNOWN
                     .withDescription("bcrypt: password length exceeds 72 bytes")

@@ -136,6 +136,11 @@ public final class MaintenanceService implements MaintenanceGrpc.AsyncService {
                                         .toFields());
         if (leader == null) {
             answer.addErrors(EtcdError.NO_LEADER.text());
+            // After a kill the store may be empty, and only a leader has the log applied again.
+            long unapplied = status.lastLogIndex() - status.lastApplied();
+            if (unapplied > 0) {
+                answer.addErrors("up to %d log entries are not yet applied, and the revision and the size leave them out; \"jangada verify\" counts them once the member is stopped".formatted(unapplied));
+            }
         }
         Readiness readiness = replica.readiness().current();
         List<String> alarms =
