@@ -1,9 +1,9 @@
 package io.jangada.rocksdb;
 
-import java.io.InputStream;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -124,7 +124,9 @@ final class EngineFiles {
         };
     }
 
-    /** Gives {@code target} an engine with the active one's tables and copies of its other files. */
+    /**
+     * Gives {@code target} an engine with the active one's tables and copies of its other files.
+     */
     void linkActive(Path target) throws IOException {
         Path active = findActive();
         if (active == null) {

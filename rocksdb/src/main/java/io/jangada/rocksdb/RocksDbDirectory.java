@@ -101,8 +101,8 @@ public final class RocksDbDirectory implements EngineDirectory {
     }
 
     /**
-     * Makes the new directory {@code target} a copy of the closed one at {@code source}. Table files
-     * never change, so they are linked. Writing to the copy leaves the source as it is.
+     * Makes the new directory {@code target} a copy of the closed one at {@code source}. Table
+     * files never change, so they are linked. Writing to the copy leaves the source as it is.
      *
      * @throws EngineException if that fails
      */

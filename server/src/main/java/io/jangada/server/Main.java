@@ -1,6 +1,5 @@
 package io.jangada.server;
 
-import io.jangada.server.cli.ResetRootPasswordCommand;
 import io.jangada.api.internal.ToolMemoryGuard;
 import io.jangada.frontend.memory.MemoryBudget;
 import io.jangada.server.cli.BackupCommand;
@@ -10,6 +9,7 @@ import io.jangada.server.cli.RaftCommand;
 import io.jangada.server.cli.RaftVerifyCommand;
 import io.jangada.server.cli.RepairCommand;
 import io.jangada.server.cli.ReplayCommand;
+import io.jangada.server.cli.ResetRootPasswordCommand;
 import io.jangada.server.cli.ServerCommand;
 import io.jangada.server.cli.ServerOutput;
 import io.jangada.server.cli.SnapshotCommand;
@@ -39,7 +39,7 @@ import java.util.concurrent.atomic.AtomicReference;
             BackupCommand.class,
             VerifyCommand.class,
             RepairCommand.class,
- ResetRootPasswordCommand.class,
+            ResetRootPasswordCommand.class,
             CertificatesCommand.class,
             RaftCommand.class
         },

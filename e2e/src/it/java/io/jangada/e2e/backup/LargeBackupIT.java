@@ -69,7 +69,8 @@ final class LargeBackupIT {
                 .contains("80000 keys at revision 641")
                 .endsWith("sound\n");
         assertThat(restore(jangada, "second")).startsWith(restored);
-        assertThat(tool("verify", "" + folder.resolve("second"))).contains(" 641 in the newest");
+        assertThat(tool("verify", "" + folder.resolve("second")))
+                .contains("80000 keys at revision 641");
         try (TestProcess _ = start("second", "-Xmx64m");
                 Client client = client()) {
             assertThat(client.maintenance().hashKv(clientUrl, 0).value()).isEqualTo(hash);

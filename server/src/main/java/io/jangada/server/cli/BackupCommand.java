@@ -1,6 +1,5 @@
 package io.jangada.server.cli;
 
-import io.jangada.server.datadir.ScratchDirectory;
 import io.jangada.api.internal.ProgressLine;
 import io.jangada.backup.archive.Downloads;
 import io.jangada.backup.archive.MissingKeyException;
@@ -10,6 +9,7 @@ import io.jangada.backup.archive.TimelineKeyCheck;
 import io.jangada.backup.archive.TimelineReport;
 import io.jangada.embedded.internal.offline.BackupRestorer;
 import io.jangada.server.config.StartupException;
+import io.jangada.server.datadir.ScratchDirectory;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

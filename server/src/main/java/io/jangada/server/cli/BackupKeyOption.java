@@ -1,9 +1,9 @@
 package io.jangada.server.cli;
 
-import io.jangada.server.datadir.ScratchDirectory;
 import io.jangada.backup.archive.BackupKeys;
 import io.jangada.server.config.ContinuousBackupConfig;
 import io.jangada.server.config.StartupException;
+import io.jangada.server.datadir.ScratchDirectory;
 
 import picocli.CommandLine.Option;
 

@@ -1,6 +1,5 @@
 package io.jangada.server.cli;
 
-import io.jangada.server.datadir.ScratchDirectory;
 import io.jangada.api.internal.ProgressLine;
 import io.jangada.backup.StoreBackupHeader;
 import io.jangada.backup.archive.BackupKeys;
@@ -19,6 +18,7 @@ import io.jangada.kv.engine.EngineException;
 import io.jangada.raft.Bytes;
 import io.jangada.rocksdb.RocksDbDirectory;
 import io.jangada.server.config.StartupException;
+import io.jangada.server.datadir.ScratchDirectory;
 import io.jangada.server.etcd.state.ReportedVersions;
 import io.jangada.transport.internal.text.ExceptionMessages;
 

@@ -1,6 +1,5 @@
 package io.jangada.server.cli;
 
-import io.jangada.server.datadir.ScratchDirectory;
 import io.jangada.api.internal.PairStream;
 import io.jangada.backup.BackupFile;
 import io.jangada.backup.RestoreSource;
@@ -11,6 +10,7 @@ import io.jangada.kv.Key;
 import io.jangada.kv.Span;
 import io.jangada.node.Image;
 import io.jangada.server.config.StartupException;
+import io.jangada.server.datadir.ScratchDirectory;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

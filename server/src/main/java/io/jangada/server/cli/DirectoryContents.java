@@ -3,11 +3,12 @@ package io.jangada.server.cli;
 import io.jangada.kv.Histories;
 import io.jangada.kv.Store;
 import io.jangada.server.datadir.DirectoryCopy;
+
 import java.util.List;
 
 /**
- * What {@code verify} and {@code repair} keep of a {@link DirectoryCopy}, whose methods have the same
- * names.
+ * What {@code verify} and {@code repair} keep of a {@link DirectoryCopy}, whose methods have the
+ * same names.
  */
 record DirectoryContents(
         long revision,

@@ -1,18 +1,13 @@
 package io.jangada.server.cli;
 
-import java.io.UncheckedIOException;
-import java.util.Objects;
-import java.security.SecureRandom;
-import io.jangada.kv.History;
-import io.jangada.database.ForkRequest;
-import io.jangada.embedded.internal.host.ClusterRecord.Mode;
-import io.jangada.embedded.internal.host.ClusterRecord;
-import io.jangada.server.datadir.ServerDirectory;
-import io.jangada.server.datadir.DirectoryRebuild;
 import io.jangada.api.internal.ProgressLine;
 import io.jangada.backup.archive.ChangeSpool;
 import io.jangada.backup.archive.SpoolDirectory;
+import io.jangada.database.ForkRequest;
+import io.jangada.embedded.internal.host.ClusterRecord;
+import io.jangada.embedded.internal.host.ClusterRecord.Mode;
 import io.jangada.embedded.internal.offline.Diagnosis;
+import io.jangada.kv.History;
 import io.jangada.kv.engine.EngineException;
 import io.jangada.node.DurableStateMachine.Position;
 import io.jangada.node.internal.storage.ReadOnlyDisk;
@@ -21,6 +16,8 @@ import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.FileDisk;
 import io.jangada.node.storage.Finding;
 import io.jangada.server.config.StartupException;
+import io.jangada.server.datadir.DirectoryRebuild;
+import io.jangada.server.datadir.ServerDirectory;
 import io.jangada.server.datadir.StoreInspection;
 
 import picocli.CommandLine.Command;
@@ -28,8 +25,11 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.InstantSource;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 
 /**
@@ -40,9 +40,10 @@ import java.util.concurrent.Callable;
         name = "repair",
         description = {
             "Makes a stopped single-member cluster start again with all that its store and its log"
-                    + " still hold. DAMAGED LOG ENTRIES THAT THE STORE LACKS ARE LOST, with all later"
-                    + " ones: prefer restoring a backup if you have a newer one.",
-            "In any cluster, sets a corrupt store aside if the log or other members can replace it.",
+                + " still hold. DAMAGED LOG ENTRIES THAT THE STORE LACKS ARE LOST, with all later"
+                + " ones: prefer restoring a backup if you have a newer one.",
+            "In any cluster, sets a corrupt store aside if the log or other members can replace"
+                + " it.",
             "Without --yes, only prints what would be lost."
         },
         footer =
@@ -68,8 +69,9 @@ public final class RepairCommand implements Callable<Integer> {
 
     @Option(
             names = "--keep-revisions",
-            description = "Continue at the next revision, which clients may have seen for a lost write"
-                    + " (default: jump to a revision that was never used).")
+            description =
+                    "Continue at the next revision, which clients may have seen for a lost write"
+                            + " (default: jump to a revision that was never used).")
     private boolean keepRevisions;
 
     @Override
@@ -90,10 +92,14 @@ public final class RepairCommand implements Callable<Integer> {
         ServerVerifier.Report report = new ServerVerifier(directory, false).report();
         boolean storeCorrupt = report.store().corruption() != null;
         // Without its peers, a member with damaged entries can only start once they are cut off.
-        boolean cutsDamage = force && report.directory().awaitsEntries() && !plan(report).damages().isEmpty();
-        boolean lacksSnapshot = (force || report.isOnlyMember()) && awaitsSnapshot(report) && canRebuild(report);
+        boolean cutsDamage =
+                force && report.directory().awaitsEntries() && !plan(report).damages().isEmpty();
+        boolean lacksSnapshot =
+                (force || report.isOnlyMember()) && awaitsSnapshot(report) && canRebuild(report);
         if (report.directory().canStart() && !cutsDamage && !lacksSnapshot) {
-            return storeCorrupt ? replaceStore(report, "its log or the other members") : endWithoutRepair(report);
+            return storeCorrupt
+                    ? replaceStore(report, "its log or the other members")
+                    : endWithoutRepair(report);
         }
         if (report.directory().diagnoses().stream().anyMatch(this::hasOtherRemedy)) {
             return stillCorrupt(
@@ -129,7 +135,8 @@ public final class RepairCommand implements Callable<Integer> {
     }
 
     private static boolean awaitsSnapshot(ServerVerifier.Report report) {
-        return report.directory().findings().stream().anyMatch(finding -> finding.effect() == Finding.Effect.AWAITED);
+        return report.directory().findings().stream()
+                .anyMatch(finding -> finding.effect() == Finding.Effect.AWAITED);
     }
 
     private static boolean canRebuild(ServerVerifier.Report report) {
@@ -139,8 +146,12 @@ public final class RepairCommand implements Callable<Integer> {
 
     private void printRebuild(ServerVerifier.Report report, DirectoryContents contents) {
         System.out.println(directory);
-        report.directory().findings().stream().filter(Finding::isCorruption).forEach(finding -> System.out.println("  corrupt        " + finding.what()));
-        System.out.println("  kept           %d keys at revision %d, up to index %d".formatted(contents.keys(), contents.revision(), contents.index()));
+        report.directory().findings().stream()
+                .filter(Finding::isCorruption)
+                .forEach(finding -> System.out.println("  corrupt        " + finding.what()));
+        System.out.println(
+                "  kept           %d keys at revision %d, up to index %d"
+                        .formatted(contents.keys(), contents.revision(), contents.index()));
         if (contents.omissions().isEmpty()) {
             System.out.println("  lost           no entry, as far as the remaining data shows");
         }
@@ -152,7 +163,13 @@ public final class RepairCommand implements Callable<Integer> {
         Path kept;
         try (Disk disk = FileDisk.open(directory.resolve("member"))) {
             markBackupSpool();
-            kept = new DirectoryRebuild(directory).run(disk, report.isOnlyMember() ? withFork(record) : allowingForce(record));
+            kept =
+                    new DirectoryRebuild(directory)
+                            .run(
+                                    disk,
+                                    report.isOnlyMember()
+                                            ? withFork(record)
+                                            : allowingForce(record));
         } catch (IOException | UncheckedIOException | EngineException failed) {
             throw cannotWrite(failed);
         }
@@ -171,21 +188,36 @@ public final class RepairCommand implements Callable<Integer> {
     }
 
     private int endRebuild(Path kept) throws StartupException {
-        boolean needsForce = new ServerVerifier(directory, false).reportFindings().directory().diagnoses().stream().anyMatch(each -> each.cause() == Diagnosis.Cause.INTERRUPTED_FORCE);
-        System.out.println("REPAIRED. The replaced files are saved in " + kept + (needsForce ? "; the member now starts only with --force-new-cluster, as a cluster of its own" : "; you can now start the server"));
+        boolean needsForce =
+                new ServerVerifier(directory, false)
+                        .reportFindings().directory().diagnoses().stream()
+                                .anyMatch(
+                                        each -> each.cause() == Diagnosis.Cause.INTERRUPTED_FORCE);
+        System.out.println(
+                "REPAIRED. The replaced files are saved in "
+                        + kept
+                        + (needsForce
+                                ? "; the member now starts only with --force-new-cluster, as a"
+                                      + " cluster of its own"
+                                : "; you can now start the server"));
         return 0;
     }
 
     /** Nothing proves that no entry is lost, and clients may have seen the revisions of those. */
     private ClusterRecord withFork(ClusterRecord record) {
         long token = new SecureRandom().nextLong();
-        ForkRequest request = keepRevisions ? ForkRequest.keep(History.Cause.REPAIRED, token) : ForkRequest.jump(History.Cause.REPAIRED, token);
+        ForkRequest request =
+                keepRevisions
+                        ? ForkRequest.keep(History.Cause.REPAIRED, token)
+                        : ForkRequest.jump(History.Cause.REPAIRED, token);
         return record.withFork(request.encode());
     }
 
     /** A start ignores the flag while the record says that it was just applied. */
     private static ClusterRecord allowingForce(ClusterRecord record) {
-        return record.mode() == Mode.FORCED ? record.withMode(Mode.KEPT, record.knownMembers()) : record;
+        return record.mode() == Mode.FORCED
+                ? record.withMode(Mode.KEPT, record.knownMembers())
+                : record;
     }
 
     private int endWithoutRepair(ServerVerifier.Report report) {
@@ -293,7 +325,10 @@ public final class RepairCommand implements Callable<Integer> {
             if (keepRevisions) {
                 return;
             }
-            throw new StartupException(directory + " has no file member/cluster, so its revisions cannot jump; put that file back, or add --keep-revisions");
+            throw new StartupException(
+                    directory
+                            + " has no file member/cluster, so its revisions cannot jump; put that"
+                            + " file back, or add --keep-revisions");
         }
         try (Disk disk = FileDisk.open(directory.resolve("member"))) {
             disk.lock("a repair");

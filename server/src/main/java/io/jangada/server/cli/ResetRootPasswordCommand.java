@@ -11,6 +11,11 @@ import io.jangada.server.datadir.DirectoryCopy;
 import io.jangada.server.datadir.RootPasswordFile;
 import io.jangada.server.datadir.ServerDirectory;
 import io.jangada.server.etcd.auth.PasswordHasher;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Unmatched;
+
 import java.io.ByteArrayOutputStream;
 import java.io.Console;
 import java.io.IOException;
@@ -23,16 +28,16 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Unmatched;
 
-/** {@code jangada reset-root-password DIR}: has a stopped member set root's password when it starts. */
+/**
+ * {@code jangada reset-root-password DIR}: has a stopped member set root's password when it starts.
+ */
 @Command(
         name = "reset-root-password",
         description = {
-            "Sets a new password for the user root, without the old one. Run it on the data directory"
-                    + " of one stopped member: when that member starts, the whole cluster takes the password.",
+            "Sets a new password for the user root, without the old one. Run it on the data"
+                + " directory of one stopped member: when that member starts, the whole cluster"
+                + " takes the password.",
             "Prompts for the password, or reads it from the first line of standard input."
         },
         footer = "Exit status: 0 if the request was saved; 1 otherwise.",
@@ -64,7 +69,8 @@ public final class ResetRootPasswordCommand implements Callable<Integer> {
     private void reset() throws StartupException {
         if (!unmatched.isEmpty()) {
             throw new StartupException(
-                    "reset-root-password takes only a directory; give the password at the prompt or on standard input");
+                    "reset-root-password takes only a directory; give the password at the prompt or"
+                        + " on standard input");
         }
         String replacedHash = readRootHash();
         String newHash = PasswordHasher.hash(readPassword(), BCRYPT_COST);
@@ -76,33 +82,43 @@ public final class ResetRootPasswordCommand implements Callable<Integer> {
             throw new ServerDirectory(directory).unusable(failed);
         }
         System.out.println(
-                "saved the hash in " + file.path() + "; start the member, which then sets root's password in the whole cluster");
+                "saved the hash in "
+                        + file.path()
+                        + "; start the member, which then sets root's password in the whole"
+                        + " cluster");
     }
 
     private String readRootHash() throws StartupException {
-        try (DirectoryCopy copy = DirectoryCopy.open(directory, DirectoryCopy.defaultScratchParent())) {
+        try (DirectoryCopy copy =
+                DirectoryCopy.open(directory, SnapshotCommand.temporaryDirectory(Path.of(".")))) {
             AuthStore.User root = copy.database().auth().state().users().get(AuthStore.ROOT);
             if (root == null) {
                 throw new ServerDirectory(directory)
-                        .refusal("it has no user root; choose a member that is up to date, or run \"jangada user add root\"");
+                        .refusal(
+                                "it has no user root; choose a member that is up to date, or run"
+                                    + " \"jangada user add root\"");
             }
             return root.hash();
         }
     }
 
     private static String readPassword() throws StartupException {
-        Optional<Console> terminal = Optional.ofNullable(System.console()).filter(Console::isTerminal);
+        Optional<Console> terminal =
+                Optional.ofNullable(System.console()).filter(Console::isTerminal);
         String password = terminal.isPresent() ? prompt(terminal.get()) : readLine(System.in);
         int bytes = password.getBytes(UTF_8).length;
         if (bytes == 0 || bytes > PasswordHasher.BYTES_MAX) {
-            throw new StartupException("the password must have 1 to " + PasswordHasher.BYTES_MAX + " bytes");
+            throw new StartupException(
+                    "the password must have 1 to " + PasswordHasher.BYTES_MAX + " bytes");
         }
         return password;
     }
 
     private static String prompt(Console terminal) throws StartupException {
         char[] first = terminal.readPassword("New password of root: ");
-        if (first == null || !Arrays.equals(first, terminal.readPassword("Type it again for confirmation: "))) {
+        if (first == null
+                || !Arrays.equals(
+                        first, terminal.readPassword("Type it again for confirmation: "))) {
             throw new StartupException("the passwords differ; nothing was changed");
         }
         return new String(first);
@@ -111,9 +127,12 @@ public final class ResetRootPasswordCommand implements Callable<Integer> {
     /** Strips the white space around the password, as {@code jangada user passwd} does. */
     private static String readLine(InputStream in) throws StartupException {
         ByteArrayOutputStream line = new ByteArrayOutputStream();
-        String notText = "the password has a byte order mark or is not UTF-8; save it as plain UTF-8";
+        String notText =
+                "the password has a byte order mark or is not UTF-8; save it as plain UTF-8";
         try {
-            for (int next = in.read(); next >= 0 && next != '\n' && line.size() < LINE_BYTES_MAX; next = in.read()) {
+            for (int next = in.read();
+                    next >= 0 && next != '\n' && line.size() < LINE_BYTES_MAX;
+                    next = in.read()) {
                 line.write(next);
             }
             String text = UTF_8.newDecoder().decode(ByteBuffer.wrap(line.toByteArray())).toString();

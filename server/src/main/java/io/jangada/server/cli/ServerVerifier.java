@@ -1,7 +1,5 @@
 package io.jangada.server.cli;
 
-import io.jangada.server.datadir.DirectoryRebuild;
-import io.jangada.server.datadir.DirectoryCopy;
 import io.jangada.api.internal.ProgressLine;
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.host.DataDirectory;
@@ -17,6 +15,8 @@ import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Finding;
 import io.jangada.node.storage.Identity;
 import io.jangada.server.config.StartupException;
+import io.jangada.server.datadir.DirectoryCopy;
+import io.jangada.server.datadir.DirectoryRebuild;
 import io.jangada.server.datadir.ForeignDataCheck;
 import io.jangada.server.datadir.ServerDirectory;
 import io.jangada.server.datadir.StoreInspection;
@@ -39,7 +39,12 @@ final class ServerVerifier extends DirectoryVerifier<StartupException> {
      * @param contents null if the log was not replayed
      * @param replayFailure why that was impossible; null if it was done or not asked for
      */
-    record Report(VerifiedDirectory directory, StoreInspection store, @Nullable SnapshotCheck snapshot, @Nullable DirectoryContents contents, @Nullable String replayFailure) {
+    record Report(
+            VerifiedDirectory directory,
+            StoreInspection store,
+            @Nullable SnapshotCheck snapshot,
+            @Nullable DirectoryContents contents,
+            @Nullable String replayFailure) {
         /** The contents also tell this when the identity or a part of the log is lost. */
         boolean isOnlyMember() {
             return contents == null ? directory.isOnlyMember() : contents.isOnlyMember();
@@ -73,7 +78,9 @@ final class ServerVerifier extends DirectoryVerifier<StartupException> {
         try (progress;
                 Disk disk = ReadOnlyDisk.open(member, progress::addBytesRead)) {
             VerifiedDirectory verified = verify(disk);
-            return withContents ? replay(disk, verified) : new Report(verified, store, snapshot, null, null);
+            return withContents
+                    ? replay(disk, verified)
+                    : new Report(verified, store, snapshot, null, null);
         } catch (IOException | EngineException failed) {
             throw new StartupException("data directory " + directory + " cannot be read", failed);
         }
@@ -81,10 +88,13 @@ final class ServerVerifier extends DirectoryVerifier<StartupException> {
 
     private Report replay(Disk disk, VerifiedDirectory verified) {
         progress.update(() -> "jangada: applying the log to a copy of the store");
-        var source = new DirectoryCopy.Source(directory, disk, verified.record(), verified.storage(), store);
+        var source =
+                new DirectoryCopy.Source(
+                        directory, disk, verified.record(), verified.storage(), store);
         try {
             new ServerDirectory(directory).requireNoUnfinishedRestore();
-            try (DirectoryCopy copy = DirectoryCopy.open(source, DirectoryCopy.defaultScratchParent())) {
+            try (DirectoryCopy copy =
+                    DirectoryCopy.open(source, SnapshotCommand.temporaryDirectory(Path.of(".")))) {
                 return new Report(verified, store, snapshot, DirectoryContents.of(copy), null);
             }
         } catch (StartupException impossible) {

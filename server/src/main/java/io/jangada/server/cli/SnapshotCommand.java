@@ -1,6 +1,5 @@
 package io.jangada.server.cli;
 
-import io.jangada.server.datadir.ScratchDirectory;
 import io.jangada.api.internal.ByteSize;
 import io.jangada.api.internal.ProgressLine;
 import io.jangada.backup.BackupFile;
@@ -19,6 +18,7 @@ import io.jangada.server.config.MemberUrl;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.ServerFlags;
 import io.jangada.server.config.StartupException;
+import io.jangada.server.datadir.ScratchDirectory;
 import io.jangada.server.datadir.ServerRestore;
 
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,5 @@
 package io.jangada.server.cli;
 
-import java.time.temporal.ChronoUnit;
-import java.time.Instant;
-import io.jangada.kv.Histories;
-import io.jangada.kv.History;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 
@@ -11,6 +7,8 @@ import io.jangada.database.EngineInspection;
 import io.jangada.embedded.internal.offline.Diagnosis;
 import io.jangada.embedded.internal.offline.ReportText;
 import io.jangada.embedded.internal.offline.VerifiedDirectory;
+import io.jangada.kv.Histories;
+import io.jangada.kv.History;
 import io.jangada.node.internal.storage.Inspection;
 import io.jangada.node.internal.storage.Manifest;
 import io.jangada.node.storage.Finding;
@@ -27,6 +25,8 @@ import picocli.CommandLine.Parameters;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -150,18 +150,35 @@ public final class VerifyCommand implements Callable<Integer> {
     private static void describeData(ServerVerifier.Report report, Map<String, String> summary) {
         EngineInspection store = report.store().contents();
         DirectoryContents contents = report.contents();
-        boolean isStoreWhole = store != null && contents != null && contents.index() == store.position().index();
+        boolean isStoreWhole =
+                store != null && contents != null && contents.index() == store.position().index();
         if (store != null) {
             // The figures of a store that lacks entries would be mistaken for those of the member.
-            String figures = isStoreWhole ? "%d keys at revision %d, ".formatted(store.keys(), store.revision()) : "";
-            summary.put("store", "%sup to index %d of term %d, %d bytes on disk".formatted(figures, store.position().index(), store.position().term(), report.store().diskBytes()));
+            String figures =
+                    isStoreWhole
+                            ? "%d keys at revision %d, ".formatted(store.keys(), store.revision())
+                            : "";
+            summary.put(
+                    "store",
+                    "%sup to index %d of term %d, %d bytes on disk"
+                            .formatted(
+                                    figures,
+                                    store.position().index(),
+                                    store.position().term(),
+                                    report.store().diskBytes()));
         }
         if (contents == null) {
             describeWithoutLog(report, summary);
             return;
         }
-        summary.put("contents", "%d keys at revision %d, up to index %d".formatted(contents.keys(), contents.revision(), contents.index()));
-        summary.put("revision", contents.revision() + (isStoreWhole ? " in the store" : " with the snapshot and the log"));
+        summary.put(
+                "contents",
+                "%d keys at revision %d, up to index %d"
+                        .formatted(contents.keys(), contents.revision(), contents.index()));
+        summary.put(
+                "revision",
+                contents.revision()
+                        + (isStoreWhole ? " in the store" : " with the snapshot and the log"));
         History history = contents.histories().current();
         if (history != null) {
             summary.put("history", describe(history));
@@ -173,20 +190,30 @@ public final class VerifyCommand implements Callable<Integer> {
 
     private static String describe(History history) {
         Instant time = Instant.ofEpochMilli(history.timeMillis()).truncatedTo(ChronoUnit.SECONDS);
-        String parent = history.parentId() == 0 ? "" : ", after revision %d of %016x".formatted(history.forkRevision(), history.parentId());
+        String parent =
+                history.parentId() == 0
+                        ? ""
+                        : ", after revision %d of %016x"
+                                .formatted(history.forkRevision(), history.parentId());
         return "%s, %s at %s%s".formatted(history.name(), history.cause().text(), time, parent);
     }
 
-    private static void describeWithoutLog(ServerVerifier.Report report, Map<String, String> summary) {
+    private static void describeWithoutLog(
+            ServerVerifier.Report report, Map<String, String> summary) {
         EngineInspection store = report.store().contents();
         SnapshotCheck snapshot = report.snapshot();
         if (countsSnapshot(report) && snapshot != null) {
             String loads = snapshot.loaded() ? ", which loads" : "";
             summary.put("revision", snapshot.revision() + " in the newest snapshot" + loads);
         } else if (store != null) {
-            summary.put("revision", "%d in the store, which has %d keys".formatted(store.revision(), store.keys()));
+            summary.put(
+                    "revision",
+                    "%d in the store, which has %d keys".formatted(store.revision(), store.keys()));
         }
-        summary.put("omitted", "at least %d entries of the log are not applied: %s".formatted(entriesLeftOut(report), report.replayFailure()));
+        summary.put(
+                "omitted",
+                "at least %d entries of the log are not applied: %s"
+                        .formatted(entriesLeftOut(report), report.replayFailure()));
     }
 
     private static boolean countsSnapshot(ServerVerifier.Report report) {
@@ -202,7 +229,10 @@ public final class VerifyCommand implements Callable<Integer> {
         }
         Inspection storage = report.directory().storage();
         Entries log = storage.log();
-        long counted = countsSnapshot(report) ? storage.snapshots().getLast().index() : report.store().position().index();
+        long counted =
+                countsSnapshot(report)
+                        ? storage.snapshots().getLast().index()
+                        : report.store().position().index();
         return log == null ? 0 : Math.max(0, log.last() - counted);
     }
 
@@ -300,7 +330,7 @@ public final class VerifyCommand implements Callable<Integer> {
     }
 
     private static JsonArray findings(ServerVerifier.Report report) {
- VerifiedDirectory directory = report.directory();
+        VerifiedDirectory directory = report.directory();
         JsonArray findings = new JsonArray();
         for (Diagnosis diagnosis : directory.diagnoses()) {
             Finding finding = diagnosis.finding();

@@ -1,13 +1,11 @@
 package io.jangada.server.datadir;
 
-import io.jangada.node.internal.boot.BootGuard;
-import io.jangada.node.internal.storage.BootFile;
-import io.jangada.raft.ServerId;
-import io.jangada.raft.Members;
 import com.google.common.base.Suppliers;
+
 import io.jangada.database.DurableDatabase;
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.host.DataDirectory;
+import io.jangada.embedded.internal.offline.BackupRestorer;
 import io.jangada.kv.engine.EngineException;
 import io.jangada.node.DurableStateMachine.Position;
 import io.jangada.node.internal.offline.LogReplay;
@@ -16,21 +14,25 @@ import io.jangada.node.internal.storage.ReadOnlyDisk;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Identity;
 import io.jangada.raft.Bytes;
+import io.jangada.raft.Members;
+import io.jangada.raft.ServerId;
 import io.jangada.rocksdb.RocksDbDirectory;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.etcd.state.ServerStateMachine;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The contents of a stopped member's data directory with its log counted: all usable entries,
- * committed or not, as {@code --force-new-cluster} would keep them. The store on disk lacks whatever
- * it had not flushed, which after a kill can be everything.
+ * committed or not, as {@code --force-new-cluster} would keep them. The store on disk lacks
+ * whatever it had not flushed, which after a kill can be everything.
  *
  * <p>The entries are applied to a scratch engine that links the store's table files, so the
  * directory does not change, and the copy needs disk space only for what the store lacks. A damaged
@@ -49,11 +51,17 @@ public final class DirectoryCopy implements AutoCloseable {
      * @param member its subdirectory {@code member/}
      * @param record null if it is lost
      */
-    public record Source(Path dataDir, Disk member, @Nullable ClusterRecord record, Inspection storage, StoreInspection store) {
+    public record Source(
+            Path dataDir,
+            Disk member,
+            @Nullable ClusterRecord record,
+            Inspection storage,
+            StoreInspection store) {
         /** Locks {@code member} until the caller closes it. */
         static Source inspect(Path dataDir, Disk member) throws IOException, StartupException {
             ClusterRecord record = new ServerDirectory(dataDir).readRecord();
-            Supplier<StoreInspection> store = Suppliers.memoize(() -> StoreInspection.of(dataDir, _ -> {}));
+            Supplier<StoreInspection> store =
+                    Suppliers.memoize(() -> StoreInspection.of(dataDir, _ -> {}));
             boolean alone = record != null && record.isOnlyMember();
             Inspection storage = Inspection.of(member, null, alone, () -> store.get().position());
             return new Source(dataDir, member, record, storage, store.get());
@@ -75,29 +83,34 @@ public final class DirectoryCopy implements AutoCloseable {
         this.database = database;
         this.isStoreCorrupt = source.store().corruption() != null;
         if (!isStoreCorrupt) {
-            RocksDbDirectory.linkActiveEngine(ServerDirectory.storeOf(source.dataDir()), scratch.resolve(ServerDirectory.STORE));
+            RocksDbDirectory.linkActiveEngine(
+                    ServerDirectory.storeOf(source.dataDir()),
+                    scratch.resolve(ServerDirectory.STORE));
         }
         Position _ = database.open();
         Bytes owner = database.records().get(StoreOwner.RECORD);
         this.machine = ServerStateMachine.offline(database);
-        this.replay = LogReplay.run(source.member(), source.storage(), machine);
+        this.replay =
+                LogReplay.run(
+                        source.member(),
+                        source.storage(),
+                        machine,
+                        () -> requireRoom(scratch.resolve("")));
         this.incarnation = owner == null ? replay.incarnation() : StoreOwner.incarnation(owner);
         requireOneMember(source, owner, replay);
         requireContents(source, replay);
         this.members = findMembers(source, replay);
-        this.isOnlyMember = members.all().size() == 1 && !(replay.mayHideMembers() && mayHaveMetPeers(source, incarnation));
-    }
-
-    /** The system's directory for temporary files. */
-    public static Path defaultScratchParent() {
-        return Path.of(System.getProperty("java.io.tmpdir"));
+        this.isOnlyMember =
+                members.all().size() == 1
+                        && !(replay.mayHideMembers() && mayHaveMetPeers(source, incarnation));
     }
 
     /**
-     * Verifies the store of {@code dataDir} and replays its log. The directory is locked only during
-     * this call.
+     * Verifies the store of {@code dataDir} and replays its log. The directory is locked only
+     * during this call.
      *
-     * @param scratchParent an existing directory, in which the copy keeps a folder until it is closed
+     * @param scratchParent an existing directory, in which the copy keeps a folder until it is
+     *     closed
      * @throws StartupException if the member is running, or neither store nor log yields a state
      */
     public static DirectoryCopy open(Path dataDir, Path scratchParent) throws StartupException {
@@ -122,14 +135,18 @@ public final class DirectoryCopy implements AutoCloseable {
     public static DirectoryCopy open(Source source, Path scratchParent) throws StartupException {
         ScratchDirectory scratch = createScratch(scratchParent);
         DurableDatabase database =
-                new DurableDatabase(RocksDbDirectory.of(scratch.resolve(ServerDirectory.STORE), ENGINE_MEMORY_BYTES), CACHE_BYTES);
+                new DurableDatabase(
+                        RocksDbDirectory.of(
+                                scratch.resolve(ServerDirectory.STORE), ENGINE_MEMORY_BYTES),
+                        CACHE_BYTES);
         DirectoryCopy copy = null;
         try {
             copy = new DirectoryCopy(source, scratch, database);
             return copy;
         } catch (IOException | RuntimeException failed) {
             // An entry that stops a member when it is applied throws here too.
-            throw new StartupException("the log of " + source.dataDir() + " cannot be replayed", failed);
+            throw new StartupException(
+                    "the log of " + source.dataDir() + " cannot be replayed", failed);
         } finally {
             if (copy == null) {
                 database.close();
@@ -138,38 +155,58 @@ public final class DirectoryCopy implements AutoCloseable {
         }
     }
 
+    /** The engine would wait for room. */
+    private static void requireRoom(Path place) throws IOException {
+        if (BackupRestorer.freeBytes(place) < SCRATCH_BYTES_MIN) {
+            throw new IOException(
+                    "%s has less than %d MiB free".formatted(place, SCRATCH_BYTES_MIN >> 20));
+        }
+    }
+
     private static ScratchDirectory createScratch(Path parent) throws StartupException {
         try {
-            if (Files.getFileStore(parent).getUsableSpace() < SCRATCH_BYTES_MIN) {
-                throw new IOException("less than " + (SCRATCH_BYTES_MIN >> 20) + " MiB are free");
-            }
+            requireRoom(parent);
             return ScratchDirectory.in(parent);
         } catch (IOException failed) {
             throw new StartupException("cannot create temporary files in " + parent, failed);
         }
     }
 
-    private static void requireOneMember(Source source, @Nullable Bytes owner, LogReplay.Outcome replay)
+    private static void requireOneMember(
+            Source source, @Nullable Bytes owner, LogReplay.Outcome replay)
             throws StartupException {
         Identity identity = source.storage().identity();
         ClusterRecord record = source.record();
         if (identity != null) {
             source.store().checkOwner(source.dataDir(), identity);
         }
-        boolean isForeignStore = owner != null && replay.incarnation() != 0 && replay.incarnation() != StoreOwner.incarnation(owner);
-        ServerId self = identity != null ? identity.memberId() : owner == null ? null : StoreOwner.memberId(owner);
+        boolean isForeignStore =
+                owner != null
+                        && replay.incarnation() != 0
+                        && replay.incarnation() != StoreOwner.incarnation(owner);
+        ServerId self =
+                identity != null
+                        ? identity.memberId()
+                        : owner == null ? null : StoreOwner.memberId(owner);
         if (isForeignStore || (record != null && self != null && !self.equals(record.memberId()))) {
-            throw new ServerDirectory(source.dataDir()).refusal("its files belong to different members; " + ServerDirectory.MERGED_ADVICE);
+            throw new ServerDirectory(source.dataDir())
+                    .refusal(
+                            "its files belong to different members; "
+                                    + ServerDirectory.MERGED_ADVICE);
         }
     }
 
-    private static void requireContents(Source source, LogReplay.Outcome replay) throws StartupException {
+    private static void requireContents(Source source, LogReplay.Outcome replay)
+            throws StartupException {
         boolean isStoreCorrupt = source.store().corruption() != null;
-        boolean isNew = replay.lastKnown().index() == 0 && !source.storage().isRefused() && !isStoreCorrupt;
+        boolean isNew =
+                replay.lastKnown().index() == 0 && !source.storage().isRefused() && !isStoreCorrupt;
         if (replay.position().index() == 0 && !isNew) {
-            throw new ServerDirectory(source.dataDir()).refusal(
-                    (isStoreCorrupt ? "its store is corrupt" : "its store is empty")
-                            + ", and its log does not reach back to the first entry or to a snapshot");
+            throw new ServerDirectory(source.dataDir())
+                    .refusal(
+                            (isStoreCorrupt ? "its store is corrupt" : "its store is empty")
+                                    + ", and its log does not reach back to the first entry or to a"
+                                    + " snapshot");
         }
     }
 
@@ -177,16 +214,24 @@ public final class DirectoryCopy implements AutoCloseable {
     private static Members findMembers(Source source, LogReplay.Outcome replay) {
         Members inspected = source.storage().members();
         Members replayed = replay.members();
-        if (inspected != null && (replayed == null || !source.storage().hides() || inspected.all().size() > 1)) {
+        if (inspected != null
+                && (replayed == null || !source.storage().hides() || inspected.all().size() > 1)) {
             return inspected;
         }
         ClusterRecord record = source.record();
-        return replayed != null ? replayed : record == null ? Members.NONE : record.initialConfiguration();
+        return replayed != null
+                ? replayed
+                : record == null ? Members.NONE : record.initialConfiguration();
     }
 
     private static boolean mayHaveMetPeers(Source source, long incarnation) {
         ClusterRecord record = source.record();
-        return record == null || incarnation == 0 || ServerDirectory.mayHaveMetPeers(source.member(), Identity.expected(record.clusterId(), record.memberId(), incarnation, record.name()));
+        return record == null
+                || incarnation == 0
+                || ServerDirectory.mayHaveMetPeers(
+                        source.member(),
+                        Identity.expected(
+                                record.clusterId(), record.memberId(), incarnation, record.name()));
     }
 
     /** The keys, leases, users and histories. Writing to it changes only the copy. */
@@ -199,7 +244,9 @@ public final class DirectoryCopy implements AutoCloseable {
         return replay.position();
     }
 
-    /** How many later entries are known to have existed, but are damaged or follow a damaged one. */
+    /**
+     * How many later entries are known to have existed, but are damaged or follow a damaged one.
+     */
     public long entriesLeftOut() {
         return replay.lastKnown().index() - replay.position().index();
     }
@@ -215,7 +262,9 @@ public final class DirectoryCopy implements AutoCloseable {
                     "entries %d to %d are not applied, because the first of them is unusable"
                             .formatted(position().index() + 1, replay.lastKnown().index()));
         } else if (replay.isLogLost()) {
-            lines.add("the log is lost, so entries after index %d, if there were any, are not applied".formatted(position().index()));
+            lines.add(
+                    "the log is lost, so entries after index %d, if there were any, are not applied"
+                            .formatted(position().index()));
         }
         if (replay.hasAssumedSession()) {
             lines.add(

@@ -15,6 +15,7 @@ import io.jangada.node.storage.FileDisk;
 import io.jangada.node.storage.Identity;
 import io.jangada.raft.Members;
 import io.jangada.server.config.StartupException;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,9 +26,9 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * Replaces the identity, vote, log, snapshots and store of a stopped member with one snapshot of its
- * {@link DirectoryCopy}, under the same IDs. That needs none of those files to be intact, and keeps
- * all of them.
+ * Replaces the identity, vote, log, snapshots and store of a stopped member with one snapshot of
+ * its {@link DirectoryCopy}, under the same IDs. That needs none of those files to be intact, and
+ * keeps all of them.
  *
  * <p>The new files are written beside the old ones, and one rename to {@value #NEW} commits the
  * change. While that folder exists the member refuses to start, and {@link #resume} completes the
@@ -62,8 +63,8 @@ public final class DirectoryRebuild {
 
     /**
      * Locks {@code disk}, the directory's {@code member/}, and rebuilds it. A member that has peers
-     * then starts only with {@code --force-new-cluster}, because it has forgotten its vote and takes
-     * all its entries for committed.
+     * then starts only with {@code --force-new-cluster}, because it has forgotten its vote and
+     * takes all its entries for committed.
      *
      * @param record what the directory's record is to be afterwards
      * @return the folder with the replaced files
@@ -74,7 +75,11 @@ public final class DirectoryRebuild {
             Path staged = scratch.resolve(DataDirectory.MEMBER);
             try (DirectoryCopy copy = DirectoryCopy.open(source, member.resolve(SCRATCH))) {
                 Identity identity =
-                        Identity.expected(record.clusterId(), record.memberId(), copy.incarnation(), record.name());
+                        Identity.expected(
+                                record.clusterId(),
+                                record.memberId(),
+                                copy.incarnation(),
+                                record.name());
                 seed(staged, identity, record, copy);
                 if (!copy.isOnlyMember()) {
                     try (Disk seeded = FileDisk.open(staged)) {
@@ -92,15 +97,19 @@ public final class DirectoryRebuild {
         return resume();
     }
 
-    private static void seed(Path staged, Identity identity, ClusterRecord record, DirectoryCopy copy)
+    private static void seed(
+            Path staged, Identity identity, ClusterRecord record, DirectoryCopy copy)
             throws IOException {
         LogReplay.Outcome replay = copy.replay();
-        Members members = copy.members().voters().isEmpty() ? Members.of(record.memberId()) : copy.members();
+        Members members =
+                copy.members().voters().isEmpty() ? Members.of(record.memberId()) : copy.members();
         // Clients see indexes and terms, so neither goes back.
         LogPosition start = new LogPosition(replay.lastKnown().index(), replay.lastKnown().term());
-        // Unlike a backup, the snapshot for a follower also has the attributes and a standby's state.
+        // Unlike a backup, the snapshot for a follower also has the attributes and a standby's
+        // state.
         Image state = Objects.requireNonNull(copy.machine().snapshotForFollower());
-        Seed.bootstrap(FileDisk.open(staged), identity, members, state, replay.clusterVersion(), start);
+        Seed.bootstrap(
+                FileDisk.open(staged), identity, members, state, replay.clusterVersion(), start);
     }
 
     /** Completes a committed rebuild, and returns the folder with the replaced files. */
@@ -135,7 +144,10 @@ public final class DirectoryRebuild {
         Path store = ServerDirectory.storeOf(directory);
         if (Files.isDirectory(store)) {
             // The store may be a link or a mount point, so only its contents move, and on its disk.
-            boolean isInside = store.startsWith(member) && !Files.isSymbolicLink(store) && ServerDirectory.isOnSameDisk(store, member);
+            boolean isInside =
+                    store.startsWith(member)
+                            && !Files.isSymbolicLink(store)
+                            && ServerDirectory.isOnSameDisk(store, member);
             Path target = isInside ? old.resolve(ServerDirectory.STORE) : store.resolve(keptName);
             FileDisk.create(target);
             for (Path entry : list(store)) {

@@ -18,10 +18,16 @@ final class LostLogAdvice {
                     + " --initial-cluster, run \"jangada member readmit %s\" against the others,"
                     + " and start it again if it has exited; otherwise see what \"jangada verify\""
                     + " advises")
-                .formatted(reason, directory.resolve(DataDirectory.MEMBER), bootstrap.memberId()) + "; " + repair(directory);
+                        .formatted(
+                                reason,
+                                directory.resolve(DataDirectory.MEMBER),
+                                bootstrap.memberId())
+                + "; "
+                + repair(directory);
     }
 
     static String repair(Path directory) {
-        return "if this is the only member, it keeps what is intact after: jangada repair --yes " + directory;
+        return "if this is the only member, it keeps what is intact after: jangada repair --yes "
+                + directory;
     }
 }

@@ -2,12 +2,14 @@ package io.jangada.server.datadir;
 
 import io.jangada.embedded.internal.host.DataDirectory;
 import io.jangada.node.internal.storage.DurableText;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.UserPrincipal;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** The file in which {@code jangada reset-root-password} leaves its request for the next start. */
 public record RootPasswordFile(Path dataDir) {
@@ -25,7 +27,9 @@ public record RootPasswordFile(Path dataDir) {
 
     /** Replaces the file durably. Only the owner of the directory can read it. */
     public void write(Request request) throws IOException {
-        DurableText.write(path(), MirroredText.withChecksum(request.newHash() + "\n" + request.replacedHash()));
+        DurableText.write(
+                path(),
+                MirroredText.withChecksum(request.newHash() + "\n" + request.replacedHash()));
         // The tool may run under sudo.
         UserPrincipal member = Files.getOwner(path().resolveSibling(""));
         if (!Files.getOwner(path()).equals(member)) {

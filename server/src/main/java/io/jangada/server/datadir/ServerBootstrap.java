@@ -168,7 +168,9 @@ public final class ServerBootstrap implements HostApplication<StartupException> 
         checkMatchesFlags(stored);
         if (directory.hasOnlyStore()) {
             // Recovery would create an identity, to which the store does not belong.
-            throw directory.refusal(LostLogAdvice.append("the identity, the vote and the log are missing", path, stored));
+            throw directory.refusal(
+                    LostLogAdvice.append(
+                            "the identity, the vote and the log are missing", path, stored));
         }
         return stored;
     }
@@ -310,7 +312,12 @@ public final class ServerBootstrap implements HostApplication<StartupException> 
         return switch (refusal) {
             case StartRefusal.LostLog _ -> LostLogAdvice.append(reason, path, record);
             case StartRefusal.Corrupt _ -> reason + "; " + LostLogAdvice.repair(path);
-case StartRefusal.MixedFiles _ -> reason + "; " + ServerDirectory.MERGED_ADVICE + "; " + LostLogAdvice.repair(path);
+            case StartRefusal.MixedFiles _ ->
+                    reason
+                            + "; "
+                            + ServerDirectory.MERGED_ADVICE
+                            + "; "
+                            + LostLogAdvice.repair(path);
             case StartRefusal.OtherIdentity _ -> LayoutMigration.explainMissingFiles(path, reason);
             case StartRefusal.MachineMismatch _ ->
                     store.isAbsent()
@@ -336,8 +343,14 @@ case StartRefusal.MixedFiles _ -> reason + "; " + ServerDirectory.MERGED_ADVICE 
                 !stored.isEmpty()
                         && stored.getLast().voters().stream().allMatch(record.memberId()::equals);
         store.completeOpen(storage.identity(), !isOnlyVoter || !storage.isLost());
-        if (storage.isLost() && stored.isEmpty() && record.isOnlyMember() && !ServerDirectory.mayHaveMetPeers(recovering, storage.identity())) {
-            throw directory.refusal("the snapshot that the log continues is lost, and no other member can send one; " + LostLogAdvice.repair(path));
+        if (storage.isLost()
+                && stored.isEmpty()
+                && record.isOnlyMember()
+                && !ServerDirectory.mayHaveMetPeers(recovering, storage.identity())) {
+            throw directory.refusal(
+                    "the snapshot that the log continues is lost, and no other member can send one;"
+                        + " "
+                            + LostLogAdvice.repair(path));
         }
         storage.warnings().forEach(warning -> LOG.log(Level.WARNING, warning));
     }

@@ -1,15 +1,14 @@
 package io.jangada.server.datadir;
 
-import io.jangada.node.internal.boot.BootGuard;
-import io.jangada.node.internal.storage.BootFile;
-import io.jangada.rocksdb.RocksDbDirectory;
-import java.util.stream.Stream;
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.host.DataDirectory;
+import io.jangada.node.internal.boot.BootGuard;
+import io.jangada.node.internal.storage.BootFile;
 import io.jangada.node.internal.storage.ReadOnlyDisk;
 import io.jangada.node.internal.storage.Recovery;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Identity;
+import io.jangada.rocksdb.RocksDbDirectory;
 import io.jangada.server.config.StartupException;
 
 import org.jspecify.annotations.Nullable;
@@ -18,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.stream.Stream;
 
 /**
  * The data directory of a server. {@code member/} holds all its state, as it does in etcd, whose
@@ -75,7 +75,8 @@ public final class ServerDirectory extends DataDirectory<StartupException> {
     /** The file of the boots remembers the peers that the member has talked to. */
     static boolean mayHaveMetPeers(Disk member, Identity identity) {
         try {
-            return !member.list().contains(BootFile.FILE) || !BootGuard.readPeerIncarnations(member, identity).isEmpty();
+            return !member.list().contains(BootFile.FILE)
+                    || !BootGuard.readPeerIncarnations(member, identity).isEmpty();
         } catch (IOException _) {
             return true;
         }
@@ -119,7 +120,9 @@ public final class ServerDirectory extends DataDirectory<StartupException> {
     /** Whether the store is all that is left of the member's storage. */
     boolean hasOnlyStore() {
         String[] names = path.resolve(MEMBER).toFile().list();
-        return names != null && Stream.of(names).noneMatch(Recovery::isStorageFile) && RocksDbDirectory.hasActiveEngine(storeOf(path));
+        return names != null
+                && Stream.of(names).noneMatch(Recovery::isStorageFile)
+                && RocksDbDirectory.hasActiveEngine(storeOf(path));
     }
 
     /** Refuses a store on another disk that would hide the member's own. */

@@ -1,6 +1,5 @@
 package io.jangada.server.member;
 
-import io.jangada.server.datadir.RootPasswordFile;
 import io.jangada.database.internal.timer.AutoCompaction;
 import io.jangada.database.internal.timer.HistoryStarter;
 import io.jangada.database.internal.timer.LeaseTimer;
@@ -15,6 +14,7 @@ import io.jangada.node.internal.runtime.Clock;
 import io.jangada.node.internal.runtime.Part;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.datadir.PodDirectory;
+import io.jangada.server.datadir.RootPasswordFile;
 import io.jangada.server.datadir.StoreScrubber;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.kubernetes.PodLifecycle;
@@ -157,7 +157,11 @@ final class Housekeeping implements AutoCloseable {
 
     /** Waits until a requested reset of root's password is done. Returns false if that failed. */
     boolean resetRootPassword() {
-        return new RootPasswordReset(new RootPasswordFile(config.dataDir()), replica, state.store.database()::auth).carryOut();
+        return new RootPasswordReset(
+                        new RootPasswordFile(config.dataDir()),
+                        replica,
+                        state.store.database()::auth)
+                .carryOut();
     }
 
     /** Waits until the member's attributes are published. Returns false if that failed. */

@@ -328,7 +328,8 @@ final class MemberServices implements AutoCloseable {
         while (!stopping) {
             if (tryLinearizableRead()
                     && housekeeping.publishAttributes()
-                    && replica.readiness().admitsCalls() && housekeeping.resetRootPassword()) {
+                    && replica.readiness().admitsCalls()
+                    && housekeeping.resetRootPassword()) {
                 housekeeping.onCaughtUp();
                 state.tokens.markCaughtUp();
                 ready = true;

@@ -1,12 +1,13 @@
 package io.jangada.server.member;
 
+import io.jangada.kv.Refusal;
 import io.jangada.kv.auth.AuthCommand;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.kv.auth.Caller;
-import io.jangada.kv.Refusal;
 import io.jangada.node.Outcome;
 import io.jangada.server.datadir.RootPasswordFile;
 import io.jangada.server.etcd.state.Replica;
+
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Files;
@@ -17,8 +18,8 @@ record RootPasswordReset(RootPasswordFile file, Replica replica, Supplier<AuthSt
     private static final System.Logger LOG = System.getLogger(RootPasswordReset.class.getName());
 
     /**
-     * Carries out the request, if there is one, and blocks until its outcome is known. Call it after a
-     * linearizable read. Returns false if it must be called again.
+     * Carries out the request, if there is one, and blocks until its outcome is known. Call it
+     * after a linearizable read. Returns false if it must be called again.
      */
     boolean carryOut() {
         if (Files.notExists(file.path())) {
@@ -39,11 +40,14 @@ record RootPasswordReset(RootPasswordFile file, Replica replica, Supplier<AuthSt
             return drop("a standby has the users of its source");
         }
         AuthCommand change = new AuthCommand.ChangePassword(AuthStore.ROOT, request.newHash());
-        if (!(replica.node().propose(replica.encode(Caller.MEMBER, change)).join() instanceof Outcome.Applied<?> applied)) {
+        if (!(replica.node().propose(replica.encode(Caller.MEMBER, change)).join()
+                instanceof Outcome.Applied<?> applied)) {
             // A full disk can last, and the member must serve its reads meanwhile.
             return replica.node().isDiskFull() && postpone();
         }
-        return applied.result() instanceof Refusal refusal ? drop("it was refused: " + refusal) : confirm();
+        return applied.result() instanceof Refusal refusal
+                ? drop("it was refused: " + refusal)
+                : confirm();
     }
 
     private boolean confirm() {
@@ -57,7 +61,9 @@ record RootPasswordReset(RootPasswordFile file, Replica replica, Supplier<AuthSt
     }
 
     private boolean postpone() {
-        LOG.log(Level.WARNING, "the disk is full, so " + file.path() + " is left for the next start");
+        LOG.log(
+                Level.WARNING,
+                "the disk is full, so " + file.path() + " is left for the next start");
         return true;
     }
 

@@ -1,22 +1,25 @@
 package io.jangada.server.cli;
 
-import io.jangada.testing.FreePorts;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.jangada.client.Client;
 import io.jangada.server.support.CommandResult;
 import io.jangada.server.support.TestMember;
+import io.jangada.testing.FreePorts;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 @Tag("long")
 final class ResetRootPasswordTest {
@@ -55,13 +58,15 @@ final class ResetRootPasswordTest {
 
             assertThat(reset(data.resolve("m0"), "nëw password\r\n").exit()).isZero();
             assertThat(file).content().doesNotContain("password");
-            assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file))).isEqualTo("rw-------");
+            assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+                    .isEqualTo("rw-------");
 
             try (TestMember member = TestMember.launch(data, ports, 0, slow)) {
                 member.awaitReady();
                 assertThat(file).doesNotExist();
                 assertThat(usersSeenWith(other, "nëw password")).containsExactly("root");
-                assertThatThrownBy(() -> usersSeenWith(other, "secret")).hasMessageContaining("authentication failed");
+                assertThatThrownBy(() -> usersSeenWith(other, "secret"))
+                        .hasMessageContaining("authentication failed");
             }
         }
     }

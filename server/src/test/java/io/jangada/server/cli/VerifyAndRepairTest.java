@@ -503,12 +503,16 @@ final class VerifyAndRepairTest {
     }
 
     @Test
-    void cannotRepairWhenBothIdentityCopiesAreCorrupt() throws Exception {
+    void cannotRepairWithoutIdentityStoreAndLog() throws Exception {
         run(1);
+        loseStore(data);
+        deleteSegments();
         for (long at : new long[] {100, 4196}) {
             flip(data.resolve("member").resolve("identity"), at);
         }
-        CommandResult result = CommandResult.run("repair", "--yes", data.toString());
+
+        CommandResult result = CommandResult.run("repair", "--yes", "--force", data.toString());
+
         assertThat(result.exit()).isEqualTo(1);
         assertThat(result.err())
                 .isEqualTo(

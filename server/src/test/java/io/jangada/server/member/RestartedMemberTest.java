@@ -89,15 +89,33 @@ final class RestartedMemberTest {
         }
     }
 
+    @Test
+    void statusWithoutAQuorumSaysHowMuchItLeavesOut(@TempDir Path folder) throws Exception {
+        try (TestMember first = TestMember.launch(folder, ports, 0);
+                TestMember _ = TestMember.launch(folder, ports, 1)) {
+            first.awaitReady();
+        }
+        StoreFiles.delete(folder.resolve("m0")); // A kill before the first flush has this effect.
+
+        try (TestMember first = TestMember.launch(folder, ports, 0)) {
+            assertThat(
+                            MaintenanceGrpc.newBlockingStub(first.channel())
+                                    .status(StatusRequest.getDefaultInstance())
+                                    .getErrorsList())
+                    .anyMatch(error ->
+                            error.startsWith(
+                                    first.replica().status().lastLogIndex()
+                                            + " log entries are not yet applied"));
+        }
+    }
+
     private static void assertServesProbes(TestMember member) throws Exception {
         assertThat(
                         MaintenanceGrpc.newBlockingStub(member.channel())
                                 .status(StatusRequest.getDefaultInstance())
                                 .getErrorsList())
-                .satisfiesExactly(
- error -> assertThat(error).isEqualTo("etcdserver: no leader"),
- error -> assertThat(error).matches("up to [1-9][0-9]* log entries are not yet applied.*"),
- error -> assertThat(error).isEqualTo("not ready: " + NO_LEADER));
+                .startsWith("etcdserver: no leader")
+                .endsWith("not ready: " + NO_LEADER);
         assertThat(
                         HealthGrpc.newBlockingStub(member.channel())
                                 .check(HealthCheckRequest.getDefaultInstance())

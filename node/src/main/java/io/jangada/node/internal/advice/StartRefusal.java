@@ -38,7 +38,7 @@ public sealed interface StartRefusal {
         return switch (this) {
             case LostLog(String what) -> what;
             case Corrupt(String what) -> what;
- case MixedFiles(String what) -> what;
+            case MixedFiles(String what) -> what;
             case OtherIdentity(String what) -> what;
             case MachineMismatch(String what) -> what;
             case Unusable(String what) -> what;

@@ -20,6 +20,7 @@ import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Snapshot;
+
 import java.util.HashSet;
 import java.util.Set;
 import java.util.TreeSet;
@@ -131,7 +132,8 @@ public final class OfflineApplier<R> {
                 // A session's request names the session before its command.
                 noteSession(EntryCodec.decode(fragment.id(), fragment.part()));
             }
-            return fragment.end() < fragment.commandBytes() || begunCommands.contains(fragment.id());
+            return fragment.end() < fragment.commandBytes()
+                    || begunCommands.contains(fragment.id());
         }
         noteSession(content);
         return true;

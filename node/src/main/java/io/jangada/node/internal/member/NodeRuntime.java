@@ -520,6 +520,13 @@ public final class NodeRuntime<R> extends Node<R> {
         return member.readiness();
     }
 
+    /** The entries of the log, committed or not, that the state machine lacks. Any thread. */
+    public long unappliedEntries() {
+        Status status = status();
+        long applied = Math.max(status.lastApplied(), member.context.applier().stored().index());
+        return Math.max(0, status.lastLogIndex() - applied);
+    }
+
     @Override
     public Readiness loadLocalState() {
         return member.loadLocalState();

@@ -1,6 +1,5 @@
 package io.jangada.node.internal.offline;
 
-import io.jangada.raft.internal.HardState;
 import io.jangada.node.DurableStateMachine;
 import io.jangada.node.DurableStateMachine.Position;
 import io.jangada.node.Loader;
@@ -23,10 +22,13 @@ import io.jangada.raft.Bytes;
 import io.jangada.raft.Entries;
 import io.jangada.raft.Members;
 import io.jangada.raft.Snapshot;
+import io.jangada.raft.internal.HardState;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Brings a copy of a stopped member's durable state machine up to the last usable entry of its log,
@@ -41,33 +43,47 @@ public final class LogReplay {
      * @param isLogLost whether the readable log ends before {@code position}, with nothing to show
      *     that it should
      * @param members the last configuration that was read; null if there is none
-     * @param mayHideMembers whether a later configuration may be among the entries that were not read
+     * @param mayHideMembers whether a later configuration may be among the entries that were not
+     *     read
      * @param clusterVersion the cluster version at {@code position}; the latest if it is unknown
      * @param hasAssumedSession whether a session was taken to be open because its state is lost
      * @param incarnation that of the directory's files; 0 if none tells it
      */
     public record Outcome(
             Position position,
-            Position lastKnown, boolean isLogLost,
+            Position lastKnown,
+            boolean isLogLost,
             @Nullable Members members,
             boolean mayHideMembers,
             int clusterVersion,
             boolean hasAssumedSession,
             long incarnation) {}
 
+    /** Ends the replay by throwing, before the state machine runs out of disk space. */
+    public interface SpaceCheck {
+        void run() throws IOException;
+    }
+
+    private static final long BYTES_PER_SPACE_CHECK = 256 << 10;
+
     private final Disk disk;
     private final Inspection inspection;
-    private final DurableStateMachine<?> machine;
+    private final SpaceCheck spaceCheck;
     private final Position stored;
     private final OfflineApplier<?> applier;
 
     private @Nullable Members members;
     private long membersIndex;
+    private long uncheckedBytes;
 
-    private LogReplay(Disk disk, Inspection inspection, DurableStateMachine<?> machine) {
+    private LogReplay(
+            Disk disk,
+            Inspection inspection,
+            DurableStateMachine<?> machine,
+            SpaceCheck spaceCheck) {
         this.disk = disk;
         this.inspection = inspection;
-        this.machine = machine;
+        this.spaceCheck = spaceCheck;
         this.stored = machine.open();
         this.applier = new OfflineApplier<>(machine, stored);
     }
@@ -77,10 +93,11 @@ public final class LogReplay {
      *
      * @param disk the disk that was given to {@link Inspection#of}
      */
-    public static Outcome run(Disk disk, Inspection inspection, DurableStateMachine<?> machine)
+    public static Outcome run(
+            Disk disk, Inspection inspection, DurableStateMachine<?> machine, SpaceCheck spaceCheck)
             throws IOException {
         try {
-            return new LogReplay(disk, inspection, machine).run();
+            return new LogReplay(disk, inspection, machine, spaceCheck).run();
         } catch (MetadataBlock.NewerFormatException newer) {
             throw new IOException(newer.getMessage(), newer);
         }
@@ -90,7 +107,8 @@ public final class LogReplay {
         StorageId storageId = findStorageId();
         if (storageId == null) {
             Position position = applier.finish();
-            return new Outcome(position, position, true, null, true, applier.clusterVersion(), false, 0);
+            return new Outcome(
+                    position, position, true, null, true, applier.clusterVersion(), false, 0);
         }
         long restored = restoreSnapshot(storageId);
         Entries recovered = inspection.log();
@@ -104,13 +122,22 @@ public final class LogReplay {
 
         long lastIndex = Math.max(log.lastIndex(), recovered == null ? 0 : recovered.last());
         HardState vote = inspection.hardState();
-        long lastTerm = Math.max(Math.max(log.lastTerm(), position.term()), vote == null ? 0 : vote.currentTerm());
-        boolean isLogLost = inspection.isRefused() && log.lastIndex() < position.index() && restored < position.index();
+        long lastTerm =
+                Math.max(
+                        Math.max(log.lastTerm(), position.term()),
+                        vote == null ? 0 : vote.currentTerm());
+        boolean isLogLost =
+                inspection.isRefused()
+                        && log.lastIndex() < position.index()
+                        && restored < position.index();
         return new Outcome(
                 position,
-                new Position(Math.max(lastIndex, position.index()), lastTerm), isLogLost,
+                new Position(Math.max(lastIndex, position.index()), lastTerm),
+                isLogLost,
                 members,
-                inspection.identity() == null ? applier.lastMissingIndex() > membersIndex || lastIndex > position.index() : inspection.hides(),
+                inspection.identity() == null
+                        ? applier.lastMissingIndex() > membersIndex || lastIndex > position.index()
+                        : inspection.hides(),
                 applier.clusterVersion(),
                 applier.hasAssumedSession(),
                 storageId.incarnation());
@@ -131,7 +158,8 @@ public final class LogReplay {
         }
         if (files.contains(VoteFile.FILE)) {
             // It is read in any case, so that a newer format is not mistaken for damage.
-            MetadataBlock vote = DualCopyFile.read(disk, VoteFile.FILE, MetadataBlock.Kind.VOTE).best();
+            MetadataBlock vote =
+                    DualCopyFile.read(disk, VoteFile.FILE, MetadataBlock.Kind.VOTE).best();
             block = block == null ? vote : block;
         }
         return block == null ? null : block.storageId();
@@ -141,7 +169,8 @@ public final class LogReplay {
     private long restoreSnapshot(StorageId storageId)
             throws IOException, MetadataBlock.NewerFormatException {
         SnapshotInventory inventory =
-                SnapshotInventory.read(disk, storageId, disk.list(), stored.index(), new FindingCollector());
+                SnapshotInventory.read(
+                        disk, storageId, disk.list(), stored.index(), new FindingCollector());
         // The manifest of a corrupt snapshot still has the configuration.
         if (inventory.newestManifest != null) {
             members = Payload.members(inventory.newestManifest.members());
@@ -153,13 +182,15 @@ public final class LogReplay {
         }
         SnapshotFiles files = inventory.filesOf(newest);
         Loader loader =
-                applier.restorer(new Snapshot(newest.index(), newest.term(), Payload.members(newest.members())));
+                applier.restorer(
+                        new Snapshot(
+                                newest.index(), newest.term(), Payload.members(newest.members())));
         for (int number = 0; number < newest.chunks(); number++) {
             ByteBuffer chunk = files.readVerifiedChunk(disk, storageId, newest, number);
             if (chunk == null) {
                 throw new IOException(files.corruptChunkMessage(newest, number));
             }
-            requireRoom();
+            spaceCheck.run();
             loader.take(Bytes.copyOf(chunk));
         }
         loader.end();
@@ -167,7 +198,11 @@ public final class LogReplay {
     }
 
     private boolean apply(long index, long term, Payload payload) throws IOException {
-        requireRoom();
+        uncheckedBytes += payload.size();
+        if (uncheckedBytes >= BYTES_PER_SPACE_CHECK) {
+            uncheckedBytes = 0;
+            spaceCheck.run();
+        }
         if (!applier.apply(index, term, payload)) {
             return false;
         }
@@ -176,12 +211,5 @@ public final class LogReplay {
             membersIndex = index;
         }
         return true;
-    }
-
-    /** A state machine would wait for room. */
-    private void requireRoom() throws IOException {
-        if (machine.isDiskFull()) {
-            throw new IOException("the disk of the copy is full");
-        }
     }
 }

@@ -1,9 +1,9 @@
 package io.jangada.node.internal.recovery;
 
-import io.jangada.node.internal.disk.RecoveryException;
 import io.jangada.node.internal.disk.FileLayout;
 import io.jangada.node.internal.disk.FileWindow;
 import io.jangada.node.internal.disk.MetadataBlock;
+import io.jangada.node.internal.disk.RecoveryException;
 import io.jangada.node.internal.disk.StorageId;
 import io.jangada.node.internal.wal.RepairFiles;
 import io.jangada.node.internal.wal.WalRecordHeader;
@@ -12,10 +12,12 @@ import io.jangada.node.internal.wal.WalSegment;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Entries;
+
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.util.Map;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the entries of a stopped member's log in order, one segment at a time. It needs neither the
@@ -36,7 +38,6 @@ public final class OfflineLog {
     private final TreeMap<Long, Long> terms = new TreeMap<>();
 
     private long lastIndex;
-    
 
     private OfflineLog(Disk disk, StorageId storageId) {
         this.disk = disk;
@@ -46,13 +47,17 @@ public final class OfflineLog {
     /** Returns the log that recovery has found, up to {@code lastIndex}. */
     public static OfflineLog of(Disk disk, StorageId storageId, Entries recovered, long lastIndex) {
         OfflineLog log = new OfflineLog(disk, storageId);
-        for (long index = recovered.first(); index <= Math.min(lastIndex, recovered.last()); index++) {
+        for (long index = recovered.first();
+                index <= Math.min(lastIndex, recovered.last());
+                index++) {
             log.add(index, recovered.term(index));
         }
         return log;
     }
 
-    /** Returns the log that the readable records describe, for a directory that recovery refuses. */
+    /**
+     * Returns the log that the readable records describe, for a directory that recovery refuses.
+     */
     public static OfflineLog salvage(Disk disk, StorageId storageId) throws IOException {
         OfflineLog log = new OfflineLog(disk, storageId);
         for (String file : disk.list()) {
@@ -80,13 +85,11 @@ public final class OfflineLog {
             terms.put(index, term);
         }
         lastIndex = Math.max(lastIndex, index);
-        
     }
 
     private void truncateAfter(long index) {
         terms.tailMap(index, false).clear();
         lastIndex = Math.min(lastIndex, index);
-        
     }
 
     private long termAt(long index) {
@@ -106,7 +109,8 @@ public final class OfflineLog {
     /**
      * Passes each intact entry after index {@code after} to {@code visitor}, once.
      *
-     * @param optionalUpTo missing entries up to this index are skipped; a later one ends the reading
+     * @param optionalUpTo missing entries up to this index are skipped; a later one ends the
+     *     reading
      */
     public void read(long after, long optionalUpTo, Visitor visitor) throws IOException {
         RepairFiles repairs = RepairFiles.find(disk, storageId, disk.list());
@@ -117,14 +121,19 @@ public final class OfflineLog {
                 WalRecordHeader header = scan.records.get(i).header();
                 Payload.Kind kind = header.type().kind();
                 long index = header.index();
-                if (kind == null || !scan.records.get(i).intact() || !isInLog(index, header.term())) {
+                if (kind == null
+                        || !scan.records.get(i).intact()
+                        || !isInLog(index, header.term())) {
                     continue;
                 }
                 next = readRepaired(repairs, next, index, visitor);
                 // A resend by the leader may still fill a gap, so the reading goes on.
                 if (index == next || (index > next && index <= optionalUpTo + 1)) {
                     Payload payload = new Payload(kind, scan.payload(header));
-                    next = visitor.visit(index, header.term(), payload) ? index + 1 : Long.MAX_VALUE;
+                    next =
+                            visitor.visit(index, header.term(), payload)
+                                    ? index + 1
+                                    : Long.MAX_VALUE;
                 }
             }
         }
@@ -165,7 +174,8 @@ public final class OfflineLog {
             // The checksum of each record covers the member, the segment and the offset.
             int bytes = (int) Math.min(disk.size(file), Integer.MAX_VALUE);
             WalSegment whole = new WalSegment(file, number, bytes, 0);
-            return WalSegmentScan.read(disk, whole, new FileWindow(disk, file, bytes), storageId, near);
+            return WalSegmentScan.read(
+                    disk, whole, new FileWindow(disk, file, bytes), storageId, near);
         }
     }
 }

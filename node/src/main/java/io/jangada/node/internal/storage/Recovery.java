@@ -151,7 +151,9 @@ public final class Recovery {
         try {
             RecoveryReader reader = new RecoveryReader(disk, List.of(), new FindingCollector());
             IdentityFile identity = reader.readIdentity();
-            identity.write(identity.content().withForcedCluster(clusterId), 1 - reader.identityBlock().copy());
+            identity.write(
+                    identity.content().withForcedCluster(clusterId),
+                    1 - reader.identityBlock().copy());
         } catch (RecoveryException | MetadataBlock.NewerFormatException unusable) {
             throw new IOException(unusable.getMessage(), unusable);
         }

@@ -64,9 +64,13 @@ public final class PasswordHasher {
         return pool;
     }
 
-    String hash(String password) { return hash(password, cost); }
+    String hash(String password) {
+        return hash(password, cost);
+    }
 
-    /** Returns the hash as the auth store keeps it. It blocks for as long as {@code cost} demands. */
+    /**
+     * Returns the hash as the auth store keeps it. It blocks for as long as {@code cost} demands.
+     */
     public static String hash(String password, int cost) {
         if (password.getBytes(UTF_8).length > BYTES_MAX) {
             throw Status.UNKNOWN

@@ -137,9 +137,11 @@ public final class MaintenanceService implements MaintenanceGrpc.AsyncService {
         if (leader == null) {
             answer.addErrors(EtcdError.NO_LEADER.text());
             // After a kill the store may be empty, and only a leader has the log applied again.
-            long unapplied = status.lastLogIndex() - status.lastApplied();
+            long unapplied = replica.node().unappliedEntries();
             if (unapplied > 0) {
-                answer.addErrors("up to %d log entries are not yet applied, and the revision and the size leave them out; \"jangada verify\" counts them once the member is stopped".formatted(unapplied));
+                answer.addErrors(
+                        "%d log entries are not yet applied, and the revision and the size leave them out; \"jangada verify\" counts them once the member is stopped"
+                                .formatted(unapplied));
             }
         }
         Readiness readiness = replica.readiness().current();

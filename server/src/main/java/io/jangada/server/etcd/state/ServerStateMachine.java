@@ -1,6 +1,5 @@
 package io.jangada.server.etcd.state;
 
-import java.time.Duration;
 import io.jangada.database.Commands;
 import io.jangada.database.DatabaseResultCodec;
 import io.jangada.database.DurableDatabase;
@@ -25,6 +24,7 @@ import io.jangada.standby.state.StandbyMachine;
 
 import org.jspecify.annotations.Nullable;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
@@ -45,7 +45,7 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
     private final MemberAttributes attributes;
     private final AuthTokens tokens;
     private final ServerCounters counters;
-    
+
     /** Null in an {@link #offline} machine: a check would pin a snapshot that no thread hashes. */
     private final @Nullable ConsistencyChecker checker;
 
@@ -209,9 +209,12 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
     /** A store that may differ from the others must not spread its values. */
     @Override
     public @Nullable Patcher patcher() {
-        return hasAlarm() ? null : database.patcher(); }
+        return hasAlarm() ? null : database.patcher();
+    }
 
-    private boolean hasAlarm() { return checker != null && checker.hasAlarm(); }
+    private boolean hasAlarm() {
+        return checker != null && checker.hasAlarm();
+    }
 
     @Override
     public boolean isCausedByDamage(Throwable thrown) {
@@ -283,7 +286,9 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
             publish(index, PublishAttributes.decode(command));
             counters.recordApply("ClusterMemberAttrSet", true, System.nanoTime() - startNanos);
         } else if (ConsistencyChecker.matches(command)) {
-            if (checker != null) { checker.apply(index, command, database::snapshot); }
+            if (checker != null) {
+                checker.apply(index, command, database::snapshot);
+            }
             onCheckerWork.run();
         } else if (RejectedRequest.matches(command)) {
             return RejectedRequest.decode(command);
@@ -487,7 +492,9 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
             public void end() {
                 whole.end();
                 listeners.forEach(ApplyListener::storeRestored);
-                if (checker != null) { checker.restored(); }
+                if (checker != null) {
+                    checker.restored();
+                }
                 onCheckerWork.run();
                 counters.snapshotLoad().end();
                 storeAttributes();
