@@ -43,7 +43,7 @@ import java.util.concurrent.Callable;
                 + " still hold. DAMAGED LOG ENTRIES THAT THE STORE LACKS ARE LOST, with all later"
                 + " ones: prefer restoring a backup if you have a newer one.",
             "In any cluster, sets a corrupt store aside if the log or other members can replace"
-                + " it.",
+                    + " it.",
             "Without --yes, only prints what would be lost."
         },
         footer =
@@ -198,7 +198,7 @@ public final class RepairCommand implements Callable<Integer> {
                         + kept
                         + (needsForce
                                 ? "; the member now starts only with --force-new-cluster, as a"
-                                      + " cluster of its own"
+                                        + " cluster of its own"
                                 : "; you can now start the server"));
         return 0;
     }

@@ -36,8 +36,8 @@ import java.util.concurrent.Callable;
         name = "reset-root-password",
         description = {
             "Sets a new password for the user root, without the old one. Run it on the data"
-                + " directory of one stopped member: when that member starts, the whole cluster"
-                + " takes the password.",
+                    + " directory of one stopped member: when that member starts, the whole cluster"
+                    + " takes the password.",
             "Prompts for the password, or reads it from the first line of standard input."
         },
         footer = "Exit status: 0 if the request was saved; 1 otherwise.",
@@ -70,7 +70,7 @@ public final class ResetRootPasswordCommand implements Callable<Integer> {
         if (!unmatched.isEmpty()) {
             throw new StartupException(
                     "reset-root-password takes only a directory; give the password at the prompt or"
-                        + " on standard input");
+                            + " on standard input");
         }
         String replacedHash = readRootHash();
         String newHash = PasswordHasher.hash(readPassword(), BCRYPT_COST);
@@ -96,7 +96,7 @@ public final class ResetRootPasswordCommand implements Callable<Integer> {
                 throw new ServerDirectory(directory)
                         .refusal(
                                 "it has no user root; choose a member that is up to date, or run"
-                                    + " \"jangada user add root\"");
+                                        + " \"jangada user add root\"");
             }
             return root.hash();
         }

@@ -177,8 +177,7 @@ public final class VerifyCommand implements Callable<Integer> {
                         .formatted(contents.keys(), contents.revision(), contents.index()));
         summary.put(
                 "revision",
-                contents.revision()
-                        + (isStoreWhole ? " in the store" : " with the snapshot and the log"));
+                contents.revision() + (isStoreWhole ? " in the store" : " with the log counted"));
         History history = contents.histories().current();
         if (history != null) {
             summary.put("history", describe(history));

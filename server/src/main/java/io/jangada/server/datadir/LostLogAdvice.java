@@ -27,7 +27,7 @@ final class LostLogAdvice {
     }
 
     static String repair(Path directory) {
-        return "if this is the only member, it keeps what is intact after: jangada repair --yes "
+        return "if this is the only member, keep what is intact with: jangada repair --yes "
                 + directory;
     }
 }

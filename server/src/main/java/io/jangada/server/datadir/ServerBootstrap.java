@@ -349,7 +349,7 @@ public final class ServerBootstrap implements HostApplication<StartupException> 
                 && !ServerDirectory.mayHaveMetPeers(recovering, storage.identity())) {
             throw directory.refusal(
                     "the snapshot that the log continues is lost, and no other member can send one;"
-                        + " "
+                            + " "
                             + LostLogAdvice.repair(path));
         }
         storage.warnings().forEach(warning -> LOG.log(Level.WARNING, warning));

@@ -30,6 +30,7 @@ import io.jangada.server.support.RawCalls;
 import io.jangada.server.support.TestMember;
 import io.jangada.testing.Await;
 import io.jangada.testing.FreePorts;
+import io.jangada.testing.server.StoreFiles;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
