@@ -44,6 +44,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpResponse;
 import java.net.http.WebSocket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -96,7 +97,9 @@ final class RestartedMemberTest {
                 TestMember _ = TestMember.launch(folder, ports, 1)) {
             first.awaitReady();
         }
-        StoreFiles.delete(folder.resolve("m0")); // A kill before the first flush has this effect.
+        // A power cut can take what the store has not flushed, and the hint of the commit index.
+        StoreFiles.delete(folder.resolve("m0"));
+        Files.deleteIfExists(folder.resolve("m0/member/commit"));
 
         try (TestMember first = TestMember.launch(folder, ports, 0)) {
             assertThat(

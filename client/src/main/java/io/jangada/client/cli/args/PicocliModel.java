@@ -50,6 +50,7 @@ public final class PicocliModel {
                         "backup",
                         "verify",
                         "repair",
+                        "reset-root-password",
                         "certificates",
                         "replay",
                         "raft",

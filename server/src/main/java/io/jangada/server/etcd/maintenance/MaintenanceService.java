@@ -136,7 +136,7 @@ public final class MaintenanceService implements MaintenanceGrpc.AsyncService {
                                         .toFields());
         if (leader == null) {
             answer.addErrors(EtcdError.NO_LEADER.text());
-            // After a kill the store may be empty, and only a leader has the log applied again.
+            // Without a leader, the member applies only the entries that it knows are committed.
             long unapplied = replica.node().unappliedEntries();
             if (unapplied > 0) {
                 answer.addErrors(
