@@ -20,6 +20,7 @@ import io.jangada.api.etcdserverpb.StatusResponse;
 import io.jangada.api.etcdserverpb.WatchProgressRequest;
 import io.jangada.api.etcdserverpb.WatchRequest;
 import io.jangada.api.etcdserverpb.WatchResponse;
+import io.jangada.api.internal.StatusHistory;
 import io.jangada.api.internal.StatusStopCheck;
 import io.jangada.api.internal.StatusVersions;
 import io.jangada.api.jangadapb.MemberReadmitResponse;
@@ -114,7 +115,8 @@ final class ProtoMapper {
                 fromProto(response),
                 versions.release(),
                 versions.clusterVersion(),
-                versions.maxClusterVersion());
+                versions.maxClusterVersion(),
+                StatusHistory.of(response).id());
     }
 
     static Members fromProto(MemberListResponse response) {

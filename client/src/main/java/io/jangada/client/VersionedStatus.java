@@ -9,9 +9,15 @@ package io.jangada.client;
  *     that it writes; 0 if not reported
  * @param maxClusterVersion the highest cluster version that the member's release and its {@code
  *     --max-cluster-version} allow; 0 if not reported
+ * @param historyId the unsigned ID of the history that the store belongs to, which changes at each
+ *     restore and forced recovery; 0 before cluster version 4
  */
 public record VersionedStatus(
-        MemberStatus status, String jangadaVersion, int clusterVersion, int maxClusterVersion) {
+        MemberStatus status,
+        String jangadaVersion,
+        int clusterVersion,
+        int maxClusterVersion,
+        long historyId) {
 
     /** Returns whether the member reported Jangada's versions. */
     public boolean hasVersions() {

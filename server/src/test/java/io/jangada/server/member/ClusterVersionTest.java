@@ -140,7 +140,11 @@ final class ClusterVersionTest {
             assertThat(status)
                     .isEqualTo(
                             new VersionedStatus(
-                                    status.status(), ReportedVersions.JANGADA, cluster, max));
+                                    status.status(),
+                                    ReportedVersions.JANGADA,
+                                    cluster,
+                                    max,
+                                    status.historyId()));
         }
         assertThat(member.body("/metrics").lines())
                 .contains(

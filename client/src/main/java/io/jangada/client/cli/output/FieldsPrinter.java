@@ -219,6 +219,9 @@ record FieldsPrinter(CommandConsole console, boolean hex) implements ResultPrint
                 field("JangadaClusterVersion", versioned.clusterVersion());
                 field("JangadaMaxClusterVersion", versioned.maxClusterVersion());
             }
+            if (versioned.historyId() != 0) {
+                quoted("JangadaHistory", "%016x".formatted(versioned.historyId()));
+            }
             console.out("\n");
         }
     }

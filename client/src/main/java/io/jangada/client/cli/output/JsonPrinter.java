@@ -319,6 +319,9 @@ record JsonPrinter(CommandConsole console, boolean hex) implements ResultPrinter
         json.string("jangadaVersion", versioned.jangadaVersion())
                 .number("jangadaClusterVersion", versioned.clusterVersion())
                 .number("jangadaMaxClusterVersion", versioned.maxClusterVersion());
+        if (versioned.historyId() != 0) {
+            json.string("jangadaHistory", "%016x".formatted(versioned.historyId()));
+        }
         return object().raw("Endpoint", endpoint(result.endpoint())).raw("Status", json);
     }
 

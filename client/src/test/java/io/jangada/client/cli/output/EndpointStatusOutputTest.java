@@ -37,9 +37,9 @@ final class EndpointStatusOutputTest {
                     false,
                     "");
     private static final EndpointStatus REPORTING =
-            new EndpointStatus("a:1", new VersionedStatus(STATUS, "0.5.0", 1, 2));
+            new EndpointStatus("a:1", new VersionedStatus(STATUS, "0.5.0", 1, 2, 0));
     private static final EndpointStatus NOT_REPORTING =
-            new EndpointStatus("b:1", new VersionedStatus(STATUS, "", 0, 0));
+            new EndpointStatus("b:1", new VersionedStatus(STATUS, "", 0, 0, 0));
 
     private static final String ETCD_CELLS =
             ", 2, 3.6.5, 3.6.0, 10 B, 10 B, 0%, 50 B, true, false, 4, 7, 7, , , false";
@@ -64,6 +64,15 @@ final class EndpointStatusOutputTest {
     void listingOfEtcdHasOnlyTheColumnsOfEtcdctl() {
         assertThat(print("simple", NOT_REPORTING)).isEqualTo("b:1" + ETCD_CELLS + "\n");
         assertThat(print("table", NOT_REPORTING)).contains("| DOWNGRADE ENABLED |\n");
+    }
+
+    @Test
+    void showsTheHistoryOnlyInFormatsWithNamedFields() {
+        var forked = new EndpointStatus("a:1", new VersionedStatus(STATUS, "0.5.0", 1, 2, -2));
+        assertThat(print("json", forked)).contains("\"jangadaHistory\":\"fffffffffffffffe\"");
+        assertThat(print("fields", forked)).contains("\"JangadaHistory\" : \"fffffffffffffffe\"");
+        assertThat(print("simple", forked)).isEqualTo(print("simple", REPORTING));
+        assertThat(print("table", forked)).isEqualTo(print("table", REPORTING));
     }
 
     @Test

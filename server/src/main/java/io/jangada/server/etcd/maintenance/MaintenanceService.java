@@ -1,5 +1,7 @@
 package io.jangada.server.etcd.maintenance;
 
+import com.google.protobuf.ByteString;
+
 import io.grpc.stub.StreamObserver;
 import io.jangada.api.etcdserverpb.AlarmRequest;
 import io.jangada.api.etcdserverpb.AlarmResponse;
@@ -20,6 +22,7 @@ import io.jangada.api.etcdserverpb.SnapshotRequest;
 import io.jangada.api.etcdserverpb.SnapshotResponse;
 import io.jangada.api.etcdserverpb.StatusRequest;
 import io.jangada.api.etcdserverpb.StatusResponse;
+import io.jangada.api.internal.StatusHistory;
 import io.jangada.api.internal.StatusStopCheck;
 import io.jangada.api.internal.StatusVersions;
 import io.jangada.backup.BackupFormat;
@@ -27,6 +30,8 @@ import io.jangada.frontend.call.CallContext;
 import io.jangada.frontend.call.RequestHeaders;
 import io.jangada.frontend.call.ResponseStream;
 import io.jangada.kv.Disarm;
+import io.jangada.kv.Histories;
+import io.jangada.kv.History;
 import io.jangada.kv.auth.Caller;
 import io.jangada.node.Readiness;
 import io.jangada.node.Reason;
@@ -134,6 +139,13 @@ public final class MaintenanceService implements MaintenanceGrpc.AsyncService {
                                                 replica.clusterVersion(),
                                                 replica.maxClusterVersion())
                                         .toFields());
+        Histories histories = replica.store().histories();
+        History current = histories.current();
+        if (current != null) {
+            answer.mergeUnknownFields(
+                    new StatusHistory(current.id(), ByteString.copyFrom(histories.encode()))
+                            .toFields());
+        }
         if (leader == null) {
             answer.addErrors(EtcdError.NO_LEADER.text());
             // Without a leader, the member applies only the entries that it knows are committed.
