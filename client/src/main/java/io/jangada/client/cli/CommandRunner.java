@@ -21,11 +21,13 @@ import io.jangada.client.cli.command.LeaderProbe;
 import io.jangada.client.cli.command.LeaseCommands;
 import io.jangada.client.cli.command.LockCommands;
 import io.jangada.client.cli.command.MemberCommands;
+import io.jangada.client.cli.command.RecoverLauncher;
 import io.jangada.client.cli.command.SnapshotCommands;
 import io.jangada.client.cli.command.StandbyCommands;
 import io.jangada.client.cli.command.TopCommand;
 import io.jangada.client.cli.command.TxnScriptParser;
 import io.jangada.client.cli.command.WatchCommand;
+import io.jangada.client.cli.diff.DiffCommand;
 import io.jangada.client.cli.mirror.MirrorCommand;
 import io.jangada.client.cli.output.EtcdctlErrors;
 import io.jangada.client.cli.output.ResultPrinter;
@@ -55,6 +57,7 @@ public final class CommandRunner {
 
     private static final int EXIT_SUCCESS = 0;
     private static final int EXIT_FAILURE = 1;
+    private static final int EXIT_TROUBLE = 2;
     private static final int EXIT_INTERRUPTED = 130;
 
     private final CommandConsole console;
@@ -94,7 +97,8 @@ public final class CommandRunner {
      *
      * @param arguments as {@link ByteText}, one char per byte
      * @return 0 on success, 1 on failure, 130 if interrupted; {@code lock} returns its program's
-     *     status, and {@code revert} 2 if it has skipped keys
+     *     status, and {@code revert} 2 if it has skipped keys; {@code diff} and {@code recover}
+     *     fail with 2
      */
     public static int run(
             List<String> arguments,
@@ -120,7 +124,12 @@ public final class CommandRunner {
             console.err("Error: interrupted\n");
             return EXIT_INTERRUPTED;
         }
-        return EXIT_FAILURE;
+        return failureStatus(CommandParser.findCommand(arguments));
+    }
+
+    /** As for diff(1), status 1 is a result of these commands, so a failure needs another. */
+    private static int failureStatus(String command) {
+        return command.equals("diff") || command.equals("recover") ? EXIT_TROUBLE : EXIT_FAILURE;
     }
 
     /** Returns the output of a command that needs no cluster, or null for any other. */
@@ -148,7 +157,7 @@ public final class CommandRunner {
             return dispatch();
         } catch (CallException failure) {
             printFailure(failure);
-            return EXIT_FAILURE;
+            return failureStatus(group);
         } finally {
             if (client != null) {
                 client.close();
@@ -177,6 +186,13 @@ public final class CommandRunner {
                             .run(client());
             case "revert" -> {
                 return new RevertCommand(flags, settings, environment, console).run(client());
+            }
+            case "diff" -> {
+                return new DiffCommand(flags, settings, environment, console, this::connect).run();
+            }
+            case "recover" -> {
+                return new RecoverLauncher(flags, settings, environment, console)
+                        .run(this::connect, callers);
             }
             case "standby" -> {
                 StandbyCommands commands = new StandbyCommands(flags, settings, console, callers);

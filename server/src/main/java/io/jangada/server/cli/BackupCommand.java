@@ -32,7 +32,8 @@ import java.util.concurrent.Callable;
             BackupCommand.ListCommand.class,
             BackupCommand.CheckCommand.class,
             BackupCommand.ExportCommand.class,
-            BackupPairsCommand.class
+            BackupPairsCommand.class,
+            RecoverCommand.class
         },
         mixinStandardHelpOptions = true)
 @SuppressWarnings("SystemOut")

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 
 /** The {@code --backup-key-file} of every tool that reads a backup. */
 final class BackupKeyOption {
@@ -27,6 +28,11 @@ final class BackupKeyOption {
             paramLabel = "FILE",
             description = "Keys of an encrypted continuous backup, as the members have them.")
     private String keyFile = "";
+
+    /** The flag as it was given, for another command. */
+    List<String> asArguments() {
+        return keyFile.isEmpty() ? List.of() : List.of("--backup-key-file=" + keyFile);
+    }
 
     BackupKeys read() throws StartupException {
         return ContinuousBackupConfig.readKeys(keyFile);

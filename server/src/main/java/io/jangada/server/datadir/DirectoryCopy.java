@@ -291,6 +291,11 @@ public final class DirectoryCopy implements AutoCloseable {
         return incarnation;
     }
 
+    /** The name that {@code member} has published; empty if it has none. */
+    public String memberName(ServerId member) {
+        return machine.memberName(member);
+    }
+
     ServerStateMachine machine() {
         return machine;
     }

@@ -2,6 +2,7 @@ package io.jangada.server.datadir;
 
 import io.jangada.database.ForkRequest;
 import io.jangada.embedded.internal.host.ClusterRecord;
+import io.jangada.embedded.internal.offline.ForcedCluster;
 import io.jangada.kv.History;
 import io.jangada.node.internal.storage.Opening;
 import io.jangada.raft.ServerId;
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.List;
 import java.util.Set;
 
 /** Keeps a data directory's {@link ForkRequest} in its {@link ClusterRecord}. */
@@ -30,6 +32,26 @@ public final class ForkRequests {
     public static ClusterRecord forNewCluster(
             ClusterRecord record, History.Cause cause, boolean jumps) {
         return record.withFork(new ForkRequest(cause, record.clusterId(), jumps).encode());
+    }
+
+    /**
+     * Returns the record of a survivor whose storage was forced to be a cluster of one.
+     *
+     * @param defaultUrls for a member that neither its configuration nor its record lists
+     */
+    static ClusterRecord afterForce(
+            ClusterRecord survivor,
+            Opening.Recovered storage,
+            String name,
+            List<String> defaultUrls,
+            boolean jumps) {
+        List<String> urls =
+                new ForcedCluster(survivor, defaultUrls).peerUrls(survivor.latestMembers(storage));
+        var alone = new ClusterRecord.KnownMember(survivor.memberId(), name, urls);
+        ClusterRecord forced =
+                survivor.withClusterId(storage.identity().clusterId())
+                        .withMode(ClusterRecord.Mode.FORCED, List.of(alone));
+        return forNewCluster(forced, History.Cause.FORCED, jumps);
     }
 
     /** A fork needs cluster version 4, so it overrides a lower {@code --max-cluster-version}. */

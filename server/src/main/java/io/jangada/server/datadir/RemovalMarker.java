@@ -37,7 +37,7 @@ public record RemovalMarker(Path directory, ClusterRecord bootstrap, Runnable be
     }
 
     /** Whether an earlier run recorded the removal of this member. */
-    static boolean exists(Path directory, ClusterRecord bootstrap) {
+    public static boolean exists(Path directory, ClusterRecord bootstrap) {
         Path inner = directory.resolve(DataDirectory.MEMBER).resolve(FILE);
         // The text names the member, so a marker from before the migration needs no other check.
         Path file = Files.exists(inner) ? inner : directory.resolve(FILE);

@@ -2,7 +2,6 @@ package io.jangada.server.datadir;
 
 import io.jangada.database.ForkRequest;
 import io.jangada.embedded.internal.host.ClusterRecord;
-import io.jangada.embedded.internal.host.ClusterRecord.KnownMember;
 import io.jangada.embedded.internal.host.ClusterRecord.Mode;
 import io.jangada.embedded.internal.host.DataDirectory;
 import io.jangada.embedded.internal.host.Host;
@@ -16,7 +15,6 @@ import io.jangada.frontend.memory.RaftShare;
 import io.jangada.kubernetes.EntryDecision;
 import io.jangada.kubernetes.PodVolume;
 import io.jangada.kubernetes.StatefulSetConfig;
-import io.jangada.kv.History;
 import io.jangada.node.internal.advice.StartRefusal;
 import io.jangada.node.internal.storage.NewCluster;
 import io.jangada.node.internal.storage.Opening;
@@ -389,17 +387,14 @@ public final class ServerBootstrap implements HostApplication<StartupException> 
     private ClusterRecord afterRecovery(ClusterRecord record, Opening.Recovered storage) {
         long clusterId = storage.identity().clusterId();
         if (clusterId != record.clusterId()) {
-            List<String> urls =
-                    new ForcedCluster(record, ownUrls).peerUrls(record.latestMembers(storage));
-            KnownMember alone = new KnownMember(record.memberId(), config.name(), urls);
             ClusterRecord forced =
-                    record.withClusterId(clusterId).withMode(Mode.FORCED, List.of(alone));
+                    ForkRequests.afterForce(
+                            record, storage, config.name(), ownUrls, !config.keepRevisions());
             // With both flags the operator keeps the way back to an older release.
             return config.keepRevisions()
                             && config.maxClusterVersion() < ForkRequest.CLUSTER_VERSION
                     ? forced.withFork("")
-                    : ForkRequests.forNewCluster(
-                            forced, History.Cause.FORCED, !config.keepRevisions());
+                    : forced;
         }
         return record.mode() == Mode.FORCED && !config.forceNewCluster()
                 ? record.withMode(Mode.KEPT, record.knownMembers())

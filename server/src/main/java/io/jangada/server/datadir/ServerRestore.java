@@ -173,21 +173,25 @@ public record ServerRestore(
     }
 
     public static void checkEmpty(Path directory) throws StartupException {
-        if (!Files.exists(directory)) {
-            return;
+        if (Files.exists(directory) && !isEmpty(directory)) {
+            throw new StartupException(
+                    "data-dir \""
+                            + directory
+                            + "\" not empty or could not be read; choose another directory");
         }
+    }
+
+    /** Whether {@code directory} holds nothing but what a former member or a recovery has left. */
+    public static boolean isEmpty(Path directory) {
         LayoutMigration layout = new LayoutMigration(directory);
         try (Stream<Path> entries = Files.list(directory)) {
-            if (entries.map(entry -> String.valueOf(entry.getFileName()))
-                    .allMatch(name -> name.equals(REPLAY_FOLDER) || layout.isLeftOver(name))) {
-                return;
-            }
-        } catch (IOException unreadable) {
-            // It is not a directory, or it is not readable.
+            return entries.map(entry -> String.valueOf(entry.getFileName()))
+                    .allMatch(name ->
+                            name.equals(REPLAY_FOLDER)
+                                    || name.startsWith(PodDirectory.KEPT)
+                                    || layout.isLeftOver(name));
+        } catch (IOException _) {
+            return false; // It is not a directory, or it is not readable.
         }
-        throw new StartupException(
-                "data-dir \""
-                        + directory
-                        + "\" not empty or could not be read; choose another directory");
     }
 }

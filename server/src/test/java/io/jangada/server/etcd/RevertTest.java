@@ -407,7 +407,7 @@ final class RevertTest {
                             Arrays.copyOf(whole, whole.length - 1),
                             flipped)) {
                 Files.write(output, broken);
-                assertFails("--yes --max-txn-ops 1 --from b", "cannot read the backup \"b\"");
+                assertFails("--yes --max-txn-ops 1 --from b", "cannot read \"b\"");
                 assertThat(revision()).isEqualTo(base);
             }
 

@@ -58,6 +58,13 @@ public final class CommandParser {
         return new CommandParser(Objects.requireNonNull(ROOT.subcommand(name)), arguments).read();
     }
 
+    /** Returns the first command word of a line, even if the rest is malformed; empty for none. */
+    public static String findCommand(List<String> arguments) {
+        CommandParser parser = new CommandParser(ROOT, arguments);
+        parser.readCommandWords();
+        return parser.words.isEmpty() ? "" : parser.words.getFirst();
+    }
+
     private CommandFlags read() {
         readCommandWords();
         List<String> positional = new ArrayList<>();

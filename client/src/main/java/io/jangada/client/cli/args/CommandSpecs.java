@@ -36,6 +36,7 @@ public final class CommandSpecs {
         root.addCommand("completion", "<bash|zsh>", "Prints a shell completion script.")
                 .addExamples(". <(" + NAME + " completion bash)");
         addDefrag(root);
+        RecoverySpecs.addDiff(root);
         ClusterToolSpecs.addDowngrade(root);
         addElect(root);
         addEndpoint(root);
@@ -44,6 +45,7 @@ public final class CommandSpecs {
         ClusterToolSpecs.addMakeMirror(root);
         addMember(root);
         addMoveLeader(root);
+        RecoverySpecs.addRecover(root);
         ClusterToolSpecs.addRevert(root);
         AuthCommandSpecs.addRole(root);
         addSnapshot(root);

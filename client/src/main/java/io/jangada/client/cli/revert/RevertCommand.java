@@ -9,6 +9,9 @@ import io.jangada.client.Range;
 import io.jangada.client.Result;
 import io.jangada.client.cli.args.CommandFlags;
 import io.jangada.client.cli.args.GlobalFlags;
+import io.jangada.client.cli.pairs.BackupPairs;
+import io.jangada.client.cli.pairs.PairSource;
+import io.jangada.client.cli.pairs.StorePairs;
 import io.jangada.client.cli.text.CommandConsole;
 import io.jangada.client.cli.text.CommandException;
 
@@ -113,9 +116,12 @@ public final class RevertCommand {
                 throw new CommandException(
                         "--to-revision %d is after --base-revision %d".formatted(revision, base));
             }
-            compare(client, base, revision, new StorePairs(client, range, revision), plan);
+            compare(client, base, revision, pairsAt(client, revision), plan);
         } else {
-            try (BackupPairs backup = BackupPairs.start(from, options, environment)) {
+            var origin =
+                    new BackupPairs.Origin(
+                            from, options.keyFile(), options.toRevision(), options.toTime());
+            try (BackupPairs backup = BackupPairs.start(origin, range, environment)) {
                 PairStream.Header header = backup.header();
                 noteOrigin(header.clusterId(), cluster.clusterId());
                 compare(client, base, header.revision(), backup, plan);
@@ -128,6 +134,17 @@ public final class RevertCommand {
         printer.planned(totals, pin.flags());
         printer.flush();
         return pin;
+    }
+
+    private PairSource pairsAt(Client client, long revision) {
+        return new StorePairs(
+                client,
+                range,
+                revision,
+                "revision "
+                        + revision
+                        + " was compacted while revert was reading it, and nothing was"
+                        + " changed; run revert again, with --from if the history is gone");
     }
 
     private Result.Header probe(Client client, long revision) {
@@ -176,7 +193,7 @@ public final class RevertCommand {
         printer.start(base, toRevision);
         printer.flush();
         new RevertPlanner(options, new LiveLeases(client), printer, totals, plan)
-                .run(new StorePairs(client, range, base), target);
+                .run(pairsAt(client, base), target);
     }
 
     @SuppressWarnings("try")

@@ -1,13 +1,12 @@
 package io.jangada.client.cli.revert;
 
-import com.google.protobuf.ByteString;
-
 import io.jangada.client.KeyValue;
+import io.jangada.client.cli.pairs.PairMerge;
+import io.jangada.client.cli.pairs.PairSource;
 import io.jangada.client.cli.revert.RevertPrinter.SkipReason;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.Comparator;
 import java.util.Objects;
 
 /**
@@ -15,10 +14,6 @@ import java.util.Objects;
  * divides its writes into transactions.
  */
 final class RevertPlanner {
-    private static final Comparator<KeyValue> MISSING_LAST =
-            Comparator.nullsLast(
-                    Comparator.comparing(
-                            KeyValue::key, ByteString.unsignedLexicographicalComparator()));
 
     /** Receives the writes in key order. */
     interface Plan {
@@ -47,18 +42,16 @@ final class RevertPlanner {
     }
 
     void run(PairSource base, PairSource target) throws InterruptedException {
-        KeyValue current = base.next();
-        KeyValue wanted = target.next();
-        while (current != null || wanted != null) {
-            int order = MISSING_LAST.compare(current, wanted);
-            if (order < 0) {
-                planDelete(Objects.requireNonNull(current));
-            } else {
-                planPut(order == 0 ? current : null, Objects.requireNonNull(wanted));
-            }
-            current = order <= 0 ? base.next() : current;
-            wanted = order >= 0 ? target.next() : wanted;
-        }
+        PairMerge.run(
+                base,
+                target,
+                (current, wanted) -> {
+                    if (wanted == null) {
+                        planDelete(Objects.requireNonNull(current));
+                    } else {
+                        planPut(current, wanted);
+                    }
+                });
     }
 
     private void planDelete(KeyValue current) {

@@ -2,12 +2,12 @@ package io.jangada.client.cli.revert;
 
 import io.jangada.client.KeyValue;
 import io.jangada.client.cli.text.CommandConsole;
+import io.jangada.client.cli.text.LineBuffer;
 
 import org.jspecify.annotations.Nullable;
 
 /** Prints a revert in one output format, a line at a time. Lines are buffered until a flush. */
 abstract class RevertPrinter {
-    private static final int BUFFER_CHARS = 32 << 10;
 
     /** Why a key is left as it is. */
     enum SkipReason {
@@ -16,11 +16,10 @@ abstract class RevertPrinter {
         TOO_LARGE
     }
 
-    private final CommandConsole console;
-    private final StringBuilder buffer = new StringBuilder();
+    private final LineBuffer lines;
 
     RevertPrinter(CommandConsole console) {
-        this.console = console;
+        this.lines = new LineBuffer(console);
     }
 
     abstract void start(long baseRevision, long toRevision);
@@ -48,17 +47,10 @@ abstract class RevertPrinter {
     abstract void applied(RevertTotals totals);
 
     final void line(String text) {
-        buffer.append(text).append('\n');
-        if (buffer.length() >= BUFFER_CHARS) {
-            flush();
-        }
+        lines.line(text);
     }
 
     final void flush() {
-        if (!buffer.isEmpty()) {
-            String text = buffer.toString();
-            buffer.setLength(0);
-            console.out(text);
-        }
+        lines.flush();
     }
 }

@@ -3,26 +3,21 @@ package io.jangada.client.cli.revert;
 import com.google.protobuf.ByteString;
 
 import io.jangada.client.KeyValue;
-import io.jangada.client.cli.text.ByteText;
+import io.jangada.client.cli.pairs.PairText;
 import io.jangada.client.cli.text.CommandConsole;
 
 import org.jspecify.annotations.Nullable;
 
 /** Prints a revert for a terminal: one line for each key, quoted and cut. */
 final class SimpleRevertPrinter extends RevertPrinter {
-    private static final int KEY_BYTES_MAX = 512;
-    private static final int VALUE_BYTES_MAX = 64;
-
-    /** How much is shown before the first byte in which two long values differ. */
-    private static final int CONTEXT_BYTES = 16;
 
     private final RevertOptions options;
-    private final boolean hex;
+    private final PairText text;
 
     SimpleRevertPrinter(CommandConsole console, RevertOptions options, boolean hex) {
         super(console);
         this.options = options;
-        this.hex = hex;
+        this.text = new PairText(hex);
     }
 
     @Override
@@ -32,7 +27,7 @@ final class SimpleRevertPrinter extends RevertPrinter {
                         .formatted(
                                 options.prefix().isEmpty()
                                         ? "all keys"
-                                        : "the prefix " + key(options.prefix()),
+                                        : "the prefix " + text.key(options.prefix()),
                                 baseRevision,
                                 toRevision,
                                 options.from() == null ? "" : " of the backup"));
@@ -41,10 +36,10 @@ final class SimpleRevertPrinter extends RevertPrinter {
     @Override
     void change(@Nullable KeyValue current, KeyWrite write, long goneLease) {
         ByteString value = write.value();
-        int offset = current == null || value == null ? 0 : offset(current.value(), value);
-        String before = current == null ? "" : state(current.value(), offset, current.lease());
-        String after = value == null ? "" : state(value, offset, write.lease());
-        String key = key(write.key());
+        int offset = current == null || value == null ? 0 : PairText.offset(current.value(), value);
+        String before = current == null ? "" : text.state(current.value(), offset, current.lease());
+        String after = value == null ? "" : text.state(value, offset, write.lease());
+        String key = text.key(write.key());
         String note = goneLease == 0 ? "" : ", without its lease " + leaseIsGone(goneLease);
         if (current == null) {
             line("create " + key + ": " + after + note);
@@ -55,36 +50,8 @@ final class SimpleRevertPrinter extends RevertPrinter {
         }
     }
 
-    /** Returns where to begin two values, so that their first difference is shown. */
-    private static int offset(ByteString one, ByteString other) {
-        int first = one.asReadOnlyByteBuffer().mismatch(other.asReadOnlyByteBuffer());
-        return first < VALUE_BYTES_MAX ? 0 : first - CONTEXT_BYTES;
-    }
-
-    private String state(ByteString value, int offset, long lease) {
-        return excerpt(value, offset, VALUE_BYTES_MAX)
-                + (lease == 0 ? "" : " with lease " + leaseId(lease));
-    }
-
-    private String key(ByteString key) {
-        return excerpt(key, 0, KEY_BYTES_MAX);
-    }
-
-    private String excerpt(ByteString bytes, int offset, int bytesMax) {
-        int end = Math.min(bytes.size(), offset + bytesMax);
-        String text = ByteText.of(bytes.substring(offset, end));
-        return (offset > 0 ? "..." : "")
-                + (hex ? '"' + ByteText.hex(text) + '"' : ByteText.quote(text))
-                + (end < bytes.size() ? "..." : "")
-                + (text.length() < bytes.size() ? " (" + bytes.size() + " bytes)" : "");
-    }
-
-    private static String leaseId(long lease) {
-        return "%016x".formatted(lease);
-    }
-
     private static String leaseIsGone(long lease) {
-        return leaseId(lease) + ", which is gone";
+        return PairText.leaseId(lease) + ", which is gone";
     }
 
     @Override
@@ -92,15 +59,15 @@ final class SimpleRevertPrinter extends RevertPrinter {
         String cause =
                 switch (reason) {
                     case CHANGED -> "it has changed since the base revision";
-                    case LEASE_GONE -> "its lease " + leaseId(write.lease()) + " is gone";
+                    case LEASE_GONE -> "its lease " + PairText.leaseId(write.lease()) + " is gone";
                     case TOO_LARGE -> "it exceeds the server's --max-request-bytes";
                 };
-        line("skip   " + key(write.key()) + ": " + cause);
+        line("skip   " + text.key(write.key()) + ": " + cause);
     }
 
     @Override
     void detached(KeyWrite write) {
-        line("detach " + key(write.key()) + ": from its lease " + leaseIsGone(write.lease()));
+        line("detach " + text.key(write.key()) + ": from its lease " + leaseIsGone(write.lease()));
     }
 
     @Override

@@ -264,6 +264,11 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
         return budgets.isBatchFull();
     }
 
+    /** The name that {@code member} has published; empty if it has none. */
+    public String memberName(ServerId member) {
+        return attributes.name(member);
+    }
+
     public StandbyMachine standby() {
         return standby;
     }
