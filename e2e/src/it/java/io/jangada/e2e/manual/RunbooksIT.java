@@ -114,14 +114,28 @@ final class RunbooksIT {
         assertThat(members.getFirst().awaitExit()).isZero();
 
         ManualPage page = page("recovery.md");
-        for (Step step : page.steps("Recover from a lost quorum")) {
-            if (step.command().startsWith("jangada server")) {
-                page.awaitOutput(step, page.start(step));
-            } else {
-                page.run(step);
-            }
-        }
+        page.export("ETCDCTL_ENDPOINTS", "");
+        Queue<Step> steps = steps(page, "Recover from a lost quorum");
+        page.run(steps.remove(), 1); // the advice
+        String remaining = page.run(steps.remove());
+        page.run(steps.remove()); // mv
+        Step server = steps.remove();
+        page.awaitOutput(server, page.start(server));
+        assertThat(steps).isEmpty();
 
+        String add =
+                remaining
+                        .lines()
+                        .filter(line -> line.contains("member add b"))
+                        .findAny()
+                        .orElseThrow();
+        page.export("ETCDCTL_ENDPOINTS", clientAddress(0));
+        page.run(new Step("", add, "Member ... added to cluster ...\n..."));
+        startMember(
+                        1,
+                        "a=http://%s,b=http://%s".formatted(peerAddress(0), peerAddress(1)),
+                        "--initial-cluster-state=existing")
+                .awaitLine("ready to serve client requests");
         assertThat(client(1, "get", "greeting").out()).contains("hello");
         assertThat(client(1, "put", "greeting", "again").status()).isZero();
     }
@@ -149,17 +163,7 @@ final class RunbooksIT {
                         .mapToObj(i -> NAMES.get(i) + "=http://" + peerAddress(i))
                         .collect(joining(","));
         for (int i = 0; i < size; i++) {
-            String name = NAMES.get(i);
-            List<String> command = new ArrayList<>(JangadaCommand.server());
-            command.add("--name=" + name);
-            command.add("--data-dir=" + folder.resolve(name + ".jangada"));
-            command.add("--listen-client-urls=http://" + clientAddress(i));
-            command.add("--advertise-client-urls=http://" + clientAddress(i));
-            command.add("--listen-peer-urls=http://" + peerAddress(i));
-            command.add("--initial-advertise-peer-urls=http://" + peerAddress(i));
-            command.add("--initial-cluster=" + founders);
-            command.addAll(List.of(flags));
-            members.add(TestProcess.start(folder.resolve(name + ".log"), command));
+            startMember(i, founders, flags);
         }
         members.forEach(member -> member.awaitLine("ready to serve client requests"));
         assertThat(client(0, "put", "greeting", "hello").status()).isZero();
@@ -169,6 +173,21 @@ final class RunbooksIT {
         for (String line : client(0, "member", "list").out().lines().toList()) {
             ids.put(IDS_ON_PAGE.get(NAMES.indexOf(column(line, 2))), column(line, 0));
         }
+    }
+
+    private TestProcess startMember(int i, String founders, String... flags) {
+        String name = NAMES.get(i);
+        List<String> command = new ArrayList<>(JangadaCommand.server());
+        command.add("--name=" + name);
+        command.add("--data-dir=" + folder.resolve(name + ".jangada"));
+        command.add("--listen-client-urls=http://" + clientAddress(i));
+        command.add("--advertise-client-urls=http://" + clientAddress(i));
+        command.add("--listen-peer-urls=http://" + peerAddress(i));
+        command.add("--initial-advertise-peer-urls=http://" + peerAddress(i));
+        command.add("--initial-cluster=" + founders);
+        command.addAll(List.of(flags));
+        members.add(TestProcess.start(folder.resolve(name + members.size() + ".log"), command));
+        return members.getLast();
     }
 
     /** Reads a page, with this cluster's addresses and IDs in the place of the example's. */
