@@ -150,9 +150,16 @@ final class SeedStatistics {
         lines.add("%,.0f seeds per hour and core".formatted(runs() * 3600 / seconds));
         lines.add("");
         addFaultTable(lines);
-        addTable(lines, "event", "");
+        lines.addAll(counterLines());
         addTable(lines, "coverage probe", PROBE);
         addTransitionTable(lines);
+        return lines;
+    }
+
+    /** The table of the counters that have no table of their own. */
+    List<String> counterLines() {
+        List<String> lines = new ArrayList<>();
+        addTable(lines, "event", "");
         return lines;
     }
 

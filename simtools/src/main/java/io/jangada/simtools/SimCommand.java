@@ -21,17 +21,14 @@ import io.jangada.sim.internal.world.MinimumActivity;
 import io.jangada.sim.internal.world.Variant;
 import io.jangada.sim.seed.Family;
 import io.jangada.sim.world.World;
-import io.jangada.simtools.backup.BackupRun;
-import io.jangada.simtools.backup.BackupSimulation;
-import io.jangada.simtools.hosts.HostSimulation;
-import io.jangada.simtools.kubernetes.ReleaseSimulation;
-import io.jangada.simtools.standby.StandbySimulation;
+import io.jangada.simtools.subsystem.Subsystem;
 
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
 import java.io.IOException;
@@ -42,6 +39,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** The {@code sim} command: runs simulator seeds and shrinks the first one that fails. */
@@ -171,6 +169,9 @@ final class SimCommand implements Callable<Integer> {
 
     @Spec @Nullable CommandSpec spec;
 
+    /** What one of the options above selects, or null for the cluster alone. */
+    private @Nullable Subsystem subsystem;
+
     @Option(
             names = "--mutants",
             description =
@@ -254,17 +255,14 @@ final class SimCommand implements Callable<Integer> {
         if ((seeds != null && seeds < 1) || (minutes != null && minutes <= 0) || threads < 1) {
             return Main.fail("--seeds, --minutes and --threads must be positive");
         }
-        if (backup) {
-            return runOperator("--backup", BackupSimulation::play);
+        String conflict = selectSubsystem();
+        if (conflict != null) {
+            return Main.fail(conflict);
         }
-        if (release) {
-            return runOperator("--release", ReleaseSimulation::play);
-        }
-        if (hosts) {
-            return runOperator("--hosts", HostSimulation::play);
-        }
-        if (standby) {
-            return runOperator("--standby", StandbySimulation::play);
+        if (subsystem != null && seed != null) {
+            from = seed;
+            seeds = 1L;
+            return runMany(chosen);
         }
         boolean mutating = mutants || !mutantIds.isEmpty();
         boolean whole =
@@ -309,16 +307,24 @@ final class SimCommand implements Callable<Integer> {
         return seed == null ? runMany(chosen) : runOne(chosen, seed);
     }
 
-    private int runOperator(String name, BackupRun.Simulation simulation)
-            throws InterruptedException {
-        for (var option : requireNonNull(spec).commandLine().getParseResult().matchedOptions()) {
-            if (!option.longestName().matches(name + "|--(seeds?|from|threads|trace)")) {
-                return Main.fail(name + " cannot be combined with " + option.longestName());
+    /** Sets {@link #subsystem}. Returns an error if another option does not go with it. */
+    private @Nullable String selectSubsystem() {
+        ParseResult parsed = requireNonNull(spec).commandLine().getParseResult();
+        subsystem =
+                Stream.of(Subsystem.values())
+                        .filter(each -> parsed.matchedOptionValue(each.option(), false))
+                        .findFirst()
+                        .orElse(null);
+        for (var option : parsed.matchedOptions()) {
+            if (subsystem != null
+                    && !option.longestName()
+                            .matches(
+                                    subsystem.option()
+                                            + "|--(seeds?|from|threads|trace|minutes|resume|progress)")) {
+                return subsystem.option() + " cannot be combined with " + option.longestName();
             }
         }
-        return seed == null
-                ? BackupSeeds.run(name, simulation, from, seedCount(), threads, trace)
-                : BackupSeeds.run(name, simulation, seed, 1, 1, trace);
+        return null;
     }
 
     private SeedSelection select(Family faults) {
@@ -399,14 +405,24 @@ final class SimCommand implements Callable<Integer> {
                 new ParallelTasks<>(n -> run(chosen, n), aggregator.nextSeed(), last, threads)) {
             while (aggregator.nextSeed() <= last && System.nanoTime() < end) {
                 SeedResult done = workers.next();
-                List<RunPlan> plans = chosen.plansInSeries(done.scene().seed());
+                List<RunPlan> plans = plans(chosen, done.scene().seed());
                 World.Run latest = done.runs().getLast();
                 if (latest.violation() != null) {
                     checkpoint.delete();
+                    if (done.runs().size() > plans.size()) {
+                        return Main.fail(
+                                "seed %d: %s; sim %s --seed %1$d --trace replays it"
+                                        .formatted(
+                                                latest.seed(),
+                                                latest.violation(),
+                                                requireNonNull(subsystemOf(chosen, latest.seed()))
+                                                        .option()));
+                    }
                     RunPlan plan = plans.get(done.runs().size() - 1);
                     return reportFailure(done.scene(), plan, latest, latest.violation());
                 }
-                String missed = MinimumActivity.shortfall(done.runs().getFirst());
+                String missed =
+                        plans.isEmpty() ? null : MinimumActivity.shortfall(done.runs().getFirst());
                 if (missed != null) {
                     checkpoint.delete();
                     return Main.fail(missed);
@@ -420,6 +436,11 @@ final class SimCommand implements Callable<Integer> {
             checkpoint.delete();
         }
         SeedStatistics statistics = aggregator.statistics();
+        if (subsystem != null) {
+            statistics.counterLines().forEach(Main::print);
+            print("%,d seeds: no invariant violated".formatted(statistics.runs()));
+            return 0;
+        }
         int exit = report(statistics, (double) aggregator.elapsedNanos() / SECOND_NANOS);
         if (exit == 0) {
             exit =
@@ -471,6 +492,10 @@ final class SimCommand implements Callable<Integer> {
             options += " --variant " + variant;
             name = "variant-" + variant + "-" + name;
         }
+        if (subsystem != null) {
+            options += " " + subsystem.option();
+            name = subsystem.option().substring(2) + "-only-" + name;
+        }
         String code = SeedCheckpoint.codeChecksum(System.getProperty("java.class.path"));
         return new SeedCheckpoint(
                 requireNonNullElse(checkpointFile, outputFile(name)), code, options);
@@ -479,20 +504,32 @@ final class SimCommand implements Callable<Integer> {
     /**
      * The outcome of one seed.
      *
-     * @param runs one for each of its plans, up to the first that failed
+     * @param runs one for each of its plans and one for its subsystem, up to the first that failed
      * @param nanos how long the first run took
      */
     record SeedResult(Scene scene, List<World.Run> runs, long nanos) {}
 
+    private List<RunPlan> plans(SeedSelection chosen, long number) {
+        return subsystem == null ? chosen.plansInSeries(number) : List.of();
+    }
+
+    private @Nullable Subsystem subsystemOf(SeedSelection chosen, long number) {
+        return subsystem == null && chosen.samplesHosts() ? Subsystem.sampledBy(number) : subsystem;
+    }
+
     private SeedResult run(SeedSelection chosen, long number) {
         long started = System.nanoTime();
         Scene scene = SceneGenerator.scene(chosen.family(), number, lengthNanos());
-        List<RunPlan> plans = chosen.plansInSeries(number);
-        List<World.Run> runs = new ArrayList<>();
-        runs.add(plans.getFirst().world(scene).run());
+        List<Supplier<World.Run>> worlds = new ArrayList<>();
+        plans(chosen, number).forEach(plan -> worlds.add(() -> plan.world(scene).run()));
+        Subsystem added = subsystemOf(chosen, number);
+        if (added != null) {
+            worlds.add(() -> added.run(number, trace ? Main::print : null));
+        }
+        List<World.Run> runs = new ArrayList<>(List.of(worlds.getFirst().get()));
         long nanos = System.nanoTime() - started;
-        while (runs.size() < plans.size() && runs.getLast().violation() == null) {
-            runs.add(plans.get(runs.size()).world(scene).run());
+        while (runs.size() < worlds.size() && runs.getLast().violation() == null) {
+            runs.add(worlds.get(runs.size()).get());
         }
         return new SeedResult(scene, runs, nanos);
     }

@@ -6,6 +6,7 @@ import io.jangada.backup.archive.RestorePoint;
 import io.jangada.backup.archive.Timeline;
 import io.jangada.raft.Bytes;
 import io.jangada.sim.chance.Choice;
+import io.jangada.sim.internal.cluster.SimRun;
 
 import org.jspecify.annotations.Nullable;
 
@@ -32,16 +33,18 @@ final class BackupCluster {
     long chargedBytes;
     int openSnapshots;
 
-    private long elapsedMillis;
+    private final SimRun run;
 
     /** Starts three members, of which the first leads. */
     BackupCluster(
+            SimRun run,
             Path scratchFile,
             MemoryTarget target,
             BackupUploader.Schedule schedule,
             long spoolBytes,
             Choice choice) {
         this.downloads = new Downloads(scratchFile, Runnable::run, line -> {});
+        this.run = run;
         this.target = target;
         this.schedule = schedule;
         this.spoolBytes = spoolBytes;
@@ -60,11 +63,11 @@ final class BackupCluster {
 
     /** The true time. */
     Instant now() {
-        return Instant.ofEpochMilli(START_MILLIS + elapsedMillis);
+        return Instant.ofEpochMilli(START_MILLIS).plusNanos(run.now());
     }
 
     long nanos() {
-        return elapsedMillis * 1_000_000;
+        return run.now();
     }
 
     long revision() {
@@ -102,12 +105,12 @@ final class BackupCluster {
 
     /** A second in which no job ends. */
     void tick() {
-        elapsedMillis += 1000;
+        skip(Duration.ofSeconds(1));
         members.forEach(BackupMember::turn);
     }
 
     void skip(Duration time) {
-        elapsedMillis += time.toMillis();
+        run.runFor(time.toNanos());
     }
 
     RestoredStore replay(Timeline timeline, RestorePoint point) throws IOException {

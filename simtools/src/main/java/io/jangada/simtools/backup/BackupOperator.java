@@ -1,12 +1,13 @@
 package io.jangada.simtools.backup;
 
-import static io.jangada.simtools.backup.BackupViolation.require;
+import static io.jangada.sim.internal.check.ViolationError.require;
 
 import io.jangada.backup.archive.BackupStatus;
 import io.jangada.backup.archive.ChangeSpool;
 import io.jangada.backup.archive.Moment;
 import io.jangada.backup.archive.TimelineReport;
 import io.jangada.sim.chance.Choice;
+import io.jangada.sim.internal.check.ViolationError;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -172,7 +173,7 @@ final class BackupOperator {
                 return leader;
             }
         }
-        throw new BackupViolation("BK5", "the backup stays behind: " + leader.uploader.status());
+        throw new ViolationError("BK5", "the backup stays behind: " + leader.uploader.status());
     }
 
     void runProcedure() throws IOException {

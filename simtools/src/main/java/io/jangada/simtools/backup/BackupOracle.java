@@ -1,6 +1,6 @@
 package io.jangada.simtools.backup;
 
-import static io.jangada.simtools.backup.BackupViolation.require;
+import static io.jangada.sim.internal.check.ViolationError.require;
 
 import static java.util.Objects.requireNonNull;
 
@@ -11,10 +11,11 @@ import io.jangada.backup.archive.Timeline;
 import io.jangada.backup.archive.TimelineReport;
 import io.jangada.backup.archive.TimelineReport.Span;
 import io.jangada.sim.chance.Choice;
-import io.jangada.sim.internal.chance.KeyedRandom;
-import io.jangada.simtools.storage.RowTally;
+import io.jangada.sim.internal.check.ViolationError;
+import io.jangada.sim.internal.cluster.SimRun;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -38,8 +39,8 @@ public final class BackupOracle {
     /** The documented precision of a restore by time. */
     private static final Duration TOLERANCE = Duration.ofSeconds(3);
 
-    private final BackupRun run;
-    private final RowTally tally;
+    private final SimRun run;
+
     private final Choice choice;
     private final Downloads downloads;
     private final MemoryTarget target;
@@ -54,26 +55,22 @@ public final class BackupOracle {
      * @param caller supplies the history of the member that is calling the target
      */
     public BackupOracle(
-            BackupRun run,
+            SimRun run,
+            Path scratchFile,
             MemoryTarget target,
             Duration retention,
             InstantSource trueClock,
             Supplier<RecordedHistory> caller) {
         this.run = run;
-        this.tally = run.tally();
-        this.choice = KeyedRandom.of(run.seed(), "oracle", 0);
-        this.downloads = new Downloads(run.scratchFile(), Runnable::run, line -> {});
+
+        this.choice = run.choice("oracle");
+        this.downloads = new Downloads(scratchFile, Runnable::run, line -> {});
         this.target = target;
         this.retention = retention;
         this.trueClock = trueClock;
         this.start = trueClock.instant();
         target.onWrite = file -> checkWrite(file, caller.get());
         target.onDelete = file -> checkDeletion(file, caller.get());
-    }
-
-    public void trace(String event) {
-        run.trace()
-                .accept(Duration.between(start, trueClock.instant()).toMillis() + " ms: " + event);
     }
 
     private static String folderOf(String file) {
@@ -98,7 +95,7 @@ public final class BackupOracle {
     }
 
     private void checkWrite(String file, RecordedHistory writer) {
-        trace("stored " + file);
+        run.trace("stored " + file);
         String timeline = folderOf(file);
         var writers = histories.get(timeline);
         if (file.startsWith(".") || (writers != null && lastHistory(timeline).equals(writer))) {
@@ -116,7 +113,7 @@ public final class BackupOracle {
                 writer.mayBeTakenFor(lastHistory(timeline)),
                 "BK2",
                 file + " continues the timeline of another history");
-        tally.count("timelines continued after an unnoticed rollback");
+        run.count("timelines continued after an unnoticed rollback");
         long end =
                 filesOf(timeline)
                         .filter(other -> !other.equals(file))
@@ -128,10 +125,10 @@ public final class BackupOracle {
     }
 
     private void checkDeletion(String file, RecordedHistory deleter) {
-        trace("deleted " + file);
+        run.trace("deleted " + file);
         Instant cutoff = trueClock.instant().minus(retention);
         for (Moment deleted : momentOf(file).toList()) {
-            tally.count("files deleted");
+            run.count("files deleted");
             boolean isReplaced =
                     deleter.mayBeTakenFor(lastHistory(folderOf(file)))
                             && intactFulls(folderOf(file))
@@ -158,7 +155,7 @@ public final class BackupOracle {
                 .filter(timeline -> history.equals(lastHistory(timeline.name())))
                 .findFirst()
                 .orElseThrow(() ->
-                        new BackupViolation(
+                        new ViolationError(
                                 "BK2", "a rewritten history has no timeline of its own"));
     }
 
@@ -240,10 +237,10 @@ public final class BackupOracle {
         try {
             reached = restore(timeline, new RestorePoint.AtTime(time)).moment();
         } catch (IOException refused) {
-            tally.count("times refused");
+            run.count("times refused");
             return;
         }
-        tally.count("times restored");
+        run.count("times restored");
         RecordedHistory log = historyAt(timeline.name(), reached.index() + 1);
         long least = log.at(new RestorePoint.AtTime(time.minus(TOLERANCE))).moment().index();
         require(
@@ -264,10 +261,10 @@ public final class BackupOracle {
 
     private RestoredStore restoreListed(Timeline timeline, RestorePoint point) {
         try {
-            tally.count("listed moments restored");
+            run.count("listed moments restored");
             return restore(timeline, point);
         } catch (IOException refused) {
-            throw new BackupViolation("BK1", "a listed moment is refused: " + refused.getMessage());
+            throw new ViolationError("BK1", "a listed moment is refused: " + refused.getMessage());
         }
     }
 
@@ -279,7 +276,7 @@ public final class BackupOracle {
                 index <= log.lastIndex() && log.get(index).hash().equals(restored.hash()),
                 "BK1",
                 point + " gives a store that the cluster did not have");
-        tally.count("hashes matched", restored.matchedHashes());
+        run.coverage().count("hashes matched", restored.matchedHashes());
         return restored;
     }
 }

@@ -1,40 +1,31 @@
 package io.jangada.simtools.backup;
 
-import static io.jangada.simtools.backup.BackupViolation.require;
+import static io.jangada.sim.internal.check.ViolationError.require;
 
 import io.jangada.backup.archive.BackupUploader;
 import io.jangada.backup.archive.Moment;
 import io.jangada.sim.chance.Choice;
-import io.jangada.sim.internal.chance.KeyedRandom;
-
-import org.jspecify.annotations.Nullable;
+import io.jangada.sim.internal.check.ViolationError;
+import io.jangada.sim.internal.cluster.SimRun;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
-import java.util.logging.Level;
-import java.util.logging.Logger;
 
 /** One run of the continuous backup under a {@link BackupOperator}, determined by its seed. */
 public final class BackupSimulation {
     private static final int PROCEDURES = 5;
     private static final int VERIFY_SECONDS_MAX = 5000;
 
-    /** The logging framework keeps a logger's level only while the logger is referenced. */
-    private static final Logger MEMBER_LOG = Logger.getLogger("io.jangada.backup");
-
-    static {
-        MEMBER_LOG.setLevel(Level.OFF);
-    }
-
     private final BackupCluster cluster;
     private final BackupOracle oracle;
     private final BackupOperator operator;
 
-    private BackupSimulation(BackupRun run) {
-        Choice choice = KeyedRandom.of(run.seed(), "backup", 0);
+    private BackupSimulation(SimRun run, Path scratchFile) {
+        Choice choice = run.choice("backup");
         var schedule =
                 new BackupUploader.Schedule(
                         Duration.ofSeconds(choice.happens(0.7) ? 30 : 3600),
@@ -43,31 +34,25 @@ public final class BackupSimulation {
         target.refusesUploadListing = choice.happens(0.3);
         cluster =
                 new BackupCluster(
-                        run.scratchFile(),
+                        run,
+                        scratchFile,
                         target,
                         schedule,
                         choice.happens(0.5) ? 4 << 10 : 64 << 10,
                         choice);
         oracle =
                 new BackupOracle(
-                        run, target, schedule.retention(), cluster::now, () -> cluster.log);
-        operator =
-                new BackupOperator(
-                        cluster,
-                        oracle,
-                        event -> {
-                            oracle.trace(event.name());
-                            run.tally().count(event.name());
-                        });
+                        run,
+                        scratchFile,
+                        target,
+                        schedule.retention(),
+                        cluster::now,
+                        () -> cluster.log);
+        operator = new BackupOperator(cluster, oracle, event -> run.record(event.name()));
     }
 
-    public static void play(BackupRun run) throws IOException {
-        new BackupSimulation(run).operate();
-    }
-
-    /** The entry point for mutants, which takes no argument. Returns the first violation. */
-    public static @Nullable String run(String argument, long firstSeed, int seeds) {
-        return BackupRun.findViolation(BackupSimulation::play, firstSeed, seeds);
+    public static void play(SimRun run, Path scratchFile) throws IOException {
+        new BackupSimulation(run, scratchFile).operate();
     }
 
     private void operate() throws IOException {
@@ -95,7 +80,7 @@ public final class BackupSimulation {
                 return;
             }
         }
-        throw new BackupViolation("BK5", "the backup is not verified: " + leader.uploader.status());
+        throw new ViolationError("BK5", "the backup is not verified: " + leader.uploader.status());
     }
 
     /** After a step back of all clocks, a full backup is taken, and replaces the older ones. */

@@ -1,6 +1,7 @@
 package io.jangada.simtools.backup;
 
 import io.jangada.backup.archive.BackupTarget;
+import io.jangada.sim.internal.check.ViolationError;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -66,8 +67,8 @@ public final class MemoryTarget implements BackupTarget {
         contents.writeTo(out);
         byte[] previous = files.put(name, out.toByteArray());
         boolean isNew = damaged.remove(name) || previous == null;
-        BackupViolation.require(out.size() == bytes, "BK1", name + " has another size than stated");
-        BackupViolation.require(
+        ViolationError.require(out.size() == bytes, "BK1", name + " has another size than stated");
+        ViolationError.require(
                 isNew || Arrays.equals(previous, out.toByteArray()),
                 "BK3",
                 name + " is overwritten");

@@ -1,6 +1,6 @@
 package io.jangada.simtools.hosts;
 
-import static io.jangada.simtools.backup.BackupViolation.require;
+import static io.jangada.sim.internal.check.ViolationError.require;
 
 import io.jangada.sim.chance.Choice;
 
@@ -25,8 +25,8 @@ record CallRunner(HostWorld world) {
     }
 
     void afflict(SimMachine machine, Trouble trouble) {
-        world.trace(machine + " is in trouble");
-        world.count("host " + trouble.name().toLowerCase(Locale.ROOT).replace('_', ' '));
+        world.run.trace(machine + " is in trouble");
+        world.run.record("host " + trouble.name().toLowerCase(Locale.ROOT).replace('_', ' '));
         switch (trouble) {
             case CRASHED -> machine.crash();
             case STOPPED -> machine.stop();
@@ -84,9 +84,9 @@ record CallRunner(HostWorld world) {
 
     /** Returns why the call has failed, or null. */
     @Nullable String attempt(OperatorCall call) {
-        world.trace(call.caller() + ": " + call.description());
+        world.run.trace(call.caller() + ": " + call.description());
         String failure = world.await(call.caller(), call.action().apply(call.caller().host()));
-        world.trace(failure == null ? "done" : "failed: " + failure);
+        world.run.trace(failure == null ? "done" : "failed: " + failure);
         return failure;
     }
 }

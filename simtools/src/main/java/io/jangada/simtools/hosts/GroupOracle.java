@@ -1,6 +1,6 @@
 package io.jangada.simtools.hosts;
 
-import static io.jangada.simtools.backup.BackupViolation.require;
+import static io.jangada.sim.internal.check.ViolationError.require;
 
 import io.jangada.embedded.HostStatus;
 import io.jangada.embedded.Membership;
@@ -118,7 +118,8 @@ final class GroupOracle {
                     CompletableFuture<Boolean> applied =
                             propose(group, machine.host().group(id), - ++lastNumber);
                     world.await(machine, applied);
-                    world.count(applied.join() ? "new command applied" : "new command refused");
+                    world.run.record(
+                            applied.join() ? "new command applied" : "new command refused");
                 }
             }
         });
@@ -127,10 +128,10 @@ final class GroupOracle {
     /** GL2, for the groups whose voters are mostly on hosts that are well. */
     void requireCommits() {
         groups.forEach((id, group) -> {
-            long startNanos = world.events.now();
+            long startNanos = world.run.now();
             while (hasWellMajority(id) && !commits(id, group)) {
                 require(
-                        world.events.now() - startNanos < SETTLE_TIME_MAX.toNanos(),
+                        world.run.now() - startNanos < SETTLE_TIME_MAX.toNanos(),
                         "GL2",
                         "group " + id + " commits nothing; " + describeHosts());
                 world.run(HostWorld.ELECTION_TIMEOUT);

@@ -1,9 +1,10 @@
 package io.jangada.simtools.hosts;
 
-import static io.jangada.simtools.backup.BackupViolation.require;
+import static io.jangada.sim.internal.check.ViolationError.require;
 
 import io.jangada.embedded.GroupProgress;
 import io.jangada.embedded.RaftHost;
+import io.jangada.sim.internal.cluster.SimRun;
 
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +19,8 @@ import java.util.function.Supplier;
  * Draws an operator's procedures. Each ends with all hosts well, and at most one replica of a group
  * is lost at a time, so that every group must survive.
  */
-final class HostOperator {
+public final class HostOperator {
+    private static final int STEPS = 10;
     private static final int GROUPS_MAX = 4;
     private static final String OLD_CODEC = "upgrade that host first";
 
@@ -27,13 +29,18 @@ final class HostOperator {
     private final CallRunner calls;
     private long nextGroup;
 
-    HostOperator(HostWorld world) {
+    private HostOperator(HostWorld world) {
         this.world = world;
         this.oracle = world.oracle;
         this.calls = new CallRunner(world);
     }
 
-    void act(int steps) {
+    /** Runs one seed of real {@code RaftHost}s and their operator. */
+    public static void play(SimRun run) {
+        new HostOperator(new HostWorld(run)).act();
+    }
+
+    private void act() {
         int upgrades = world.choice.below(3);
         for (SimMachine machine : world.machines) {
             machine.isUpgraded = upgrades == 2 || (upgrades == 1 && world.choice.happens(0.7));
@@ -54,7 +61,7 @@ final class HostOperator {
                         this::restartAll,
                         this::removeMember,
                         this::intrude);
-        for (int step = 0; step < steps; step++) {
+        for (int step = 0; step < STEPS; step++) {
             world.hasClients = world.choice.happens(0.5);
             if (oracle.groups().size() < 2) {
                 create();
@@ -105,7 +112,7 @@ final class HostOperator {
         }
         long group = nextGroup++;
         List<SimMachine> hosts = draw(world.choice.happens(0.15) ? 1 : 3, world.machines);
-        world.count("creation");
+        world.run.record("creation");
         calls.runUnderFault(
                 new OperatorCall(
                         "create group " + group + " on " + hosts,
@@ -143,7 +150,7 @@ final class HostOperator {
     private void move() {
         long group = world.pick(oracle.groups());
         List<SimMachine> hosts = oracle.hostsOf(group);
-        world.count("move");
+        world.run.record("move");
         calls.runUnderFault(
                 moveOf(group, world.pick(hosts), world.pick(hosts), world.pick(outside(group))));
     }
@@ -151,7 +158,7 @@ final class HostOperator {
     private void evacuate() {
         SimMachine from = world.pick(world.machines);
         List<SimMachine> targets = draw(3, world.machinesWhere(other -> !other.equals(from)));
-        world.count("evacuation");
+        world.run.record("evacuation");
         calls.runUnderFault(
                 new OperatorCall(
                         "evacuate " + from + " to " + targets,
@@ -182,7 +189,7 @@ final class HostOperator {
                                 .toList();
         world.run(Duration.ofSeconds(30));
         List<Long> ledBefore = led.get();
-        world.count("drain");
+        world.run.record("drain");
         calls.runUnderFault(
                 new OperatorCall(
                         "drain",
@@ -206,7 +213,7 @@ final class HostOperator {
         long group = world.pick(oracle.groups());
         List<SimMachine> hosts = oracle.hostsOf(group);
         oracle.onDeleting(group);
-        world.count("deletion");
+        world.run.record("deletion");
         calls.runUnderFault(
                 new OperatorCall(
                         "delete group " + group,
@@ -222,7 +229,7 @@ final class HostOperator {
         if (groupsOn(machine).stream().anyMatch(group -> oracle.hostsOf(group).size() == 1)) {
             return;
         }
-        world.count("refill");
+        world.run.record("refill");
         machine.wipe();
         machine.isUpgraded |= world.machines.stream().anyMatch(other -> other.isUpgraded);
         machine.start();
@@ -278,7 +285,7 @@ final class HostOperator {
             absent.heal();
             return;
         }
-        world.count("return of a stale replica");
+        world.run.record("return of a stale replica");
         returnAfterAbsence(absent, group, first.subList(1, 3));
     }
 
@@ -305,7 +312,7 @@ final class HostOperator {
                     absent, /* trailExists= */ Collections.disjoint(away, formerPeers));
         }
         if (world.choice.happens(0.3)) {
-            world.count("local removal");
+            world.run.record("local removal");
             calls.runToEnd(
                     new OperatorCall(
                             "remove the replica of group " + group,
@@ -321,13 +328,13 @@ final class HostOperator {
         if (world.choice.happens(0.5)) {
             oracle.settle();
         }
-        world.count("deletion at a stale replica");
+        world.run.record("deletion at a stale replica");
         calls.attempt(cleanup);
     }
 
     private void upgrade() {
         SimMachine machine = world.pick(world.machines);
-        world.count("upgrade");
+        world.run.record("upgrade");
         machine.isUpgraded = true;
         machine.stop();
         machine.start();
@@ -335,7 +342,7 @@ final class HostOperator {
 
     /** All hosts crash, and one finds a damaged catalog entry. */
     private void restartAll() {
-        world.count("restart of all hosts");
+        world.run.record("restart of all hosts");
         world.run(Duration.ofSeconds(world.choice.between(0, 5)));
         world.machines.forEach(SimMachine::crash);
         long group = world.pick(oracle.groups());
@@ -349,7 +356,7 @@ final class HostOperator {
         List<SimMachine> hosts = oracle.hostsOf(group);
         SimMachine victim = world.pick(hosts);
         SimMachine stranger = world.pick(outside(group));
-        world.count("call of a stranger");
+        world.run.record("call of a stranger");
         stranger.isStranger = true;
         RaftHost<Long> host = stranger.host();
         String move =
@@ -366,7 +373,7 @@ final class HostOperator {
     private void removeMember() {
         long group = world.pick(oracle.groups());
         SimMachine member = world.pick(oracle.hostsOf(group));
-        world.count("local removal of a member");
+        world.run.record("local removal of a member");
         String failure = world.await(member, member.host().removeReplica(group));
         require(
                 failure != null,

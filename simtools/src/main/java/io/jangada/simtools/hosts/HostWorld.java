@@ -1,10 +1,9 @@
 package io.jangada.simtools.hosts;
 
-import static io.jangada.simtools.backup.BackupViolation.require;
+import static io.jangada.sim.internal.check.ViolationError.require;
 
 import io.jangada.sim.chance.Choice;
-import io.jangada.sim.internal.chance.KeyedRandom;
-import io.jangada.simtools.backup.BackupRun;
+import io.jangada.sim.internal.cluster.SimRun;
 import io.jangada.transport.Address;
 
 import org.jspecify.annotations.Nullable;
@@ -13,11 +12,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
-/** The machines, network and time of one seed. A failed check throws. */
+/** The machines, connections and oracle of one seed. A failed check throws. */
 final class HostWorld {
     static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
 
@@ -29,9 +27,9 @@ final class HostWorld {
 
     private static final Duration TICK = Duration.ofMillis(250);
 
-    final EventQueue events = new EventQueue();
+    final SimRun run;
     final Choice choice;
-    final SimNetwork network;
+    final HostConnections network;
     final List<SimMachine> machines = new ArrayList<>();
     final GroupOracle oracle = new GroupOracle(this);
     final boolean takesFrequentSnapshots;
@@ -39,16 +37,16 @@ final class HostWorld {
     /** Whether clients propose while the time passes. Without them the groups go quiet. */
     boolean hasClients;
 
-    private final BackupRun run;
-    private @Nullable RuntimeException uncaught;
+    /** The loop whose task is running. */
+    @Nullable SimLoop currentLoop;
 
-    HostWorld(BackupRun run) {
+    HostWorld(SimRun run) {
         this.run = run;
-        this.choice = KeyedRandom.of(run.seed(), "hosts", 0);
-        this.network = new SimNetwork(this, KeyedRandom.of(run.seed(), "links", 0));
+        this.choice = run.choice("hosts");
+        this.network = new HostConnections(this, MACHINES);
         this.takesFrequentSnapshots = choice.happens(0.5);
         for (int i = 0; i < MACHINES; i++) {
-            machines.add(new SimMachine(this, "127.0.0.1:" + (FIRST_PORT + i)));
+            machines.add(new SimMachine(this, i, "127.0.0.1:" + (FIRST_PORT + i)));
         }
     }
 
@@ -77,10 +75,7 @@ final class HostWorld {
     }
 
     private void tick(BooleanSupplier early) {
-        events.runUntil(early, TICK.toNanos());
-        if (uncaught != null) {
-            throw uncaught;
-        }
+        run.runUntil(early, TICK.toNanos());
         oracle.observe();
         if (hasClients) {
             oracle.proposeAnywhere();
@@ -90,10 +85,10 @@ final class HostWorld {
     /** GL1. Returns why the call has failed, or null. */
     @Nullable String await(SimMachine caller, CompletableFuture<?> call) {
         BooleanSupplier ended = () -> call.isDone() || !caller.isUp();
-        long startNanos = events.now();
+        long startNanos = run.now();
         while (!ended.getAsBoolean()) {
             require(
-                    events.now() - startNanos < CALL_TIME_MAX.toNanos(),
+                    run.now() - startNanos < CALL_TIME_MAX.toNanos(),
                     "GL1",
                     "a call at " + caller + " does not end");
             tick(ended);
@@ -104,23 +99,5 @@ final class HostWorld {
         return call.isCompletedExceptionally()
                 ? String.valueOf(call.exceptionNow().getMessage())
                 : null;
-    }
-
-    void onUncaught(RuntimeException thrown) {
-        if (uncaught == null) {
-            uncaught = thrown;
-        }
-    }
-
-    void trace(String event) {
-        run.trace()
-                .accept(
-                        "%,10d ms  %s"
-                                .formatted(TimeUnit.NANOSECONDS.toMillis(events.now()), event));
-    }
-
-    void count(String event) {
-        trace(event);
-        run.tally().count(event);
     }
 }

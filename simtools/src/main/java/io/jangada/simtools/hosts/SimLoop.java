@@ -3,18 +3,29 @@ package io.jangada.simtools.hosts;
 import java.util.List;
 import java.util.concurrent.AbstractExecutorService;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 
 /** An event loop of one process. The transport schedules its delays through the host's timer. */
 final class SimLoop extends AbstractExecutorService implements ScheduledExecutorService {
-    final SimProcess process;
-    private final EventQueue events;
+    private final SimProcess process;
+    private final HostWorld world;
 
-    SimLoop(SimProcess process, EventQueue events) {
+    /** A task, which can be cancelled until it begins. */
+    private final class Task extends CompletableFuture<Boolean> {
+        @Override
+        public Boolean get() {
+            process.await(this);
+            return join();
+        }
+    }
+
+    SimLoop(SimProcess process, HostWorld world) {
         this.process = process;
-        this.events = events;
+        this.world = world;
     }
 
     @Override
@@ -23,7 +34,34 @@ final class SimLoop extends AbstractExecutorService implements ScheduledExecutor
     }
 
     void after(long delayNanos, Runnable task) {
-        var unused = events.schedule(this, delayNanos, task);
+        world.run.after(delayNanos, () -> run(task));
+    }
+
+    Future<?> submitAfter(long delayNanos, Runnable action) {
+        Task task = new Task();
+        after(
+                delayNanos,
+                () -> {
+                    if (task.complete(true)) {
+                        action.run();
+                    }
+                });
+        return task;
+    }
+
+    private void run(Runnable task) {
+        if (!process.isAlive() || process.holdIfPaused(() -> execute(task))) {
+            return;
+        }
+        SimLoop outer = world.currentLoop;
+        world.currentLoop = this;
+        try {
+            task.run();
+        } catch (RuntimeException thrown) {
+            process.onUncaught(thrown);
+        } finally {
+            world.currentLoop = outer;
+        }
     }
 
     @Override

@@ -1,6 +1,6 @@
 package io.jangada.simtools.hosts;
 
-import static io.jangada.simtools.backup.BackupViolation.require;
+import static io.jangada.sim.internal.check.ViolationError.require;
 
 import static java.util.Objects.requireNonNull;
 
@@ -20,6 +20,7 @@ import java.util.Optional;
 
 /** A machine, whose process is a real {@link RaftHost}. */
 final class SimMachine {
+    final int number;
     final String address;
     SimHostFiles files;
     boolean isIsolated;
@@ -37,8 +38,9 @@ final class SimMachine {
     private @Nullable SimProcess process;
     private @Nullable RaftHost<Long> host;
 
-    SimMachine(HostWorld world, String address) {
+    SimMachine(HostWorld world, int number, String address) {
         this.world = world;
+        this.number = number;
         this.address = address;
         this.files = new SimHostFiles(world, this);
     }
@@ -75,7 +77,7 @@ final class SimMachine {
         if (process != null) {
             files.afterCrash(world.choice, /* powerCut= */ world.choice.happens(0.5));
         }
-        world.trace(this + " starts");
+        world.run.trace(this + " starts");
         host = null;
         process = new SimProcess(world, this, KeyedRandom.of(world.choice.bits(), "process", 0));
         boolean upgraded = isUpgraded;
@@ -105,18 +107,18 @@ final class SimMachine {
 
     void crash() {
         if (isUp()) {
-            world.trace(this + " crashes");
+            world.run.trace(this + " crashes");
             requireNonNull(process).die();
         }
     }
 
     void crashInOperation() {
-        world.count("crash within a step");
+        world.run.record("crash within a step");
         crash();
     }
 
     void stop() {
-        world.trace(this + " stops");
+        world.run.trace(this + " stops");
         host().close();
         requireNonNull(process).die();
     }
@@ -139,7 +141,7 @@ final class SimMachine {
 
     void wipe() {
         crash();
-        world.trace(this + " loses its disk");
+        world.run.trace(this + " loses its disk");
         files = new SimHostFiles(world, this);
     }
 

@@ -3,9 +3,9 @@ package io.jangada.simtools.hosts;
 import io.jangada.node.internal.runtime.Part;
 import io.jangada.node.internal.thread.PartRunner;
 import io.jangada.node.internal.thread.WakeSignal;
+import io.jangada.sim.internal.load.SimThread;
 
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
@@ -16,8 +16,6 @@ import java.util.function.Supplier;
 final class SimPartRunner implements PartRunner {
     /** A turn with work takes this long. */
     private static final long TURN_NANOS = 20_000;
-
-    private static final long SLEEP_NANOS_MAX = TimeUnit.DAYS.toNanos(1);
 
     private final SimProcess process;
     private final BiConsumer<String, Throwable> onFailure;
@@ -30,57 +28,38 @@ final class SimPartRunner implements PartRunner {
 
     @Override
     public void start(String partName, Part part, WakeSignal signal, long idleNanosMax) {
-        new RunningPart(process.workerLoop, partName, part, signal, idleNanosMax).runAfter(0);
+        new RunningPart(process.workerLoop, partName, part, signal, idleNanosMax).thread.wake();
     }
 
     @Override
     public void startNonBlocking(String partName, Part part, WakeSignal signal, long idleNanosMax) {
-        new RunningPart(process.raftLoop, partName, part, signal, idleNanosMax).runAfter(0);
+        new RunningPart(process.raftLoop, partName, part, signal, idleNanosMax).thread.wake();
     }
 
     private final class RunningPart {
-        private final SimLoop loop;
-        private final String name;
-        private final Part part;
-        private final WakeSignal signal;
-        private final long idleNanosMax;
-
-        /** Only the turn that was scheduled last runs. */
-        private long scheduled;
+        final SimThread thread;
 
         RunningPart(SimLoop loop, String name, Part part, WakeSignal signal, long idleNanosMax) {
-            this.loop = loop;
-            this.name = name;
-            this.part = part;
-            this.signal = signal;
-            this.idleNanosMax = idleNanosMax;
+            thread =
+                    new SimThread(
+                            loop::after,
+                            () -> TURN_NANOS,
+                            () -> turn(name, part, signal, idleNanosMax));
         }
 
-        void runAfter(long delayNanos) {
-            long ticket = ++scheduled;
-            if (delayNanos < SLEEP_NANOS_MAX) {
-                loop.after(
-                        delayNanos,
-                        () -> {
-                            if (ticket == scheduled && !stopped) {
-                                turn();
-                            }
-                        });
-            }
-        }
-
-        private void turn() {
-            signal.clear();
+        private long turn(String name, Part part, WakeSignal signal, long idleNanosMax) {
             try {
-                if (part.turn() || !signal.arm(() -> runAfter(TURN_NANOS))) {
-                    runAfter(TURN_NANOS);
-                } else {
-                    runAfter(Math.max(TURN_NANOS, part.patience(idleNanosMax)));
+                if (!stopped) {
+                    signal.clear();
+                    return part.turn() || !signal.arm(thread::wake)
+                            ? 0
+                            : part.patience(idleNanosMax);
                 }
             } catch (RuntimeException thrown) {
                 process.onUncaught(thrown);
                 onFailure.accept("the part " + name + " has failed", thrown);
             }
+            return Long.MAX_VALUE;
         }
     }
 

@@ -10,6 +10,7 @@ import io.jangada.node.internal.thread.PartRunner;
 import io.jangada.node.internal.thread.PartScheduler;
 import io.jangada.raft.internal.Check;
 import io.jangada.sim.chance.Choice;
+import io.jangada.sim.internal.chance.MemberChance;
 
 import org.jspecify.annotations.Nullable;
 
@@ -42,7 +43,7 @@ final class SimProcess implements HostPlatform, HostEnvironment.Timer {
     final Choice choice;
 
     private final HostWorld world;
-    private final List<EventQueue.Event> held = new ArrayList<>();
+    private final List<Runnable> held = new ArrayList<>();
     private boolean alive = true;
     private boolean paused;
 
@@ -50,9 +51,9 @@ final class SimProcess implements HostPlatform, HostEnvironment.Timer {
         this.world = world;
         this.machine = machine;
         this.choice = choice;
-        this.raftLoop = new SimLoop(this, world.events);
-        this.blockingLoop = new SimLoop(this, world.events);
-        this.workerLoop = new SimLoop(this, world.events);
+        this.raftLoop = new SimLoop(this, world);
+        this.blockingLoop = new SimLoop(this, world);
+        this.workerLoop = new SimLoop(this, world);
         this.sockets = new SimSockets(world, this);
     }
 
@@ -72,25 +73,25 @@ final class SimProcess implements HostPlatform, HostEnvironment.Timer {
     void setPaused(boolean next) {
         paused = next;
         if (!paused) {
-            held.forEach(world.events::resume);
+            held.forEach(Runnable::run);
             held.clear();
         }
         world.network.onChanged();
     }
 
-    boolean holdIfPaused(EventQueue.Event event) {
-        return paused && held.add(event);
+    boolean holdIfPaused(Runnable onResume) {
+        return paused && held.add(onResume);
     }
 
     void onUncaught(RuntimeException thrown) {
         if (alive) {
-            world.onUncaught(thrown);
+            world.run.reportThrown(thrown);
         }
     }
 
     /** Blocks one of this process's threads, while the rest of the world runs. */
     void await(Future<?> event) {
-        world.events.runUntil(() -> event.isDone() || !alive, WAIT_NANOS_MAX);
+        world.run.runUntil(() -> event.isDone() || !alive, WAIT_NANOS_MAX);
         if (!alive) {
             throw new DeathException();
         }
@@ -99,13 +100,13 @@ final class SimProcess implements HostPlatform, HostEnvironment.Timer {
 
     @Override
     public Future<?> schedule(Runnable task, long delay, TimeUnit unit) {
-        return world.events.schedule(workerLoop, unit.toNanos(delay), task);
+        return workerLoop.submitAfter(unit.toNanos(delay), task);
     }
 
     @Override
     public Future<?> scheduleOn(
             ScheduledExecutorService loop, Runnable task, long delay, TimeUnit unit) {
-        return world.events.schedule((SimLoop) loop, unit.toNanos(delay), task);
+        return ((SimLoop) loop).submitAfter(unit.toNanos(delay), task);
     }
 
     @Override
@@ -137,7 +138,7 @@ final class SimProcess implements HostPlatform, HostEnvironment.Timer {
         return sockets;
     }
 
-    private final class SimScheduler implements PartScheduler, Chance {
+    private final class SimScheduler implements PartScheduler {
         private final HostBudget budget;
 
         SimScheduler(HostBudget budget) {
@@ -146,7 +147,7 @@ final class SimProcess implements HostPlatform, HostEnvironment.Timer {
 
         @Override
         public long now() {
-            return world.events.now();
+            return world.run.now();
         }
 
         @Override
@@ -164,17 +165,7 @@ final class SimProcess implements HostPlatform, HostEnvironment.Timer {
 
         @Override
         public Chance newChance() {
-            return this;
-        }
-
-        @Override
-        public long bits() {
-            return choice.bits() | 1;
-        }
-
-        @Override
-        public long draw(long min, long max) {
-            return choice.between(min, max);
+            return new MemberChance(choice);
         }
     }
 }

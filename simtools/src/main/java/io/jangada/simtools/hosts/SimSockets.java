@@ -102,7 +102,7 @@ final class SimSockets implements HostPlatform.Network {
 
     /** A request that is on its way still arrives when its link is lost, as a late one would. */
     private record HostCall(SimProcess caller, SimProcess called, CompletableFuture<Bytes> response)
-            implements SimNetwork.Call {
+            implements HostConnections.Call {
         @Override
         public void sever(long delayNanos) {
             caller.raftLoop.after(
@@ -155,7 +155,7 @@ final class SimSockets implements HostPlatform.Network {
 
         @Override
         public boolean isInEventLoop(ScheduledExecutorService loop) {
-            return world.events.isIn((SimLoop) loop);
+            return loop.equals(world.currentLoop);
         }
 
         @Override

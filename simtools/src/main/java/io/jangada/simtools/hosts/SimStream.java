@@ -28,11 +28,11 @@ import java.util.function.Supplier;
  * One call from a group's transport to that of another host. As on a real link, a stream of frames
  * waits until the other host runs its group.
  */
-final class SimStream implements OutboundStream, SimNetwork.Call {
+final class SimStream implements OutboundStream, HostConnections.Call {
     private static final long RETRY_NANOS = 250_000_000;
     private static final Status LOST = Status.UNAVAILABLE.withDescription("the link is down");
 
-    private final SimNetwork network;
+    private final HostConnections network;
     private final SimProcess caller;
     private final Address address;
     private final long group;
@@ -42,7 +42,7 @@ final class SimStream implements OutboundStream, SimNetwork.Call {
     private boolean severed;
 
     SimStream(
-            SimNetwork network,
+            HostConnections network,
             SimProcess caller,
             Address address,
             long group,

@@ -1,6 +1,6 @@
 package io.jangada.simtools.kubernetes;
 
-import static io.jangada.simtools.backup.BackupViolation.require;
+import static io.jangada.sim.internal.check.ViolationError.require;
 
 import static java.util.Objects.requireNonNull;
 
@@ -8,18 +8,22 @@ import io.jangada.database.Database;
 import io.jangada.database.StoreImage;
 import io.jangada.kubernetes.MembershipState;
 import io.jangada.sim.chance.Choice;
+import io.jangada.sim.internal.cluster.SimRun;
 import io.jangada.sim.internal.disk.SimDisk;
 import io.jangada.simtools.backup.BackupLoad;
 import io.jangada.simtools.backup.StoreBytes;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
 /** What an operator and bad luck do to a {@link SimRelease}. */
-final class ReleaseOperator {
+public final class ReleaseOperator {
+    private static final int STEPS = 12;
+
     private final SimRelease release;
     private final Choice choice;
 
@@ -34,11 +38,21 @@ final class ReleaseOperator {
         this.backup = StoreBytes.of(first.snapshot());
     }
 
+    /** Runs one seed. An odd seed has the careful operator, and an even one the reckless. */
+    public static void play(SimRun run, Path scratchFile) throws IOException {
+        ReleaseOperator operator = new ReleaseOperator(new SimRelease(run, scratchFile));
+        if (run.seed() % 2 == 0) {
+            operator.actRecklessly();
+        } else {
+            operator.followProcedures();
+        }
+    }
+
     /** Follows the manual. Each procedure must end with a ready cluster that has all writes. */
-    void followProcedures(int count) throws IOException {
+    private void followProcedures() throws IOException {
         scale(anyReplicas());
         release.settle();
-        for (int i = 0; i < count; i++) {
+        for (int i = 0; i < STEPS; i++) {
             disturbBackup();
             int replicas = release.api.replicas;
             switch (choice.below(10)) {
@@ -70,10 +84,10 @@ final class ReleaseOperator {
     }
 
     /** Takes any step at any time. Only the safety checks apply, until a restore ends the run. */
-    void actRecklessly(int count) throws IOException {
+    private void actRecklessly() throws IOException {
         restoreOrInstall();
         release.settle();
-        for (int i = 0; i < count; i++) {
+        for (int i = 0; i < STEPS; i++) {
             disturbBackup();
             switch (choice.below(14)) {
                 case 0 -> stopSome();
@@ -182,7 +196,7 @@ final class ReleaseOperator {
     private void recoverFrom(SimPod survivor) {
         Set<String> surviving = Set.copyOf(requireNonNull(survivor.volume).writes);
         force(survivor);
-        release.partition = choice.below(1 << SimRelease.PODS);
+        release.partition(choice.below(1 << SimRelease.PODS));
         release.runSeconds(choice.below(20));
         survivor.kill();
         release.runSeconds(30);
@@ -259,16 +273,14 @@ final class ReleaseOperator {
     }
 
     private void disturb() {
-        release.partition = choice.below(1 << SimRelease.PODS);
+        release.partition(choice.below(1 << SimRelease.PODS));
         release.api.isDown = choice.happens(0.5);
-        release.trace(
-                "partition %s, API down: %s"
-                        .formatted(Integer.toBinaryString(release.partition), release.api.isDown));
+        release.trace("API down: " + release.api.isDown);
     }
 
     private void heal() {
         release.trace("heal");
-        release.partition = 0;
+        release.partition(0);
         release.api.isDown = false;
         release.pods.forEach(pod -> pod.isHeld = false);
     }

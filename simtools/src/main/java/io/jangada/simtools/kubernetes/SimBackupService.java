@@ -4,15 +4,15 @@ import static java.util.Objects.requireNonNull;
 
 import io.jangada.backup.archive.BackupUploader;
 import io.jangada.sim.chance.Choice;
+import io.jangada.sim.internal.check.ViolationError;
 import io.jangada.simtools.backup.BackupOracle;
-import io.jangada.simtools.backup.BackupRun;
-import io.jangada.simtools.backup.BackupViolation;
 import io.jangada.simtools.backup.MemoryTarget;
 import io.jangada.simtools.backup.RecordedHistory;
 
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
@@ -33,7 +33,7 @@ final class SimBackupService {
     private final Choice choice;
     private final Map<Long, RecordedHistory> histories = new TreeMap<>();
 
-    SimBackupService(SimRelease release, BackupRun run) {
+    SimBackupService(SimRelease release, Path scratchFile) {
         this.release = release;
         this.choice = release.choice;
         this.schedule =
@@ -43,7 +43,8 @@ final class SimBackupService {
         this.spoolBytes = choice.happens(0.5) ? 1 << 10 : 64 << 10;
         this.oracle =
                 new BackupOracle(
-                        run,
+                        release.run,
+                        scratchFile,
                         target,
                         schedule.retention(),
                         release::trueTime,
@@ -96,7 +97,7 @@ final class SimBackupService {
         for (int seconds = 0;
                 release.members().stream().noneMatch(member -> member.backup.hasSaved(index));
                 seconds++) {
-            BackupViolation.require(
+            ViolationError.require(
                     seconds < CATCH_UP_SECONDS_MAX,
                     "BK5",
                     "the backup stays behind entry " + index);

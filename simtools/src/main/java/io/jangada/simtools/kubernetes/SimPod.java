@@ -100,7 +100,7 @@ final class SimPod implements PeerSurvey {
             step.run();
         }
         if (member != null) {
-            member.runUntilIdle();
+            member.tick();
             if (member.hasExited) {
                 kill();
             } else if (mayExit()) {

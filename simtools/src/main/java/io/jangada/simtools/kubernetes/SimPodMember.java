@@ -21,7 +21,7 @@ import io.jangada.node.VersionSupport;
 import io.jangada.node.internal.disk.FileLayout;
 import io.jangada.node.internal.handshake.MembershipView;
 import io.jangada.node.internal.member.Member;
-import io.jangada.node.internal.runtime.Chance;
+import io.jangada.node.internal.runtime.Part;
 import io.jangada.node.internal.storage.Lane;
 import io.jangada.node.internal.storage.Opening;
 import io.jangada.raft.Malformed;
@@ -29,8 +29,9 @@ import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Settings;
 import io.jangada.raft.Status;
-import io.jangada.sim.chance.Choice;
+import io.jangada.sim.internal.chance.MemberChance;
 import io.jangada.sim.internal.cluster.Handshakes;
+import io.jangada.sim.internal.load.SimThread;
 import io.jangada.simtools.backup.BackupLoad;
 import io.jangada.transport.Addresses;
 import io.jangada.transport.internal.codec.Joining;
@@ -38,10 +39,12 @@ import io.jangada.transport.internal.codec.Joining;
 import org.jspecify.annotations.Nullable;
 
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /**
  * A real member on a simulated volume. Its handshake is a model, which connects only members of one
@@ -49,7 +52,7 @@ import java.util.concurrent.CompletableFuture;
  */
 final class SimPodMember implements PodMember {
     private static final Settings CORE = Settings.of(400, 2000);
-    private static final List<Lane> LANES = List.of(Lane.values());
+    private static final long TURN_NANOS = 20_000;
 
     final SimVolume volume;
     final DurableDatabase database;
@@ -62,6 +65,10 @@ final class SimPodMember implements PodMember {
     private final MembershipView handshake;
     private final Member<Result> member;
     private final Set<SimPodMember> accepted = new HashSet<>();
+
+    /** Of the driver, the applier, the snapshot worker and each lane. */
+    private final List<SimThread> threads = new ArrayList<>();
+
     private boolean hasApplied = true;
     private Members committed = Members.NONE;
     private CompletableFuture<?> firstRead = CompletableFuture.completedFuture(true);
@@ -97,13 +104,34 @@ final class SimPodMember implements PodMember {
                                 database, new ChangeRecorder(database, spool), this::onApplied),
                         new PodTransport(),
                         release::now,
-                        new PodChance(release.choice),
+                        new MemberChance(release.choice),
                         new PodStop(),
-                        Member.Wakes.NONE,
+                        new Member.Wakes(
+                                () -> wake(0),
+                                () -> wake(1),
+                                () -> wake(2),
+                                lane -> wake(3 + lane.ordinal())),
                         Member.Instruments.NONE,
                         VersionSupport.of("simulated", ClusterVersion.LATEST),
                         null);
         this.backup = new SimPodBackup(release, this, member, spool, wallClock);
+        List.of(member.driver(), member.applier(), member.snapshotWorker()).forEach(this::start);
+        Stream.of(Lane.values()).map(member::disk).forEach(this::start);
+    }
+
+    private void start(Part part) {
+        threads.add(new SimThread(release.run::after, () -> TURN_NANOS, () -> turn(part)));
+        threads.getLast().wake();
+    }
+
+    private long turn(Part part) {
+        return hasExited ? Long.MAX_VALUE : part.turn() ? 0 : SimRelease.TICK_NANOS;
+    }
+
+    private void wake(int thread) {
+        if (thread < threads.size()) {
+            threads.get(thread).wake();
+        }
     }
 
     private void onApplied(long index) {
@@ -113,18 +141,9 @@ final class SimPodMember implements PodMember {
         }
     }
 
-    void runUntilIdle() {
+    void tick() {
         if (!member.hasCaughtUp() && firstRead.isDone()) {
             firstRead = member.read(ReadMode.READ_INDEX);
-        }
-        boolean worked = true;
-        while (worked && !hasExited) {
-            worked = member.driver().turn();
-            worked |= member.applier().turn();
-            worked |= member.snapshotWorker().turn();
-            for (Lane lane : LANES) {
-                worked |= member.disk(lane).turn();
-            }
         }
         if (hasApplied) {
             hasApplied = false;
@@ -266,7 +285,11 @@ final class SimPodMember implements PodMember {
         public boolean send(ServerId to, Frame frame) {
             for (SimPodMember peer : release.members()) {
                 if (peer.id.equals(to) && reaches(peer)) {
-                    release.inFlight.add(() -> peer.receive(SimPodMember.this, frame));
+                    release.network.send(
+                            ordinal,
+                            peer.ordinal,
+                            frame,
+                            () -> peer.receive(SimPodMember.this, frame));
                     return true;
                 }
             }
@@ -275,17 +298,5 @@ final class SimPodMember implements PodMember {
 
         @Override
         public void close() {}
-    }
-
-    private record PodChance(Choice choice) implements Chance {
-        @Override
-        public long bits() {
-            return choice.bits() | 1;
-        }
-
-        @Override
-        public long draw(long min, long max) {
-            return choice.between(min, max);
-        }
     }
 }

@@ -1,29 +1,27 @@
 package io.jangada.simtools.kubernetes;
 
-import static io.jangada.simtools.backup.BackupViolation.require;
+import static io.jangada.sim.internal.check.ViolationError.require;
 
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.raft.ServerId;
 import io.jangada.sim.chance.Choice;
-import io.jangada.sim.internal.chance.KeyedRandom;
-import io.jangada.simtools.backup.BackupRun;
-import io.jangada.simtools.storage.RowTally;
+import io.jangada.sim.internal.cluster.SimNetwork;
+import io.jangada.sim.internal.cluster.SimRun;
 
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 
-/**
- * The pods, network, client and checks of one seed, on one thread and virtual time. A failed check
- * throws.
- */
+/** The pods, client and checks of one seed. A failed check throws. */
 final class SimRelease {
     static final int PODS = 5;
 
-    /** The latency of the network is one tick. */
-    private static final int TICKS_PER_SECOND = 10;
+    /** The interval of the kubelets and the client, and the latency of the network. */
+    static final long TICK_NANOS = 100_000_000;
 
     private static final int SETTLE_SECONDS_MAX = 180;
     private static final Instant START = Instant.parse("2030-01-01T00:00:00Z");
@@ -37,16 +35,15 @@ final class SimRelease {
                     1 << 20,
                     SnapshotPolicy.DEFAULT.fetchTimeout());
 
+    final SimRun run;
+    final SimNetwork network;
     final Choice choice;
     final SimApiServer api;
     final List<SimPod> pods = new ArrayList<>();
-    final List<Runnable> inFlight = new ArrayList<>();
+
     final Set<String> acknowledged = new TreeSet<>();
     final SimBackupService backups;
     final SnapshotPolicy snapshots;
-
-    /** One bit for each pod, which says on which side of the partition it is. */
-    int partition;
 
     boolean hasWrongDomain;
     int volumesMovedAside;
@@ -57,22 +54,20 @@ final class SimRelease {
      */
     long installation;
 
-    private final RowTally tally;
-    private long ticks;
-
-    SimRelease(BackupRun run) {
-        this.tally = run.tally();
-        this.choice = KeyedRandom.of(run.seed(), "release", 0);
+    SimRelease(SimRun run, Path scratchFile) {
+        this.run = run;
+        this.network = new SimNetwork(run, PODS, TICK_NANOS, TICK_NANOS, true);
+        this.choice = run.choice("release");
         this.api = new SimApiServer(choice);
         this.snapshots = choice.happens(0.5) ? SnapshotPolicy.DEFAULT : FREQUENT_SNAPSHOTS;
-        this.backups = new SimBackupService(this, run);
+        this.backups = new SimBackupService(this, scratchFile);
         for (int ordinal = 0; ordinal < PODS; ordinal++) {
             pods.add(new SimPod(this, ordinal));
         }
     }
 
     long now() {
-        return ticks * (1_000_000_000 / TICKS_PER_SECOND);
+        return run.now();
     }
 
     Instant trueTime() {
@@ -80,7 +75,13 @@ final class SimRelease {
     }
 
     boolean connects(int from, int to) {
-        return !hasWrongDomain && ((partition >> from) & 1) == ((partition >> to) & 1);
+        return !hasWrongDomain && network.isOpen(from, to);
+    }
+
+    /** Splits the pods by their bits in {@code sides}. */
+    void partition(int sides) {
+        trace("partition " + Integer.toBinaryString(sides));
+        network.partition((from, to) -> ((sides >> from) & 1) != ((sides >> to) & 1));
     }
 
     List<SimPod> wantedPods() {
@@ -107,17 +108,15 @@ final class SimRelease {
     }
 
     void runSeconds(long seconds) {
-        long end = ticks + seconds * TICKS_PER_SECOND;
-        while (ticks < end) {
+        long end = now() + TimeUnit.SECONDS.toNanos(seconds);
+        while (now() < end) {
             tick();
         }
     }
 
     /** A backup that blocks calls this from within. */
     void tick() {
-        ticks++;
-        inFlight.forEach(Runnable::run);
-        inFlight.clear();
+        run.runFor(TICK_NANOS);
         pods.forEach(SimPod::tick);
         List<SimPodMember> ready = members();
         ready.removeIf(member -> !member.isReady());
@@ -128,7 +127,8 @@ final class SimRelease {
                     "two histories are ready behind the Service");
         }
         if (!ready.isEmpty() && choice.happens(0.03)) {
-            ready.get(choice.below(ready.size())).write(SimVolume.WRITE_PREFIX + ticks);
+            ready.get(choice.below(ready.size()))
+                    .write(SimVolume.WRITE_PREFIX + now() / TICK_NANOS);
         }
         if (!ready.isEmpty() && choice.happens(0.03)) {
             ready.get(choice.below(ready.size())).proposeRandom();
@@ -180,11 +180,10 @@ final class SimRelease {
     }
 
     void trace(String event) {
-        backups.oracle.trace(event);
+        run.trace(event);
     }
 
     void count(String event) {
-        trace(event);
-        tally.count(event);
+        run.record(event);
     }
 }

@@ -1,6 +1,7 @@
 package io.jangada.simtools.mutants;
 
 import io.jangada.sim.internal.seed.SeedRunner;
+import io.jangada.simtools.subsystem.Subsystem;
 
 import java.util.Locale;
 
@@ -12,14 +13,14 @@ public enum MutantEngine {
     /** Seeds of one family of the simulator. */
     SIM(SeedRunner.class.getName()),
     /** Seeds of the continuous backup's simulation. */
-    BACKUP(io.jangada.simtools.backup.BackupSimulation.class.getName()),
+    BACKUP(Subsystem.class.getName()),
     /** Seeds of a Helm release with real members and their continuous backup. */
-    RELEASE(io.jangada.simtools.kubernetes.ReleaseSimulation.class.getName()),
+    RELEASE(Subsystem.class.getName()),
     /** Seeds of real hosts, whose operator creates, moves and deletes groups. */
-    HOSTS(io.jangada.simtools.hosts.HostSimulation.class.getName()),
+    HOSTS(Subsystem.class.getName()),
 
     /** Seeds of a standby cluster and its source. */
-    STANDBY(io.jangada.simtools.standby.StandbySimulation.class.getName()),
+    STANDBY(Subsystem.class.getName()),
     /** The model checker within given bounds. */
     EXPLORE(io.jangada.simtools.explore.ModelCheckerEntryPoint.class.getName()),
     /** The exhaustive checks of the write-ahead log. */
@@ -34,6 +35,11 @@ public enum MutantEngine {
     /** Returns the name of the class that has the engine's static {@code run} method. */
     String entryClassName() {
         return entryClassName;
+    }
+
+    /** Returns what the {@code run} method takes before its seeds. */
+    String selection(String argument) {
+        return this == SIM ? argument : name();
     }
 
     boolean takesSeeds() {

@@ -214,7 +214,8 @@ public final class MutantRunner {
             }
             Method run = entry.getMethod("run", String.class, long.class, int.class);
             for (long seed : known) {
-                String output = (String) call(run, mutant.argument(), seed, 1);
+                String output =
+                        (String) call(run, mutant.engine().selection(mutant.argument()), seed, 1);
                 if (output != null) {
                     return verdict(output, seed, 1, nanoTime.getAsLong() - started);
                 }
@@ -238,7 +239,8 @@ public final class MutantRunner {
         int chunk = 1;
         while (seed < end && nanoTime.getAsLong() - started < limits.timeoutNanos) {
             int count = (int) Math.min(chunk, end - seed);
-            String output = (String) call(run, mutant.argument(), seed, count);
+            String output =
+                    (String) call(run, mutant.engine().selection(mutant.argument()), seed, count);
             seed += count;
             if (output != null) {
                 long nanos = nanoTime.getAsLong() - started;

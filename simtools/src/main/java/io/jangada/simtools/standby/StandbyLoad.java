@@ -13,16 +13,20 @@ import io.jangada.raft.ServerId;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.chance.KeyedRandom;
 import io.jangada.sim.internal.load.EngineStorage;
+import io.jangada.sim.internal.seed.SceneGenerator;
 import io.jangada.sim.internal.world.MachineStorage;
+import io.jangada.sim.seed.Family;
 import io.jangada.sim.world.Answer;
 import io.jangada.sim.world.Cluster;
 import io.jangada.sim.world.Workload;
+import io.jangada.sim.world.World;
 import io.jangada.standby.source.Source;
 import io.jangada.standby.source.SourceConnection;
 import io.jangada.standby.source.StandbyException;
 
 import org.jspecify.annotations.Nullable;
 
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +35,9 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /** The clients and the operator of a standby. One object serves one run. */
-final class StandbyLoad implements Workload<Result>, Source {
+public final class StandbyLoad implements Workload<Result>, Source {
+    private static final long FAULT_PHASE_NANOS = Duration.ofSeconds(40).toNanos();
+    private static final int COMMAND_BYTES_MAX = 32 << 10;
     private static final long SECOND_NANOS = 1_000_000_000;
 
     /** Each accident happens to one of this many consecutive seeds. */
@@ -60,6 +66,15 @@ final class StandbyLoad implements Workload<Result>, Source {
         SimSource.Accident[] accidents = SimSource.Accident.values();
         int place = Math.floorMod(seed, SEEDS_PER_ACCIDENT);
         accident = place < accidents.length ? accidents[place] : null;
+    }
+
+    /** Returns the run of a standby and its source for this seed, not yet started. */
+    public static World<Result> world(long seed) {
+        StandbyLoad load = new StandbyLoad(seed, FAULT_PHASE_NANOS);
+        return SceneGenerator.world(Family.MIX, seed, FAULT_PHASE_NANOS, load)
+                .withCommandBytesMax(COMMAND_BYTES_MAX)
+                .withDurableMachines(load::storage)
+                .withHealingGoal(new StandbyGoal(load));
     }
 
     private Cluster<Result> cluster() {

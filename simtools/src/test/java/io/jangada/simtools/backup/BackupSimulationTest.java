@@ -2,8 +2,10 @@ package io.jangada.simtools.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.sim.world.Coverage;
 import io.jangada.simtools.Main;
-import io.jangada.simtools.storage.RowTally;
+import io.jangada.simtools.subsystem.Subsystem;
+import io.jangada.simtools.subsystem.SubsystemRuns;
 import io.jangada.testing.Sampling;
 
 import org.junit.jupiter.api.Test;
@@ -14,12 +16,7 @@ import java.util.List;
 final class BackupSimulationTest {
     @Test
     void seedsViolateNothingAndReachEveryEvent() {
-        RowTally total = new RowTally();
-        for (int seed = 1; seed <= Sampling.count(8, 200); seed++) {
-            total.add(BackupRun.play(BackupSimulation::play, seed, _ -> {}));
-        }
-
-        assertThat(total.violations()).isEmpty();
+        Coverage total = SubsystemRuns.pass(Subsystem.BACKUP, 1, Sampling.count(8, 200));
         assertThat(BackupOperator.Accident.values()).allMatch(each -> total.of(each.name()) > 0);
         assertThat(BackupOperator.Procedure.values()).allMatch(each -> total.of(each.name()) > 0);
         assertThat(List.of("files deleted", "hashes matched", "times restored", "times refused"))
@@ -30,8 +27,8 @@ final class BackupSimulationTest {
     void seedDeterminesTheRun() {
         List<String> first = new ArrayList<>();
         List<String> second = new ArrayList<>();
-        BackupRun.play(BackupSimulation::play, 1, first::add);
-        BackupRun.play(BackupSimulation::play, 1, second::add);
+        Subsystem.BACKUP.run(1, first::add);
+        Subsystem.BACKUP.run(1, second::add);
 
         assertThat(first).isNotEmpty().isEqualTo(second);
     }

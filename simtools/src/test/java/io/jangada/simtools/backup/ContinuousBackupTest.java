@@ -16,6 +16,7 @@ import io.jangada.backup.archive.TimelineReport;
 import io.jangada.database.Commands;
 import io.jangada.kv.auth.AuthCommand;
 import io.jangada.sim.internal.chance.KeyedRandom;
+import io.jangada.sim.internal.cluster.SimRun;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,6 +44,7 @@ final class ContinuousBackupTest {
     private BackupCluster start(Schedule schedule, long spoolBytes, long seed) {
         BackupCluster cluster =
                 new BackupCluster(
+                        new SimRun(seed),
                         folder.resolve("scratch"),
                         target,
                         schedule,

@@ -2,8 +2,9 @@ package io.jangada.simtools.hosts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.simtools.backup.BackupRun;
-import io.jangada.simtools.storage.RowTally;
+import io.jangada.sim.world.Coverage;
+import io.jangada.simtools.subsystem.Subsystem;
+import io.jangada.simtools.subsystem.SubsystemRuns;
 import io.jangada.testing.Sampling;
 
 import org.junit.jupiter.api.AfterAll;
@@ -23,12 +24,7 @@ final class HostSimulationTest {
 
     @Test
     void seedsViolateNothing() {
-        RowTally total = new RowTally();
-        for (int seed = 2; seed <= Sampling.count(7, 200); seed++) {
-            total.add(BackupRun.play(HostSimulation::play, seed, _ -> {}));
-        }
-
-        assertThat(total.violations()).isEmpty();
+        Coverage total = SubsystemRuns.pass(Subsystem.HOSTS, 2, Sampling.count(7, 200));
         assertThat(
                         List.of(
                                 "move",
@@ -42,8 +38,8 @@ final class HostSimulationTest {
     void seedDeterminesTheRun() {
         List<String> first = new ArrayList<>();
         List<String> second = new ArrayList<>();
-        BackupRun.play(HostSimulation::play, 1, first::add);
-        BackupRun.play(HostSimulation::play, 1, second::add);
+        Subsystem.HOSTS.run(1, first::add);
+        Subsystem.HOSTS.run(1, second::add);
 
         assertThat(first).isNotEmpty().isEqualTo(second);
     }

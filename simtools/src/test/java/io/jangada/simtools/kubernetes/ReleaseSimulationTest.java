@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.sim.internal.cluster.SimRun;
 import io.jangada.sim.internal.disk.SimDisk;
+import io.jangada.sim.world.Coverage;
 import io.jangada.simtools.Main;
-import io.jangada.simtools.backup.BackupRun;
-import io.jangada.simtools.storage.RowTally;
+import io.jangada.simtools.subsystem.Subsystem;
+import io.jangada.simtools.subsystem.SubsystemRuns;
 import io.jangada.testing.Sampling;
 
 import org.junit.jupiter.api.AfterAll;
@@ -31,9 +33,7 @@ final class ReleaseSimulationTest {
     private final ReleaseOperator operator;
 
     ReleaseSimulationTest(@TempDir Path folder) {
-        release =
-                new SimRelease(
-                        new BackupRun(0, folder.resolve("full.db"), new RowTally(), _ -> {}));
+        release = new SimRelease(new SimRun(0), folder.resolve("full.db"));
         operator = new ReleaseOperator(release);
     }
 
@@ -49,12 +49,7 @@ final class ReleaseSimulationTest {
 
     @Test
     void seedsViolateNothing() {
-        RowTally total = new RowTally();
-        for (int seed = 3; seed <= Sampling.count(6, 200); seed++) {
-            total.add(BackupRun.play(ReleaseSimulation::play, seed, _ -> {}));
-        }
-
-        assertThat(total.violations()).isEmpty();
+        Coverage total = SubsystemRuns.pass(Subsystem.RELEASE, 3, Sampling.count(6, 200));
         assertThat(
                         List.of(
                                 "power cut",
@@ -69,8 +64,8 @@ final class ReleaseSimulationTest {
     void seedDeterminesTheRun() {
         List<String> first = new ArrayList<>();
         List<String> second = new ArrayList<>();
-        BackupRun.play(ReleaseSimulation::play, 2, first::add);
-        BackupRun.play(ReleaseSimulation::play, 2, second::add);
+        Subsystem.RELEASE.run(2, first::add);
+        Subsystem.RELEASE.run(2, second::add);
 
         assertThat(first).isNotEmpty().isEqualTo(second);
     }
@@ -96,11 +91,11 @@ final class ReleaseSimulationTest {
         }
         release.runSeconds(10);
         release.api.isDown = isCutOff;
-        release.partition = isCutOff ? 1 : 0;
+        release.partition(isCutOff ? 1 : 0);
         operator.scale(3);
         release.runSeconds(20);
         release.api.isDown = false;
-        release.partition = 0;
+        release.partition(0);
         release.runSeconds(10);
         assertThat(release.pods.getFirst().isReady()).isTrue();
         assertThat(release.pods.subList(1, 3))

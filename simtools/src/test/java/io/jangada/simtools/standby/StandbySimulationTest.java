@@ -2,8 +2,9 @@ package io.jangada.simtools.standby;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.simtools.backup.BackupRun;
-import io.jangada.simtools.storage.RowTally;
+import io.jangada.sim.world.Coverage;
+import io.jangada.simtools.subsystem.Subsystem;
+import io.jangada.simtools.subsystem.SubsystemRuns;
 import io.jangada.testing.Sampling;
 
 import org.junit.jupiter.api.Test;
@@ -14,12 +15,7 @@ import java.util.List;
 final class StandbySimulationTest {
     @Test
     void seedsViolateNothing() {
-        RowTally total = new RowTally();
-        for (int seed = 1; seed <= Sampling.count(15, 50); seed++) {
-            total.add(BackupRun.play(StandbySimulation::play, seed, BackupRun.NO_TRACE));
-        }
-
-        assertThat(total.violations()).isEmpty();
+        Coverage total = SubsystemRuns.pass(Subsystem.STANDBY, 1, Sampling.count(15, 50));
         assertThat(
                         List.of(
                                 "second copy",
@@ -35,8 +31,8 @@ final class StandbySimulationTest {
     void seedDeterminesTheRun() {
         List<String> first = new ArrayList<>();
         List<String> second = new ArrayList<>();
-        BackupRun.play(StandbySimulation::play, 4, first::add);
-        BackupRun.play(StandbySimulation::play, 4, second::add);
+        Subsystem.STANDBY.run(4, first::add);
+        Subsystem.STANDBY.run(4, second::add);
 
         assertThat(first).isNotEmpty().isEqualTo(second);
     }

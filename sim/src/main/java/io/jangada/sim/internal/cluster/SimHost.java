@@ -24,6 +24,7 @@ import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Standing;
 import io.jangada.sim.chance.Choice;
+import io.jangada.sim.internal.chance.MemberChance;
 import io.jangada.sim.internal.disk.SimDisk;
 import io.jangada.sim.internal.world.HostProcess;
 import io.jangada.sim.internal.world.Setup;
@@ -140,21 +141,7 @@ public final class SimHost<R> {
         this.crashPoints = new CrashPointInjector(world.coverage(), this::crashSoon);
         this.diskFaults = new DiskFaultModel(world, world.choice("disk", number), crashPoints);
         this.disk = new SimDisk(diskFaults, this::scheduleCompletion);
-        this.memberRandom = memberRandom(world.choice("member", number));
-    }
-
-    private static Chance memberRandom(Choice choice) {
-        return new Chance() {
-            @Override
-            public long bits() {
-                return choice.bits() | 1;
-            }
-
-            @Override
-            public long draw(long min, long max) {
-                return choice.between(min, max);
-            }
-        };
+        this.memberRandom = new MemberChance(world.choice("member", number));
     }
 
     MembershipView membership() {

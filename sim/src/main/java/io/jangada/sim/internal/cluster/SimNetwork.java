@@ -3,13 +3,13 @@ package io.jangada.sim.internal.cluster;
 import io.jangada.node.Frame;
 import io.jangada.node.internal.wire.TrafficClass;
 import io.jangada.sim.chance.Choice;
-import io.jangada.sim.internal.world.Setup;
 import io.jangada.sim.internal.world.Trouble;
 
 import java.util.EnumMap;
+import java.util.function.BiPredicate;
 
 /**
- * The simulated network between members, with latency, partitions, loss and duplication. Each
+ * The simulated network between machines, with latency, partitions, loss and duplication. Each
  * direction has three connections, as in the product.
  */
 public final class SimNetwork {
@@ -51,15 +51,21 @@ public final class SimNetwork {
     }
 
     private final DirectedLink[][] links;
-    private final SimWorld<?> world;
-    private final Setup.Pace pace;
+    private final SimRun world;
+    private final long latencyMin;
+    private final long latencyMax;
+    private final boolean ordered;
     private Trouble.Storm storm = new Trouble.Storm(0, 0, 0, 0, 0);
     private long stormUntil;
 
-    SimNetwork(SimWorld<?> world) {
+    /** Latencies are in nanoseconds. Unless it is {@code ordered}, frames overtake each other. */
+    public SimNetwork(
+            SimRun world, int machines, long latencyMin, long latencyMax, boolean ordered) {
         this.world = world;
-        this.pace = world.setup().pace();
-        this.links = new DirectedLink[world.setup().members()][world.setup().members()];
+        this.latencyMin = latencyMin;
+        this.latencyMax = latencyMax;
+        this.ordered = ordered;
+        this.links = new DirectedLink[machines][machines];
         for (int from = 0; from < links.length; from++) {
             for (int to = 0; to < links.length; to++) {
                 links[from][to] = new DirectedLink(world.choice("network", 64L * from + to));
@@ -67,15 +73,22 @@ public final class SimNetwork {
         }
     }
 
-    /** Sends a frame. Members are numbered from 0 in this class. */
-    void send(int from, int to, Frame frame) {
+    /** Sends on an ordered stream, whose owner closes it when the link is cut. */
+    public void sendOnStream(int from, int to, Runnable arrival) {
+        DirectedLink link = links[from][to];
+        long time = world.now() + link.random.spread(latencyMin, latencyMax);
+        world.at(link.lastArrival.merge(TrafficClass.CONTROL, time, Math::max), arrival);
+    }
+
+    /** Sends a frame. Machines are numbered from 0 in this class. */
+    public void send(int from, int to, Frame frame, Runnable arrival) {
         DirectedLink link = links[from][to];
         long now = world.now();
         if (link.cutUntil > now) {
             world.onDropped(from, to, "message cut off");
             return;
         }
-        long delay = link.random.spread(pace.netMin(), pace.netMax());
+        long delay = link.random.spread(latencyMin, latencyMax);
         boolean inStorm = stormUntil > now;
         if (inStorm && link.random.happens(storm.loss())) {
             world.onDropped(from, to, "message lost");
@@ -83,18 +96,18 @@ public final class SimNetwork {
         }
         if (inStorm && link.random.happens(storm.delays())) {
             world.count("message late");
-            delay += link.random.spread(pace.netMax(), 100 * pace.netMax());
+            delay += link.random.spread(latencyMax, 100 * latencyMax);
         }
         boolean late = inStorm && storm.delays() > 0;
         long time = Math.max(Math.max(now + delay, link.clogUntil), heldUntil(link, frame));
-        if (pace.ordered() && !late) {
+        if (ordered && !late) {
             time = link.lastArrival.merge(TrafficClass.of(frame.message()), time, Math::max);
         }
-        deliver(link, time, from, to, frame);
+        deliver(link, time, from, to, arrival);
         if (inStorm && link.random.happens(storm.duplicates())) {
             world.count("message twice");
-            long again = link.random.spread(pace.netMin(), DUPLICATE_DELAY_MAX_NANOS);
-            deliver(link, time + again, from, to, frame);
+            long again = link.random.spread(latencyMin, DUPLICATE_DELAY_MAX_NANOS);
+            deliver(link, time + again, from, to, arrival);
         }
     }
 
@@ -137,20 +150,20 @@ public final class SimNetwork {
         links[from][to].slowUntil = until;
     }
 
-    private void deliver(DirectedLink link, long time, int from, int to, Frame frame) {
+    private void deliver(DirectedLink link, long time, int from, int to, Runnable arrival) {
         int generation = link.generation;
         world.at(
                 time,
                 () -> {
                     if (link.clogUntil > world.now()) {
                         world.count("message clogged");
-                        deliver(link, link.clogUntil, from, to, frame);
+                        deliver(link, link.clogUntil, from, to, arrival);
                     } else if (link.generation != generation) {
                         world.count("message reset");
                     } else if (link.cutUntil > world.now()) {
                         world.onDropped(from, to, "message cut off");
                     } else {
-                        world.onArrival(from, to, frame);
+                        arrival.run();
                     }
                 });
     }
@@ -164,6 +177,15 @@ public final class SimNetwork {
 
     void cut(int from, int to, long until) {
         links[from][to].cutUntil = Math.max(links[from][to].cutUntil, until);
+    }
+
+    /** Cuts exactly the links that match, until the next call. */
+    public void partition(BiPredicate<Integer, Integer> isCut) {
+        for (int from = 0; from < links.length; from++) {
+            for (int to = 0; to < links.length; to++) {
+                links[from][to].cutUntil = isCut.test(from, to) ? Long.MAX_VALUE : 0;
+            }
+        }
     }
 
     void clog(int one, int other, long until) {

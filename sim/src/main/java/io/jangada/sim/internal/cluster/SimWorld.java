@@ -11,14 +11,13 @@ import io.jangada.raft.internal.HardState;
 import io.jangada.raft.internal.Input;
 import io.jangada.raft.internal.Output;
 import io.jangada.sim.chance.Choice;
-import io.jangada.sim.internal.chance.KeyedRandom;
+import io.jangada.sim.check.Violation;
 import io.jangada.sim.internal.check.InvariantOracle;
 import io.jangada.sim.internal.world.ConfiguredWorld;
 import io.jangada.sim.internal.world.HealingGoal;
 import io.jangada.sim.internal.world.Setup;
 import io.jangada.sim.internal.world.Trouble;
 import io.jangada.sim.internal.world.Witness;
-import io.jangada.sim.world.Coverage;
 import io.jangada.sim.world.Workload;
 import io.jangada.sim.world.World;
 
@@ -27,20 +26,16 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
-/** The hosts, network, clock and checks of one run of a {@link World}. */
-public final class SimWorld<R> {
+/** The hosts, network and checks of one run of a {@link World}. */
+public final class SimWorld<R> extends SimRun {
     /** The longest allowed time from a disk failure until the member stops. */
     private static final long STOP_DEADLINE_NANOS = 100_000_000;
 
-    private final long seed;
     private final Setup setup;
     private final List<Trouble> faults;
     private final Workload<R> workload;
-    private EventScheduler eventQueue = new EventScheduler();
-    private final Coverage coverage = new Coverage();
     private final InvariantOracle oracle;
     private final SimNetwork network;
     private final CodecRoundTrip codec;
@@ -59,7 +54,6 @@ public final class SimWorld<R> {
     /** Whether all clocks stay accurate enough for lease reads. */
     private final boolean leaseReadsSafe;
 
-    public @Nullable Consumer<String> traceSink;
     public Witness witness = Witness.NONE;
 
     /** The groups with which this cluster shares its machines, or null if it has its own. */
@@ -73,7 +67,7 @@ public final class SimWorld<R> {
     public int commandBytesMax;
 
     public SimWorld(long seed, Setup setup, List<Trouble> faults, Workload<R> workload) {
-        this.seed = seed;
+        super(seed);
         this.setup = setup;
         this.faults = List.copyOf(faults);
         this.leaseReadsSafe = faults.stream().allMatch(SimWorld::keepsLeasesSafe);
@@ -83,7 +77,13 @@ public final class SimWorld<R> {
         this.members = Members.of(ids.subList(0, setup.voters()).toArray(ServerId[]::new));
         this.oracle = new InvariantOracle(ids, members);
         this.stateCoverage = new StateCoverage(setup.members(), coverage);
-        this.network = new SimNetwork(this);
+        this.network =
+                new SimNetwork(
+                        this,
+                        setup.members(),
+                        setup.pace().netMin(),
+                        setup.pace().netMax(),
+                        setup.pace().ordered());
         this.codec = new CodecRoundTrip(seed, oracle);
         add(new StartupCheck(this));
         this.handshakes = new Handshakes(this);
@@ -151,7 +151,7 @@ public final class SimWorld<R> {
             }
         }
         return new World.Run(
-                seed,
+                seed(),
                 oracle.violation(),
                 eventQueue.events(),
                 eventQueue.now(),
@@ -185,15 +185,6 @@ public final class SimWorld<R> {
         return extensions.stream().filter(type::isInstance).map(type::cast).findFirst();
     }
 
-    /** Returns the seed's random stream of this name, from its start. */
-    public Choice choice(String stream) {
-        return choice(stream, 0);
-    }
-
-    public Choice choice(String stream, long number) {
-        return KeyedRandom.of(seed, stream, number);
-    }
-
     public List<Trouble> faults() {
         return faults;
     }
@@ -213,23 +204,6 @@ public final class SimWorld<R> {
 
     public void setClientsUseLeases(boolean use) {
         clientsUseLeases = use;
-    }
-
-    /** Returns the virtual time, in nanoseconds since the start of the run. */
-    public long now() {
-        return eventQueue.now();
-    }
-
-    long events() {
-        return eventQueue.events();
-    }
-
-    public void at(long time, Runnable action) {
-        eventQueue.at(time, action);
-    }
-
-    public void after(long nanos, Runnable action) {
-        at(now() + nanos, action);
     }
 
     public boolean isFaultPhase() {
@@ -257,18 +231,14 @@ public final class SimWorld<R> {
         return setup.core().heartbeat();
     }
 
-    /** Fails the run, because {@code invariant} does not hold. */
+    @Override
     public void report(String invariant, String sentence) {
         oracle.report(invariant, sentence);
     }
 
-    /** Increments a coverage counter. */
-    public void count(String what) {
-        coverage.count(what);
-    }
-
-    long seed() {
-        return seed;
+    @Override
+    @Nullable Violation violation() {
+        return oracle.violation();
     }
 
     public Setup setup() {
@@ -277,10 +247,6 @@ public final class SimWorld<R> {
 
     public InvariantOracle oracle() {
         return oracle;
-    }
-
-    public Coverage coverage() {
-        return coverage;
     }
 
     public SimNetwork network() {
@@ -333,18 +299,6 @@ public final class SimWorld<R> {
 
     public long leaders() {
         return leaders;
-    }
-
-    /** Writes a line to the trace, if tracing is on. */
-    public void trace(Object... words) {
-        if (traceSink != null) {
-            StringBuilder line = new StringBuilder();
-            line.append("%12.6f".formatted(eventQueue.now() / 1e9));
-            for (Object word : words) {
-                line.append(' ').append(word);
-            }
-            traceSink.accept(line.toString());
-        }
     }
 
     private void mixIntoTraceHash(long bits) {
@@ -520,15 +474,21 @@ public final class SimWorld<R> {
                 return;
             }
         }
-        network.send(from.number, target.number, codec.transmit(frame));
+        Frame sent = codec.transmit(frame);
+        network.send(
+                from.number,
+                target.number,
+                sent,
+                () -> onArrival(from.number, target.number, sent));
     }
 
+    @Override
     void onDropped(int from, int to, String counter) {
         count(counter);
         extensions.forEach(each -> each.onDropped(hosts.get(from), hosts.get(to)));
     }
 
-    void onArrival(int from, int to, Frame frame) {
+    private void onArrival(int from, int to, Frame frame) {
         mixIntoTraceHash(frame.message().term() * 256 + from * 16L + to);
         if (traceSink != null) {
             trace(hosts.get(from).id, "->", hosts.get(to).id, frame.message());

@@ -5,14 +5,21 @@ import io.jangada.sim.internal.world.HostProcess;
 
 import java.util.function.LongSupplier;
 
-/** A simulated thread beside the member, which runs when it is woken or its idle time ends. */
+/** A simulated thread, which runs when it is woken or its idle time ends. */
 public final class SimThread {
     private static final long DELAY_MIN_NANOS = 10_000;
     private static final long DELAY_MAX_NANOS = 30_000_000;
 
-    private final HostProcess<?> process;
+    /** Longer than any run, so such a sleep needs no timer. */
+    private static final long SLEEP_NANOS_MAX = 86_400_000_000_000L;
 
-    private final Choice choice;
+    /** Schedules an action of a process, and drops it if that process ends first. */
+    public interface Timer {
+        void after(long nanos, Runnable action);
+    }
+
+    private final Timer timer;
+    private final LongSupplier delayNanos;
     private final LongSupplier work;
     private boolean woken;
 
@@ -24,16 +31,20 @@ public final class SimThread {
      */
     public SimThread(HostProcess<?> process, Choice choice, LongSupplier work) {
 
-        this.process = process;
+        this(process::after, () -> choice.spread(DELAY_MIN_NANOS, DELAY_MAX_NANOS), work);
+    }
 
-        this.choice = choice;
+    /** Creates a thread that runs {@code delayNanos} after each wake-up. */
+    public SimThread(Timer timer, LongSupplier delayNanos, LongSupplier work) {
+        this.timer = timer;
+        this.delayNanos = delayNanos;
         this.work = work;
     }
 
     public void wake() {
         if (!woken) {
             woken = true;
-            process.after(choice.spread(DELAY_MIN_NANOS, DELAY_MAX_NANOS), this::turn);
+            timer.after(delayNanos.getAsLong(), this::turn);
         }
     }
 
@@ -41,12 +52,14 @@ public final class SimThread {
         woken = false;
         long idleNanos = work.getAsLong();
         long turn = ++turns;
-        process.after(
-                idleNanos,
-                () -> {
-                    if (turn == turns) {
-                        wake();
-                    }
-                });
+        if (idleNanos < SLEEP_NANOS_MAX) {
+            timer.after(
+                    idleNanos,
+                    () -> {
+                        if (turn == turns) {
+                            wake();
+                        }
+                    });
+        }
     }
 }

@@ -6,6 +6,9 @@ import io.jangada.sim.world.World;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Iterator;
+import java.util.function.LongFunction;
+
 /**
  * Runs the simulation of each seed. The mutation tests call it by reflection in another class
  * loader, so one entry point takes only JDK types.
@@ -32,16 +35,30 @@ public final class SeedRunner {
      */
     public static @Nullable String run(String selection, long firstSeed, int seeds) {
         SeedSelection chosen = SeedSelection.parse(selection);
+        return findViolation(firstSeed, seeds, seed -> run(chosen, seed));
+    }
+
+    /** Returns the first run of the seed that fails, or else its last. */
+    private static World.Run run(SeedSelection chosen, long seed) {
+        Iterator<RunPlan> plans = chosen.plans(seed).iterator();
+        World.Run run;
+        do {
+            run =
+                    plans.next()
+                            .world(SceneGenerator.scene(chosen.family(), seed, FAULT_PHASE_NANOS))
+                            .run();
+        } while (run.violation() == null && plans.hasNext());
+        return run;
+    }
+
+    /** Like {@link #run(String, long, int)}, for any simulation. */
+    public static @Nullable String findViolation(
+            long firstSeed, int seeds, LongFunction<World.Run> simulation) {
         for (long seed = firstSeed; seed < firstSeed + seeds; seed++) {
-            for (RunPlan plan : chosen.plans(seed)) {
-                Violation violation =
-                        plan.world(SceneGenerator.scene(chosen.family(), seed, FAULT_PHASE_NANOS))
-                                .run()
-                                .violation();
-                if (violation != null) {
-                    return "%s seed %d: %s"
-                            .formatted(violation.invariant(), seed, violation.sentence());
-                }
+            Violation violation = simulation.apply(seed).violation();
+            if (violation != null) {
+                return "%s seed %d: %s"
+                        .formatted(violation.invariant(), seed, violation.sentence());
             }
         }
         return null;

@@ -1,21 +1,19 @@
 package io.jangada.simtools.hosts;
 
-import io.jangada.sim.chance.Choice;
+import io.jangada.sim.internal.cluster.SimNetwork;
 import io.jangada.transport.Address;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 
 /**
- * A model of the links between hosts. Each direction delivers in order. A link to a dead process
- * closes at once, and a silent one after an election timeout.
+ * The calls between hosts, on the simulator's network. A call to a dead process closes at once, and
+ * a silent one after an election timeout.
  */
-final class SimNetwork {
+final class HostConnections {
     private static final long LATENCY_NANOS_MAX = 2_000_000;
 
     /** A call between two processes. */
@@ -29,13 +27,14 @@ final class SimNetwork {
     }
 
     private final HostWorld world;
-    private final Choice choice;
+    private final SimNetwork network;
     private final Set<Call> calls = new LinkedHashSet<>();
-    private final Map<String, Long> lastArrivals = new HashMap<>();
 
-    SimNetwork(HostWorld world, Choice choice) {
+    HostConnections(HostWorld world, int machines) {
         this.world = world;
-        this.choice = choice;
+        this.network =
+                new SimNetwork(
+                        world.run, machines, LATENCY_NANOS_MAX / 10, LATENCY_NANOS_MAX, true);
     }
 
     /** Returns the process at an address, if {@code from} can reach it. */
@@ -44,12 +43,14 @@ final class SimNetwork {
         return to != null && connects(from, to) ? to : null;
     }
 
-    private static boolean connects(SimProcess from, SimProcess to) {
-        return isOnline(from) && isOnline(to);
+    private boolean connects(SimProcess from, SimProcess to) {
+        return isOnline(from)
+                && isOnline(to)
+                && network.isOpen(from.machine.number, to.machine.number);
     }
 
     private static boolean isOnline(SimProcess process) {
-        return isListening(process) && !process.isPaused() && !process.machine.isIsolated;
+        return isListening(process) && !process.isPaused();
     }
 
     private static boolean isListening(SimProcess process) {
@@ -67,6 +68,8 @@ final class SimNetwork {
 
     /** Call it when a process has died, paused or lost its network. */
     void onChanged() {
+        network.partition((from, to) ->
+                world.machines.get(from).isIsolated || world.machines.get(to).isIsolated);
         for (Call call : List.copyOf(calls)) {
             if (!connects(call.caller(), call.called())) {
                 calls.remove(call);
@@ -78,12 +81,7 @@ final class SimNetwork {
 
     /** Runs {@code arrival} on the Raft thread of {@code to}. */
     void send(SimProcess from, SimProcess to, Runnable arrival) {
-        long now = world.events.now();
-        long at =
-                lastArrivals.merge(
-                        from.machine.address + to.machine.address,
-                        now + choice.between(LATENCY_NANOS_MAX / 10, LATENCY_NANOS_MAX),
-                        Math::max);
-        to.raftLoop.after(at - now, arrival);
+        network.sendOnStream(
+                from.machine.number, to.machine.number, () -> to.raftLoop.execute(arrival));
     }
 }
