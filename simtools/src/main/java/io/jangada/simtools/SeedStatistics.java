@@ -7,6 +7,7 @@ import io.jangada.sim.internal.world.ConfiguredWorld;
 import io.jangada.sim.internal.world.HostCase;
 import io.jangada.sim.world.Distinct;
 import io.jangada.sim.world.World;
+import io.jangada.simtools.subsystem.Subsystem;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Statistics and coverage of many simulator runs. Keeps four numbers per run, and totals of the
@@ -61,6 +63,7 @@ final class SeedStatistics {
     void addCases(World.Run run) {
         List<String> cases = new ArrayList<>(DatabaseLoad.cases());
         cases.addAll(HostCase.labels());
+        Stream.of(Subsystem.values()).map(Subsystem::label).forEach(cases::add);
         for (String counter : cases) {
             long times = run.coverage().of(counter);
             if (times > 0) {

@@ -50,7 +50,8 @@ import java.util.stream.Stream;
             "Simulates whole clusters deterministically, on virtual time.",
             "The members run the production code. One seed determines the disks, network,",
             "clocks, clients and faults of a run. The invariants are checked after every",
-            "event, and the cluster must recover once the faults end."
+            "event, and the cluster must recover once the faults end. In a series of the",
+            "mix, every eleventh seed also runs a backup, a release, hosts or a standby."
         },
         footer = {
             "",

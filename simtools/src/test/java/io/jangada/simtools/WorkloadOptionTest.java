@@ -39,6 +39,16 @@ final class WorkloadOptionTest {
     }
 
     @Test
+    void seedOfTheMixSwitchesASubsystemOn(@TempDir Path folder) {
+        String progress = folder.resolve("progress.json").toString();
+        assertThat(outputOf("sim", "--from", "11", "--seeds", "1", "--progress", progress))
+                .contains("database cases reached: ", "runs of sim --backup");
+        assertThat(outputOf("sim", "--backup", "--seed", "11", "--progress", progress))
+                .contains("runs of sim --backup")
+                .doesNotContain("database");
+    }
+
+    @Test
     void optionSelectsOneWorkload() {
         assertThat(outputOf("sim", "--seed", "73", "--workload", "database").lines())
                 .singleElement()

@@ -44,7 +44,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 
 /**
  * A real member on a simulated volume. Its handshake is a model, which connects only members of one
@@ -52,6 +51,7 @@ import java.util.stream.Stream;
  */
 final class SimPodMember implements PodMember {
     private static final Settings CORE = Settings.of(400, 2000);
+    private static final List<Lane> LANES = List.of(Lane.values());
     private static final long TURN_NANOS = 20_000;
 
     final SimVolume volume;
@@ -110,13 +110,13 @@ final class SimPodMember implements PodMember {
                                 () -> wake(0),
                                 () -> wake(1),
                                 () -> wake(2),
-                                lane -> wake(3 + lane.ordinal())),
+                                lane -> wake(3 + LANES.indexOf(lane))),
                         Member.Instruments.NONE,
                         VersionSupport.of("simulated", ClusterVersion.LATEST),
                         null);
         this.backup = new SimPodBackup(release, this, member, spool, wallClock);
         List.of(member.driver(), member.applier(), member.snapshotWorker()).forEach(this::start);
-        Stream.of(Lane.values()).map(member::disk).forEach(this::start);
+        LANES.stream().map(member::disk).forEach(this::start);
     }
 
     private void start(Part part) {

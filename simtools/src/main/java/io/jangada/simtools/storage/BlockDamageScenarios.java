@@ -89,7 +89,8 @@ final class BlockDamageScenarios {
             victim.stop();
         }
         victim.start();
-        if (victim.stopReason != null && victim.stopReason.contains(StoredRecord.SEGMENT_PREFIX)) {
+        if (victim.stopReason() != null
+                && victim.stopReason().contains(StoredRecord.SEGMENT_PREFIX)) {
             cluster.write(1);
             return Ending.NEEDS_OPERATOR;
         }

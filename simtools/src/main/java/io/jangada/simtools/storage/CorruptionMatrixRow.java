@@ -3,6 +3,7 @@ package io.jangada.simtools.storage;
 import io.jangada.node.ClusterVersion;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.chance.KeyedRandom;
+import io.jangada.sim.internal.check.ViolationError;
 import io.jangada.sim.internal.disk.SimDisk;
 import io.jangada.sim.internal.disk.StoredRecord;
 
@@ -95,10 +96,10 @@ public final class CorruptionMatrixRow extends ScoreboardRow {
                 cluster.requireStopsNaming(lost);
             }
             tally.count((lost.isEmpty() ? "correct, " : "safely unavailable, ") + kind);
-        } catch (CaseFailure failure) {
+        } catch (ViolationError failure) {
             tally.count("wrong");
             tally.recordViolation(
-                    "%s (%s, %03x)".formatted(failure.getMessage(), kind, combination));
+                    "%s (%s, %03x)".formatted(failure.violation(), kind, combination));
         }
     }
 

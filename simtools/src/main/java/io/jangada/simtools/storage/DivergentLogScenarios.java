@@ -3,6 +3,7 @@ package io.jangada.simtools.storage;
 import io.jangada.node.ClusterVersion;
 import io.jangada.raft.Entries;
 import io.jangada.sim.chance.Choice;
+import io.jangada.sim.internal.check.ViolationError;
 import io.jangada.sim.internal.disk.StoredRecord;
 import io.jangada.simtools.storage.RepairRow.Ending;
 import io.jangada.simtools.storage.RepairRow.Scenario;
@@ -48,8 +49,8 @@ final class DivergentLogScenarios {
         cluster.require("the damaged member leads", leader::isLeader);
         cluster.startAll();
         cluster.requireRecovered();
-        if (leader.discards != 1) {
-            throw new CaseFailure("R6", "the leader discarded " + leader.discards + " times");
+        if (cluster.discards() != 1) {
+            throw new ViolationError("R6", "the leader discarded " + cluster.discards() + " times");
         }
         return Ending.RECOVERED;
     }

@@ -1,5 +1,6 @@
 package io.jangada.simtools.storage;
 
+import io.jangada.kv.Result;
 import io.jangada.node.ChangeOutcome;
 import io.jangada.node.internal.member.Member;
 import io.jangada.raft.ServerId;
@@ -82,7 +83,7 @@ final class HelicalDamageScenarios {
         ThreeMemberCluster cluster = ThreeMemberCluster.start(choice);
         for (long learner = 4; learner <= 5; learner++) {
             cluster.write(1);
-            Member<Integer> leader = cluster.leader().member();
+            Member<Result> leader = cluster.leader().member();
             CompletableFuture<ChangeOutcome> change =
                     leader.changeMembers(
                             leader.members(), leader.members().withLearner(new ServerId(learner)));

@@ -1,5 +1,6 @@
 package io.jangada.simtools.storage;
 
+import io.jangada.sim.internal.cluster.DiskFaultModel.SimulatedCrash;
 import io.jangada.sim.internal.disk.SimDisk;
 import io.jangada.sim.internal.disk.SimDisk.Kind;
 
@@ -8,15 +9,6 @@ final class PowerCutTimer implements SimDisk.Faults {
     private final SimDisk.Faults otherFaults;
     private int cutBefore = -1;
     int changes;
-
-    /** Thrown out of the disk operation before which the power fails. */
-    static final class PowerCut extends Error {
-        private static final long serialVersionUID = 1;
-
-        PowerCut() {
-            super("simulated power cut", null, false, false);
-        }
-    }
 
     PowerCutTimer(SimDisk.Faults otherFaults) {
         this.otherFaults = otherFaults;
@@ -31,7 +23,7 @@ final class PowerCutTimer implements SimDisk.Faults {
     public SimDisk.Fault next(Kind kind, String file) {
         boolean changing = kind != Kind.READ && kind != Kind.LIST && kind != Kind.SIZE;
         if (changing && changes++ == cutBefore) {
-            throw new PowerCut();
+            throw new SimulatedCrash();
         }
         return otherFaults.next(kind, file);
     }

@@ -2,6 +2,7 @@ package io.jangada.simtools.storage;
 
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.chance.KeyedRandom;
+import io.jangada.sim.internal.check.ViolationError;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +30,9 @@ public final class RepairRow extends ScoreboardRow {
         }
     }
 
-    /** A script, which may throw {@link CaseFailure}, and the number of seeds that it runs with. */
+    /**
+     * A script, which may throw {@link ViolationError}, and the number of seeds that it runs with.
+     */
     record Scenario(String name, int cases, Function<Choice, Ending> script) {}
 
     private final List<Scenario> scenarios;
@@ -104,9 +107,9 @@ public final class RepairRow extends ScoreboardRow {
             tally.count(scenario.name + ": " + ending.label);
             tally.count(ending.label);
             tally.count(CORRECT, ending == Ending.NEEDS_OPERATOR ? 0 : 1);
-        } catch (CaseFailure failure) {
+        } catch (ViolationError failure) {
             tally.recordViolation(
-                    "%s (%s, case %d)".formatted(failure.getMessage(), scenario.name, seed));
+                    "%s (%s, case %d)".formatted(failure.violation(), scenario.name, seed));
         } catch (RuntimeException thrown) {
             tally.recordViolation(
                     "I23 threw %s (%s, case %d)".formatted(thrown, scenario.name, seed));

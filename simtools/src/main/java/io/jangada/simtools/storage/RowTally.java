@@ -1,5 +1,7 @@
 package io.jangada.simtools.storage;
 
+import io.jangada.sim.internal.check.ViolationError;
+
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -41,6 +43,8 @@ public final class RowTally {
     public void runPart(ScoreboardRow.Part part) {
         try {
             part.run(this);
+        } catch (ViolationError broken) {
+            recordViolation(broken.violation().toString());
         } catch (RuntimeException thrown) {
             recordViolation("threw " + thrown);
         }

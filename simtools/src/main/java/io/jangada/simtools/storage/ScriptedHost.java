@@ -1,32 +1,23 @@
 package io.jangada.simtools.storage;
 
-import io.jangada.node.Config;
-import io.jangada.node.Frame;
+import io.jangada.kv.Key;
+import io.jangada.kv.KeyValue;
+import io.jangada.kv.Range;
+import io.jangada.kv.Result;
+import io.jangada.kv.Span;
+import io.jangada.kv.Store;
 import io.jangada.node.ReadMode;
 import io.jangada.node.ReadOutcome;
-import io.jangada.node.SnapshotPolicy;
-import io.jangada.node.Transport;
 import io.jangada.node.internal.member.Member;
-import io.jangada.node.internal.observe.Observer;
-import io.jangada.node.internal.runtime.Chance;
-import io.jangada.node.internal.storage.Lane;
 import io.jangada.node.internal.storage.Opening;
-import io.jangada.node.internal.storage.Recovery;
-import io.jangada.node.storage.Identity;
-import io.jangada.node.storage.Payload;
-import io.jangada.node.storage.ScrubPolicy;
 import io.jangada.raft.ServerId;
-import io.jangada.raft.Settings;
-import io.jangada.raft.Standing;
-import io.jangada.raft.internal.Input;
-import io.jangada.raft.internal.Output;
-import io.jangada.raft.internal.Raft;
-import io.jangada.raft.internal.RepairInput;
 import io.jangada.sim.chance.Choice;
-import io.jangada.sim.internal.check.InvariantOracle;
-import io.jangada.sim.internal.cluster.Handshakes;
+import io.jangada.sim.internal.check.ViolationError;
+import io.jangada.sim.internal.cluster.SimHost;
+import io.jangada.sim.internal.cluster.SimRun;
 import io.jangada.sim.internal.disk.SimDisk;
 import io.jangada.sim.internal.disk.StoredRecord;
+import io.jangada.sim.internal.load.KeyValueLoad;
 
 import org.jspecify.annotations.Nullable;
 
@@ -36,24 +27,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
-/** One machine of a {@link ThreeMemberCluster}: its disk, and its member while that is running. */
+/** What a script does to one host of a {@link ThreeMemberCluster}. */
 final class ScriptedHost {
-    private static final Settings CORE = Settings.of(30, 150);
-    private static final ScrubPolicy SCRUB = new ScrubPolicy(Duration.ofMillis(100), 64 << 20);
-
-    /** Snapshots are taken only on request, and the log before them is not kept. */
-    private static final SnapshotPolicy SNAPSHOTS =
-            new SnapshotPolicy(
-                    1 << 30,
-                    1 << 20,
-                    Duration.ofHours(1).toNanos(),
-                    0,
-                    0,
-                    64 << 20,
-                    Duration.ofMillis(150).toNanos());
 
     private static final long READ_RETRY_NANOS = Duration.ofMillis(300).toNanos();
-    private static final List<Lane> LANES = List.of(Lane.values());
 
     final ServerId id;
     final SimDisk disk;
@@ -61,31 +38,22 @@ final class ScriptedHost {
     /** After a power cut by this timer, the member restarts at once. */
     final PowerCutTimer power = new PowerCutTimer(this::nextFault);
 
-    /** Whether the network drops all frames from and to this host. */
-    boolean isolated;
-
-    /** Why the member stopped itself or refused to start; null if it has done neither. */
-    @Nullable String stopReason;
-
-    /** How often it has discarded a damaged entry as the leader. */
-    int discards;
-
-    private final ThreeMemberCluster cluster;
-    private final InvariantOracle oracle;
+    private final SimRun run;
+    private final SimHost<Result> host;
     private final Choice choice;
-    private @Nullable Member<Integer> member;
-    private CommandListMachine machine;
     private @Nullable CompletableFuture<ReadOutcome> read;
     private long readIssuedNanos;
     private final ArrayDeque<SimDisk.Fault> logWriteFaults = new ArrayDeque<>();
 
-    ScriptedHost(ThreeMemberCluster cluster, ServerId id, InvariantOracle oracle, Choice choice) {
-        this.cluster = cluster;
-        this.id = id;
-        this.oracle = oracle;
+    ScriptedHost(SimRun run, SimHost<Result> host, Choice choice) {
+        this.run = run;
+        this.host = host;
         this.choice = choice;
-        this.machine = new CommandListMachine(oracle, id);
-        this.disk = new SimDisk(power, SimDisk.Later.AT_ONCE, choice);
+        this.id = host.id;
+        this.disk = host.disk;
+        disk.setRandom(choice);
+        host.diskFaults.scripted = power;
+        host.corrupted = true; // The script judges each stop and each refused start.
     }
 
     private SimDisk.Fault nextFault(SimDisk.Kind kind, String file) {
@@ -102,98 +70,61 @@ final class ScriptedHost {
     }
 
     boolean isUp() {
-        return member != null;
+        return host.isUp();
     }
 
     boolean isLeader() {
-        return member != null && member.status().role() == Standing.LEADER;
+        return host.isLeader();
     }
 
-    Member<Integer> member() {
+    /** Returns why the member stopped itself or refused to start; null if it has done neither. */
+    @Nullable String stopReason() {
+        return host.startRefusal;
+    }
+
+    Member<Result> member() {
+        Member<Result> member = host.member();
         if (member == null) {
-            throw new CaseFailure("I23", id + " is not running: " + stopReason);
+            throw new ViolationError("I23", id + " is not running: " + stopReason());
         }
         return member;
     }
 
-    /** Returns the commands that the latest process has applied. */
-    List<String> applied() {
-        return machine.commands();
+    /** Returns the keys that the latest process has applied. */
+    List<Key> applied() {
+        Store store = KeyValueLoad.store(host.monitor().machine());
+        var found = (Result.RangeResult) store.range(Range.of(Span.from(Key.of("a"))));
+        return found.kvs().stream().map(KeyValue::key).toList();
     }
 
     /** Starts the member unless it is running. It stays down if recovery refuses the disk. */
     void start() {
-        if (member != null) {
-            return;
-        }
-        stopReason = null;
-        try {
-            switch (open(disk)) {
-                case Opening.Recovered storage -> run(storage);
-                case Opening.Refused(String reason) -> {
-                    stopReason = reason;
-                    disk.killed();
-                }
-            }
-        } catch (PowerCutTimer.PowerCut cut) {
-            powerCut();
-            start();
+        host.startRefusal = null;
+        while (!isUp() && stopReason() == null) {
+            host.start();
         }
     }
 
     /** Returns what a start would find after a power cut now. The disk does not change. */
     Opening.Recovered inspect() {
-        return switch (open(disk.worst())) {
+        return switch (host.open(disk.worst())) {
             case Opening.Recovered storage -> storage;
             case Opening.Refused(String reason) ->
-                    throw new CaseFailure("I21", id + " would refuse to start: " + reason);
+                    throw new ViolationError("I21", id + " would refuse to start: " + reason);
         };
-    }
-
-    private Opening open(SimDisk opened) {
-        return Recovery.open(
-                opened, Identity.expected(7, id, id.value(), "three"), false, cluster.limits);
-    }
-
-    private void run(Opening.Recovered storage) {
-        oracle.recovered(
-                id, storage.hardState(), storage.prevTerm(), storage.log(), storage.suspectFrom());
-        machine = new CommandListMachine(oracle, id);
-        Member<Integer> started =
-                new Member<>(
-                        Config.of(id, ThreeMemberCluster.MEMBERS, CORE)
-                                .withFlightRecorder(0)
-                                .withSnapshots(SNAPSHOTS),
-                        storage,
-                        Handshakes.unusedGuard(storage.identity()),
-                        machine,
-                        new QueueTransport(),
-                        cluster::now,
-                        new SeededRandomSource(),
-                        (reason, failure) -> stopReason = reason,
-                        Member.Wakes.NONE,
-                        new Member.Instruments(
-                                Member.Instruments.NONE.probes(), new OracleObserver()),
-                        cluster.versions,
-                        null);
-        started.setScrubPolicy(SCRUB);
-        member = started;
-        cluster.connect(this);
     }
 
     /** Shuts the member down cleanly. */
     void stop() {
-        if (member != null) {
-            member.close();
+        if (isUp()) {
+            member().close();
         }
         crash();
     }
 
     void crash() {
-        member = null;
         read = null;
-        disk.killed();
-        oracle.crashed(id);
+        host.crash();
     }
 
     void powerCut() {
@@ -201,42 +132,18 @@ final class ScriptedHost {
         disk.powerCut(choice, false);
     }
 
-    /** Gives each of the member's agents one turn, and returns whether any had work. */
-    boolean turn() {
-        Member<Integer> running = member;
-        if (running == null) {
-            return false;
-        }
-        try {
-            boolean worked = running.driver().turn();
-            worked |= running.applier().turn();
-            worked |= running.snapshotWorker().turn();
-            for (Lane lane : LANES) {
-                worked |= running.disk(lane).turn();
-            }
-            if (stopReason != null) {
-                crash();
-            }
-            return worked;
-        } catch (PowerCutTimer.PowerCut cut) {
-            powerCut();
-            start();
-            return true;
-        }
-    }
-
     /** Issues or retries a linearizable read, and returns true when one has completed. */
     boolean pollRead() {
-        if (member == null) {
+        if (!isUp()) {
             return false;
         }
         if (read != null && read.isDone() && read.join() instanceof ReadOutcome.Ready) {
             read = null;
             return true;
         }
-        if (read == null || read.isDone() || cluster.now() - readIssuedNanos >= READ_RETRY_NANOS) {
-            readIssuedNanos = cluster.now();
-            read = member.read(ReadMode.READ_INDEX);
+        if (read == null || read.isDone() || run.now() - readIssuedNanos >= READ_RETRY_NANOS) {
+            readIssuedNanos = run.now();
+            read = member().read(ReadMode.READ_INDEX);
         }
         return false;
     }
@@ -250,45 +157,5 @@ final class ScriptedHost {
         StoredRecord.readAll(disk).stream()
                 .filter(chosen)
                 .forEach(record -> record.damage(disk, choice));
-    }
-
-    private final class OracleObserver implements Observer {
-        @Override
-        public void stepped(Raft raft, Input input, List<Payload> payloads, List<Output> outputs) {
-            oracle.stepped(id, raft, input, payloads, outputs);
-        }
-
-        @Override
-        public void repaired(Raft raft, RepairInput input, List<Output> outputs) {
-            oracle.repaired(id, raft, input, outputs);
-            discards += outputs.stream().anyMatch(Output.Append.class::isInstance) ? 1 : 0;
-        }
-    }
-
-    private final class QueueTransport implements Transport {
-        @Override
-        public void start(Receiver receiver) {}
-
-        @Override
-        public boolean send(ServerId to, Frame frame) {
-            oracle.sent(id, frame);
-            cluster.send(ScriptedHost.this, to, frame);
-            return true;
-        }
-
-        @Override
-        public void close() {}
-    }
-
-    private final class SeededRandomSource implements Chance {
-        @Override
-        public long bits() {
-            return choice.bits() | 1;
-        }
-
-        @Override
-        public long draw(long min, long max) {
-            return choice.between(min, max);
-        }
     }
 }

@@ -2,6 +2,7 @@ package io.jangada.simtools.storage;
 
 import io.jangada.node.ClusterVersion;
 import io.jangada.sim.chance.Choice;
+import io.jangada.sim.internal.check.ViolationError;
 import io.jangada.simtools.storage.RepairRow.Ending;
 import io.jangada.simtools.storage.RepairRow.Scenario;
 
@@ -44,7 +45,7 @@ final class SnapshotDamageScenarios {
         }
         host.disk.flip(file, offset, choice.below(8));
         if (!host.inspect().isLost()) {
-            throw new CaseFailure(
+            throw new ViolationError(
                     "R16",
                     host.id + " would not miss its corrupt snapshot of " + bytes.length + " bytes");
         }

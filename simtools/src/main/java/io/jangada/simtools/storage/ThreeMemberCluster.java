@@ -1,21 +1,28 @@
 package io.jangada.simtools.storage;
 
+import io.jangada.kv.Key;
+import io.jangada.kv.Result;
 import io.jangada.node.ClusterVersion;
-import io.jangada.node.Frame;
 import io.jangada.node.Outcome;
 import io.jangada.node.SaveSnapshotOutcome;
-import io.jangada.node.VersionSupport;
+import io.jangada.node.SnapshotPolicy;
+import io.jangada.node.internal.member.Member;
 import io.jangada.node.internal.storage.Opening;
 import io.jangada.node.storage.Limits;
-import io.jangada.raft.Bytes;
-import io.jangada.raft.Members;
-import io.jangada.raft.ServerId;
+import io.jangada.node.storage.ScrubPolicy;
+import io.jangada.raft.Settings;
 import io.jangada.sim.chance.Choice;
-import io.jangada.sim.check.Violation;
-import io.jangada.sim.internal.check.InvariantOracle;
+import io.jangada.sim.internal.check.ViolationError;
+import io.jangada.sim.internal.cluster.Extension;
+import io.jangada.sim.internal.cluster.Release;
+import io.jangada.sim.internal.cluster.SimHost;
+import io.jangada.sim.internal.cluster.SimWorld;
+import io.jangada.sim.internal.load.KeyValueLoad;
+import io.jangada.sim.internal.world.Setup;
+import io.jangada.simtools.backup.BackupLoad;
 import io.jangada.simtools.storage.RepairRow.Ending;
 
-import java.util.ArrayDeque;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -25,13 +32,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A cluster of three real members on simulated disks, which a script runs in one thread on virtual
- * time under the {@link InvariantOracle}. Its network has a latency of one millisecond. A method
- * throws {@link CaseFailure} if an invariant breaks or the cluster does not do what it requires.
+ * A {@link SimWorld} of three members, whose only client and only faults are those of a script. A
+ * method throws {@link ViolationError} if an invariant breaks or the cluster does not do what it
+ * requires.
  */
-final class ThreeMemberCluster {
+final class ThreeMemberCluster implements Extension {
     static final int SIZE = 3;
-    static final Members MEMBERS = Members.of(new ServerId(1), new ServerId(2), new ServerId(3));
 
     /** Segments of three batches, so that a short log spans several files and is compacted. */
     static final Limits SMALL_SEGMENTS = new Limits(20480, 4096, 1024, 65536, 4096, 4096, 16, 512);
@@ -39,24 +45,35 @@ final class ThreeMemberCluster {
     /** Segments of eight batches, and no cache from which a member could repair itself. */
     static final Limits UNCACHED = new Limits(40960, 4096, 1024, 65536, 4096, 0, 16, 512);
 
+    private static final Settings CORE = Settings.of(30, 150);
+    private static final ScrubPolicy SCRUB = new ScrubPolicy(Duration.ofMillis(100), 64 << 20);
+
+    /** Snapshots are taken only on request, and the log before them is not kept. */
+    private static final SnapshotPolicy SNAPSHOTS =
+            new SnapshotPolicy(
+                    1 << 30,
+                    1 << 20,
+                    Duration.ofHours(1).toNanos(),
+                    0,
+                    0,
+                    64 << 20,
+                    Duration.ofMillis(150).toNanos());
+
+    private static final KeyValueLoad.Size NO_CLIENTS = new KeyValueLoad.Size(0, 1, 1, 1);
     private static final long MILLISECOND = 1_000_000;
 
-    /** How far the clock advances while no frame is in flight. */
-    private static final long IDLE_STEP_NANOS = 15 * MILLISECOND;
+    /**
+     * Only the network takes time, so a script, which looks once a millisecond, finds idle members.
+     */
+    private static final Setup.Pace PACE =
+            new Setup.Pace(1, 10, 1, 10, MILLISECOND, MILLISECOND, true);
 
     private static final int PROGRESS_TIMEOUT_MILLIS = 20_000;
     private static final Pattern NAMED_ENTRY =
             Pattern.compile("log entry (\\d+) of term (\\d+) is damaged \\(segment-");
-
-    private final InvariantOracle oracle = new InvariantOracle(List.copyOf(MEMBERS.voters()));
-    final Limits limits;
-    final VersionSupport versions;
+    private final SimWorld<Result> world;
     private final List<ScriptedHost> hosts = new ArrayList<>();
-    private final ArrayDeque<Delivery> network = new ArrayDeque<>();
-    private final List<String> acknowledged = new ArrayList<>();
-    private long now;
-
-    private record Delivery(ScriptedHost from, ScriptedHost to, Frame frame) {}
+    private final List<Key> acknowledged = new ArrayList<>();
 
     /** Identifies a log entry on any member. */
     record EntryId(long index, long term) implements Comparable<EntryId> {
@@ -69,9 +86,36 @@ final class ThreeMemberCluster {
     }
 
     private ThreeMemberCluster(Choice choice, Limits limits, int clusterVersion) {
-        this.limits = limits;
-        this.versions = VersionSupport.of("simulated", clusterVersion);
-        MEMBERS.voters().forEach(id -> hosts.add(new ScriptedHost(this, id, oracle, choice)));
+        Setup setup =
+                new Setup(SIZE, SIZE, CORE, limits, 5_000, 1 << 10, 0, false, SNAPSHOTS, PACE);
+        world = new SimWorld<>(choice.bits(), setup, List.of(), new KeyValueLoad(NO_CLIENTS));
+        world.commandBytesMax = limits.payloadBytesMax();
+        world.add(world.handshakes());
+        world.add(this);
+        world.handshakes().begin();
+        for (SimHost<Result> host : world.hosts()) {
+            host.release =
+                    clusterVersion == ClusterVersion.INITIAL
+                            ? Release.CURRENT_HELD
+                            : Release.CURRENT;
+            hosts.add(new ScriptedHost(world, host, choice));
+        }
+    }
+
+    @Override
+    public void onStarted(SimHost<?> host, Member<?> member) {
+        member.setScrubPolicy(SCRUB);
+    }
+
+    @Override
+    public boolean acceptStop(SimHost<?> host, String reason) {
+        host.startRefusal = reason; // It stays down until the script starts it.
+        return true;
+    }
+
+    /** Returns how often a leader has discarded a damaged entry. */
+    long discards() {
+        return world.coverage().of("damaged entry discarded");
     }
 
     /** Starts a new cluster at the latest cluster version, with random limits. */
@@ -93,10 +137,6 @@ final class ThreeMemberCluster {
         return cluster;
     }
 
-    long now() {
-        return now;
-    }
-
     List<ScriptedHost> hosts() {
         return hosts;
     }
@@ -111,11 +151,11 @@ final class ThreeMemberCluster {
     }
 
     long committed() {
-        return oracle.committed();
+        return world.oracle().committed();
     }
 
     EntryId committedEntry(long index) {
-        return new EntryId(index, oracle.committedTerm(index));
+        return new EntryId(index, world.oracle().committedTerm(index));
     }
 
     void startAll() {
@@ -124,26 +164,9 @@ final class ThreeMemberCluster {
 
     void stopAll() {
         hosts.forEach(ScriptedHost::stop);
-        network.clear();
     }
 
-    /** Exchanges hellos between a member that has started and its running peers. */
-    void connect(ScriptedHost started) {
-        for (ScriptedHost peer : hosts) {
-            if (!peer.equals(started) && peer.isUp()) {
-                peer.member().receiver().advertised(started.id, versions);
-                started.member().receiver().advertised(peer.id, versions);
-            }
-        }
-    }
-
-    void send(ScriptedHost from, ServerId to, Frame frame) {
-        if (MEMBERS.isVoter(to)) {
-            network.add(new Delivery(from, hosts.get((int) to.value() - 1), frame));
-        }
-    }
-
-    /** Waits for a leader that is not isolated and has applied its whole log. */
+    /** Waits for a leader that has applied its whole log. */
     ScriptedHost leader() {
         require(
                 "a leader has applied its log",
@@ -153,7 +176,6 @@ final class ThreeMemberCluster {
 
     private static boolean isSettledLeader(ScriptedHost host) {
         return host.isLeader()
-                && !host.isolated
                 && host.member().status().lastApplied() == host.member().status().lastLogIndex();
     }
 
@@ -165,19 +187,16 @@ final class ThreeMemberCluster {
         for (int i = 0; i < commands; i++) {
             String command = "command %d %s".formatted(acknowledged.size(), "-".repeat(100));
             require("a write is acknowledged", () -> tryWrite(command));
-            acknowledged.add(command);
+            acknowledged.add(Key.of(command));
         }
         require(
                 "every running member has applied all writes",
-                () ->
-                        hosts.stream()
-                                .allMatch(host ->
-                                        !host.isUp() || host.isolated || hasAllWrites(host)));
+                () -> hosts.stream().allMatch(host -> !host.isUp() || hasAllWrites(host)));
     }
 
     private boolean tryWrite(String command) {
-        CompletableFuture<Outcome<Integer>> outcome =
-                leader().member().propose(Bytes.utf8(command));
+        CompletableFuture<Outcome<Result>> outcome =
+                leader().member().propose(BackupLoad.put(command, ""));
         return runUntil(outcome::isDone, PROGRESS_TIMEOUT_MILLIS)
                 && outcome.join() instanceof Outcome.Applied;
     }
@@ -190,12 +209,12 @@ final class ThreeMemberCluster {
     ScriptedHost stopLeaderWithUncommittedEntry() {
         ScriptedHost leader = leader();
         long last = leader.member().status().lastLogIndex();
-        leader.isolated = true;
-        var unused = leader.member().propose(Bytes.utf8("uncommitted at " + now));
+        int isolated = hosts.indexOf(leader);
+        world.network().partition((from, to) -> from == isolated || to == isolated);
+        var unused = leader.member().propose(BackupLoad.put("uncommitted at " + world.now(), ""));
         require("the leader has appended", () -> leader.member().status().durableIndex() > last);
         leader.stop();
-        runFor(2);
-        leader.isolated = false;
+        world.network().partition((from, to) -> false);
         return leader;
     }
 
@@ -221,7 +240,7 @@ final class ThreeMemberCluster {
         for (ScriptedHost host : hosts) {
             Opening.Recovered found = host.inspect();
             if (found.isLost() || found.suspectFrom() <= found.log().last()) {
-                throw new CaseFailure(
+                throw new ViolationError(
                         "R6", host.id + " has not repaired its disk: " + found.warnings());
             }
         }
@@ -242,12 +261,13 @@ final class ThreeMemberCluster {
 
     /** Requires that {@code host} serves a linearizable read with every acknowledged write. */
     void requireServes(ScriptedHost host) {
-        require(host.id + " serves a read", () -> host.pollRead() || !host.isUp());
+        require(host.id + " serves a read", () -> host.pollRead() || host.stopReason() != null);
         if (!host.isUp()) {
-            throw new CaseFailure("I23", host.id + " is not running: " + host.stopReason);
+            throw new ViolationError("I23", host.id + " is not running: " + host.stopReason());
         }
         if (!hasAllWrites(host)) {
-            throw new CaseFailure("I16", host.id + " serves reads without an acknowledged write");
+            throw new ViolationError(
+                    "I16", host.id + " serves reads without an acknowledged write");
         }
     }
 
@@ -260,14 +280,15 @@ final class ThreeMemberCluster {
                 "a member names a lost entry",
                 () -> {
                     if (hosts.stream().anyMatch(ScriptedHost::pollRead)) {
-                        throw new CaseFailure("I11", "a member serves reads without " + lost);
+                        throw new ViolationError("I11", "a member serves reads without " + lost);
                     }
-                    return hosts.stream().anyMatch(host -> host.stopReason != null);
+                    return hosts.stream().anyMatch(host -> host.stopReason() != null);
                 });
         for (ScriptedHost host : hosts) {
-            if (host.stopReason != null && !namesOneOf(host.stopReason, lost)) {
-                throw new CaseFailure(
-                        "R6", "%s names none of %s: %s".formatted(host.id, lost, host.stopReason));
+            if (host.stopReason() != null && !namesOneOf(host.stopReason(), lost)) {
+                throw new ViolationError(
+                        "R6",
+                        "%s names none of %s: %s".formatted(host.id, lost, host.stopReason()));
             }
         }
     }
@@ -286,49 +307,26 @@ final class ThreeMemberCluster {
                     hosts.stream()
                             .map(host ->
                                     String.valueOf(
-                                            host.isUp() ? host.member().status() : host.stopReason))
+                                            host.isUp()
+                                                    ? host.member().status()
+                                                    : host.stopReason()))
                             .toList();
-            throw new CaseFailure("L1", "timed out waiting until " + what + ": " + states);
+            throw new ViolationError("L1", "timed out waiting until " + what + ": " + states);
         }
     }
 
     void runFor(int milliseconds) {
-        runUntil(() -> false, milliseconds);
+        world.runFor(milliseconds * MILLISECOND);
     }
 
     private boolean runUntil(BooleanSupplier condition, int milliseconds) {
-        long end = now + milliseconds * MILLISECOND;
-        while (true) {
-            runUntilIdle();
+        long end = world.now() + milliseconds * MILLISECOND;
+        do {
+            world.runFor(MILLISECOND);
             if (condition.getAsBoolean()) {
                 return true;
             }
-            if (now >= end) {
-                return false;
-            }
-            now += network.isEmpty() ? IDLE_STEP_NANOS : MILLISECOND;
-            deliver();
-        }
-    }
-
-    private void runUntilIdle() {
-        for (ScriptedHost host : hosts) {
-            boolean worked = true;
-            while (worked) {
-                worked = host.turn();
-                Violation violation = oracle.violation();
-                if (violation != null) {
-                    throw new CaseFailure(violation.invariant(), violation.sentence());
-                }
-            }
-        }
-    }
-
-    private void deliver() {
-        for (Delivery next = network.poll(); next != null; next = network.poll()) {
-            if (next.to.isUp() && !next.to.isolated && !next.from.isolated) {
-                next.to.member().receiver().receive(next.from.id, List.of(next.frame));
-            }
-        }
+        } while (world.now() < end);
+        return false;
     }
 }

@@ -1,6 +1,7 @@
 package io.jangada.simtools.storage;
 
 import io.jangada.sim.chance.Choice;
+import io.jangada.sim.internal.check.ViolationError;
 import io.jangada.sim.internal.disk.SimDisk;
 import io.jangada.simtools.storage.RepairRow.Ending;
 import io.jangada.simtools.storage.RepairRow.Scenario;
@@ -59,9 +60,9 @@ final class VoteDamageScenarios {
         if (first == CopyState.INTACT || second == CopyState.INTACT) {
             return cluster.requireRecovered();
         }
-        if (victim.stopReason == null || !victim.stopReason.contains(FILE)) {
-            throw new CaseFailure(
-                    "R7", victim.id + " was not refused for its vote: " + victim.stopReason);
+        if (victim.stopReason() == null || !victim.stopReason().contains(FILE)) {
+            throw new ViolationError(
+                    "R7", victim.id + " was not refused for its vote: " + victim.stopReason());
         }
         cluster.write(1);
         return Ending.REFUSED;

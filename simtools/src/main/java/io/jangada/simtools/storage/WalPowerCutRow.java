@@ -2,6 +2,7 @@ package io.jangada.simtools.storage;
 
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.chance.KeyedRandom;
+import io.jangada.sim.internal.cluster.DiskFaultModel.SimulatedCrash;
 import io.jangada.sim.internal.disk.Fate;
 import io.jangada.sim.internal.disk.Landing;
 import io.jangada.sim.internal.disk.SimDisk;
@@ -73,7 +74,7 @@ public final class WalPowerCutRow extends ScoreboardRow {
         WalModel model = new WalModel();
         try {
             script.run(disk, singleMember, model);
-        } catch (PowerCutTimer.PowerCut gone) {
+        } catch (SimulatedCrash gone) {
             tally.count("cuts before the end");
         }
         int pending = disk.pending();

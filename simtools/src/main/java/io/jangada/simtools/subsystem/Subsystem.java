@@ -18,6 +18,7 @@ import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.logging.Level;
 import java.util.logging.Logger;
+import java.util.stream.Stream;
 
 /** A part of the product that a seed may switch on, with its own operator and oracle. */
 public enum Subsystem {
@@ -26,7 +27,6 @@ public enum Subsystem {
     HOSTS("io.jangada"),
     STANDBY("io.jangada.standby");
 
-    /** Odd, because the parity of a seed chooses the operator of a release. */
     private static final int SEEDS_PER_SAMPLE = 11;
 
     /** The logging framework keeps a logger's level only while the logger is referenced. */
@@ -39,7 +39,7 @@ public enum Subsystem {
 
     /** Returns the subsystem that this seed of a series of the mix switches on, if any. */
     public static @Nullable Subsystem sampledBy(long seed) {
-        // Each runs twice in a row, with an odd and with an even seed.
+        // Each runs twice in a row, because a seed's parity chooses the operator of a release.
         return seed % SEEDS_PER_SAMPLE == 0
                 ? values()[Math.floorMod(seed / SEEDS_PER_SAMPLE / 2, values().length)]
                 : null;
@@ -48,6 +48,11 @@ public enum Subsystem {
     /** The option of {@code jangada sim} that selects it. */
     public String option() {
         return "--" + name().toLowerCase(Locale.ROOT);
+    }
+
+    /** The coverage counter of its runs. */
+    public String label() {
+        return "runs of sim " + option();
     }
 
     /** Runs one seed, and passes its events to {@code trace} unless that is null. */
@@ -59,12 +64,15 @@ public enum Subsystem {
             Path folder = Files.createTempDirectory("jangada-sim-");
             Path scratchFile = folder.resolve("full.db");
             try {
-                return switch (this) {
-                    case BACKUP -> run.play(() -> BackupSimulation.play(run, scratchFile));
-                    case RELEASE -> run.play(() -> ReleaseOperator.play(run, scratchFile));
-                    case HOSTS -> run.play(() -> HostOperator.play(run));
-                    case STANDBY -> run.play(StandbyLoad.world(seed));
-                };
+                World.Run result =
+                        switch (this) {
+                            case BACKUP -> run.play(() -> BackupSimulation.play(run, scratchFile));
+                            case RELEASE -> run.play(() -> ReleaseOperator.play(run, scratchFile));
+                            case HOSTS -> run.play(() -> HostOperator.play(run));
+                            case STANDBY -> run.play(StandbyLoad.world(seed));
+                        };
+                result.coverage().count(label());
+                return result;
             } finally {
                 Files.deleteIfExists(scratchFile);
                 Files.delete(folder);
@@ -76,6 +84,7 @@ public enum Subsystem {
 
     /** The entry point for mutants; see {@link SeedRunner#run(String, long, int)}. */
     public static @Nullable String run(String name, long firstSeed, int seeds) {
-        return SeedRunner.findViolation(firstSeed, seeds, seed -> valueOf(name).run(seed, null));
+        return SeedRunner.findViolation(
+                firstSeed, seeds, seed -> Stream.of(valueOf(name).run(seed, null)));
     }
 }

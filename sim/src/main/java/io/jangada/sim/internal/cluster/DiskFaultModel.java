@@ -17,10 +17,10 @@ import java.util.List;
  */
 public final class DiskFaultModel implements SimDisk.Faults {
     /** Thrown out of a disk operation to simulate a crash or a power cut at that point. */
-    static final class SimulatedCrash extends Error {
+    public static final class SimulatedCrash extends Error {
         private static final long serialVersionUID = 1;
 
-        SimulatedCrash() {
+        public SimulatedCrash() {
             super("simulated crash during a disk operation", null, false, false);
         }
     }
@@ -45,6 +45,9 @@ public final class DiskFaultModel implements SimDisk.Faults {
     private int operationsLeft = -1;
     private boolean faulted;
     private @Nullable SharedDiskSpace sharedSpace;
+
+    /** The faults of a script, which take precedence. */
+    public SimDisk.Faults scripted = NONE;
 
     private enum VoteWrites {
         UNWATCHED,
@@ -147,7 +150,8 @@ public final class DiskFaultModel implements SimDisk.Faults {
 
     @Override
     public SimDisk.Fault next(SimDisk.Kind kind, String file) {
-        SimDisk.Fault fault = draw(kind, file);
+        SimDisk.Fault planned = scripted.next(kind, file);
+        SimDisk.Fault fault = planned == SimDisk.Fault.NONE ? draw(kind, file) : planned;
         if (file.equals(VOTE)) {
             checkVoteWrite(kind, fault);
         }

@@ -70,7 +70,7 @@ public final class SimHost<R> {
     public SimClock clock;
 
     final CrashPointInjector crashPoints;
-    final DiskFaultModel diskFaults;
+    public final DiskFaultModel diskFaults;
     public final SimDisk disk;
     private final Choice schedulingRandom;
     private final Chance memberRandom;
@@ -121,7 +121,7 @@ public final class SimHost<R> {
     public @Nullable DurableHost<R> durable;
 
     /** The reason why the host no longer starts, or null while it can. */
-    @Nullable String startRefusal;
+    public @Nullable String startRefusal;
 
     /** Whether its files were corrupted, which entitles it to refuse to start. */
     public boolean corrupted;
@@ -601,7 +601,7 @@ public final class SimHost<R> {
                 : shared.disk.pending() > 0;
     }
 
-    void powerCut() {
+    public void powerCut() {
         if (shared == null) {
             crash();
             loseUnsyncedWrites();
@@ -707,7 +707,9 @@ public final class SimHost<R> {
 
         @Override
         public long receivedChunks(ServerId peer) {
-            return world.network().receivedChunks(world.host(peer).number, number);
+            return world.hasHost(peer)
+                    ? world.network().receivedChunks(world.host(peer).number, number)
+                    : 0;
         }
 
         @Override

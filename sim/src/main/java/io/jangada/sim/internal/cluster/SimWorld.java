@@ -283,6 +283,11 @@ public final class SimWorld<R> extends SimRun {
         return hosts.get((int) id.value() - 1);
     }
 
+    /** A script may add a learner that never runs. */
+    boolean hasHost(ServerId id) {
+        return id.value() <= hosts.size();
+    }
+
     /** Returns all hosts but this one. */
     public List<SimHost<R>> peers(SimHost<?> host) {
         return hosts.stream().filter(peer -> peer.number != host.number).toList();
@@ -468,6 +473,9 @@ public final class SimWorld<R> extends SimRun {
         oracle.sent(from.id, frame);
         from.crashPoints.onSend(to, frame);
         extensions.forEach(each -> each.onSendAttempt(from, frame));
+        if (!hasHost(to)) {
+            return;
+        }
         SimHost<R> target = host(to);
         for (Extension each : extensions) {
             if (!each.onSend(from, target, frame)) {

@@ -26,7 +26,7 @@ public final class SimDisk implements Disk {
 
     private final Faults faults;
     private final Later scheduler;
-    private final Choice random;
+    private Choice random;
     private final Map<Fault, Long> effects = new EnumMap<>(Fault.class);
     private final SimDirectoryLock lock = new SimDirectoryLock();
 
@@ -411,6 +411,11 @@ public final class SimDisk implements Disk {
      */
     public void setCapacity(long bytes) {
         capacityBytes = bytes;
+    }
+
+    /** Lets {@code next} decide the details of each fault from now on. */
+    public void setRandom(Choice next) {
+        random = next;
     }
 
     /** Returns how often this fault was injected and had an effect. */

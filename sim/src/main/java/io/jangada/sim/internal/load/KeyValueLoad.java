@@ -94,7 +94,7 @@ public class KeyValueLoad extends ClientLoad implements StoreWorkload<Result> {
         return store(machine).revision();
     }
 
-    static Store store(StateMachine<Result> machine) {
+    public static Store store(StateMachine<Result> machine) {
         return machine instanceof EngineDatabase onEngine
                 ? onEngine.store()
                 : ((ObservedDatabase) machine).database().store();

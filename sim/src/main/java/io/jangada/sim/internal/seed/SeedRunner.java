@@ -6,8 +6,9 @@ import io.jangada.sim.world.World;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.Iterator;
+import java.util.Objects;
 import java.util.function.LongFunction;
+import java.util.stream.Stream;
 
 /**
  * Runs the simulation of each seed. The mutation tests call it by reflection in another class
@@ -35,27 +36,30 @@ public final class SeedRunner {
      */
     public static @Nullable String run(String selection, long firstSeed, int seeds) {
         SeedSelection chosen = SeedSelection.parse(selection);
-        return findViolation(firstSeed, seeds, seed -> run(chosen, seed));
+        return findViolation(
+                firstSeed,
+                seeds,
+                seed ->
+                        chosen.plans(seed).stream()
+                                .map(plan ->
+                                        plan.world(
+                                                        SceneGenerator.scene(
+                                                                chosen.family(),
+                                                                seed,
+                                                                FAULT_PHASE_NANOS))
+                                                .run()));
     }
 
-    /** Returns the first run of the seed that fails, or else its last. */
-    private static World.Run run(SeedSelection chosen, long seed) {
-        Iterator<RunPlan> plans = chosen.plans(seed).iterator();
-        World.Run run;
-        do {
-            run =
-                    plans.next()
-                            .world(SceneGenerator.scene(chosen.family(), seed, FAULT_PHASE_NANOS))
-                            .run();
-        } while (run.violation() == null && plans.hasNext());
-        return run;
-    }
-
-    /** Like {@link #run(String, long, int)}, for any simulation. */
+    /** Like {@link #run(String, long, int)}, for any runs of a seed. */
     public static @Nullable String findViolation(
-            long firstSeed, int seeds, LongFunction<World.Run> simulation) {
+            long firstSeed, int seeds, LongFunction<Stream<World.Run>> runs) {
         for (long seed = firstSeed; seed < firstSeed + seeds; seed++) {
-            Violation violation = simulation.apply(seed).violation();
+            Violation violation =
+                    runs.apply(seed)
+                            .map(World.Run::violation)
+                            .filter(Objects::nonNull)
+                            .findFirst()
+                            .orElse(null);
             if (violation != null) {
                 return "%s seed %d: %s"
                         .formatted(violation.invariant(), seed, violation.sentence());
