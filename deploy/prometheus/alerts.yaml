@@ -198,7 +198,7 @@ groups:
           summary: The {{ $labels.use }} certificate {{ $labels.subject }} of member {{ $labels.instance }} expires within two weeks.
           runbook: docs/operate/monitoring.md#alerts
 
-      # Only the member that uploads reports a lag or a failure, and that member changes.
+      # Only the member that uploads reports a lag, and that member changes.
       # A standby pauses its continuous backup until it is promoted.
       - alert: JangadaBackupBehind
         expr: >-

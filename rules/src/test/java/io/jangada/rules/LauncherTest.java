@@ -302,6 +302,10 @@ final class LauncherTest {
      */
     @ParameterizedTest
     @CsvSource({
+        "backup list --from d, server, backup list --from d",
+        "backup --help, server, backup --help",
+        "backup now --endpoints h:1, client, backup now --endpoints h:1",
+        "--endpoints h:1 backup now, client, --endpoints h:1 backup now",
         "snapshot save f, client, snapshot save f",
         "snapshot --help, client, snapshot --help",
         "snapshot, client, snapshot",

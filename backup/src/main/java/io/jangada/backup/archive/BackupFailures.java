@@ -23,7 +23,9 @@ final class BackupFailures {
         VERIFY("verifying the backup"),
         RETENTION("deleting expired files"),
         CLOCK("recording a clock step"),
-        HASH("recording the store's hash");
+        HASH("recording the store's hash"),
+        HISTORY("recording the cluster's history"),
+        TAKEOVER("checking that this member could continue it");
 
         private final String label;
 
@@ -74,12 +76,27 @@ final class BackupFailures {
         }
     }
 
+    /** Logs and counts an event that no retry undoes. */
+    synchronized void report(String event) {
+        count++;
+        LOG.log(Level.WARNING, "continuous backup to " + target + ": " + event);
+    }
+
+    synchronized void forget(Task task) {
+        errors.remove(task);
+    }
+
+    synchronized @Nullable String errorOf(Task task) {
+        return errors.get(task);
+    }
+
     synchronized boolean isFailing(Task task) {
         return errors.containsKey(task);
     }
 
+    /** Forgets the errors of uploading. */
     synchronized void clear() {
-        errors.clear();
+        errors.keySet().removeIf(task -> task != Task.TAKEOVER);
     }
 
     synchronized @Nullable String firstError() {

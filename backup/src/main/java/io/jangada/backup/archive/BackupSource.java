@@ -1,6 +1,9 @@
 package io.jangada.backup.archive;
 
+import io.jangada.kv.History;
 import io.jangada.raft.Bytes;
+
+import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.io.OutputStream;
@@ -46,9 +49,20 @@ public interface BackupSource {
      */
     List<Bytes> fetchPeerLineages();
 
+    /** The store's current history; null below cluster version 4. */
+    @Nullable History history();
+
     boolean isLeader();
 
-    boolean knowsLeader();
+    /** The current Raft term if this member knows its leader, and otherwise 0. */
+    long leaderTerm();
+
+    default boolean knowsLeader() {
+        return leaderTerm() > 0;
+    }
+
+    /** False while the leader may be of a release that writes no claims, or writes nothing. */
+    boolean leaderWritesClaims();
 
     /** Waits until this member has applied every entry that was committed before the call. */
     void awaitCommitted() throws IOException;

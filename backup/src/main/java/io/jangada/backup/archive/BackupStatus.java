@@ -12,8 +12,9 @@ import java.time.Instant;
  * @param unsavedEntries the applied log entries that cannot be restored yet
  * @param newest the newest moment that can be restored; null if none is known
  * @param lastFull the time of the newest full backup; null if none is known
- * @param error why the last attempt has failed; null if it has not
- * @param failures the failed attempts since the start
+ * @param error why the last attempt has failed, or why a follower could not continue the backup;
+ *     null otherwise
+ * @param failures the failed attempts, second writers and missing timelines since the start
  * @param gaps how often this member lacked the changes that the target needed next
  * @param lastVerified when this member last read back all that the newest moment needs; null if
  *     never

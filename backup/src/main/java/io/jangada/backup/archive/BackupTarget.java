@@ -43,9 +43,6 @@ public interface BackupTarget extends AutoCloseable {
     /** Deletes a file, if it exists. A folder ends with its last file. */
     void delete(String name) throws IOException;
 
-    /** Lets a member that does not upload learn where the target is, while it is there. */
-    default void locate() throws IOException {}
-
     /** Frees what the writes of killed members have left behind. */
     void discardAbandonedWrites() throws IOException;
 

@@ -3,6 +3,7 @@ package io.jangada.backup.archive;
 import io.jangada.backup.archive.BackupFailures.Task;
 import io.jangada.backup.archive.TimelineSelector.Continuation;
 import io.jangada.backup.archive.TimelineWriter.Uploaded;
+import io.jangada.backup.archive.WriterFence.Access;
 import io.jangada.node.internal.runtime.Clock;
 import io.jangada.node.internal.runtime.Part;
 import io.jangada.transport.internal.text.ExceptionMessages;
@@ -13,6 +14,8 @@ import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
@@ -21,7 +24,7 @@ import java.util.function.IntSupplier;
  * Decides what a member uploads, and when. The leader uploads its spool every few seconds, and a
  * full backup when one is due. A member without a leader uploads only changes, since it may be the
  * last one to have them. The members share no state but the target: after any failure, the uploader
- * reads there where to continue.
+ * reads there where to continue. A {@link WriterFence} keeps the clones of a cluster apart.
  *
  * <p>A turn may block on the target. {@link SnapshotJobs} and the {@link #upkeep} run beside the
  * turns.
@@ -38,6 +41,8 @@ public final class BackupUploader implements Part, AutoCloseable {
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long LEADERLESS_NANOS = TimeUnit.SECONDS.toNanos(3);
     private static final int CLOSE_ATTEMPTS = 3;
+    private static final String FENCED =
+            "the timeline's last writer did not stop cleanly, and may still be alive";
 
     /** How long a former leader keeps its position, which spares it a listing if it is stopping. */
     private static final long HANDOVER_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -51,6 +56,9 @@ public final class BackupUploader implements Part, AutoCloseable {
     /** The clocks, the random numbers and the thread for jobs. */
     public record Environment(
             Clock clock, InstantSource wallClock, IntSupplier random, Executor jobs) {}
+
+    /** The newest moment that a timeline can restore. */
+    public record SavedMoment(Timeline timeline, Moment moment) {}
 
     /** What {@link #status} needs of the last turn. */
     private record Progress(
@@ -68,6 +76,9 @@ public final class BackupUploader implements Part, AutoCloseable {
     private final SnapshotJobs jobs;
     private final BackupUpkeep upkeep;
     private final ClockStepDetector clockSteps;
+    private final WriterFence fence;
+    private final TakeoverProbe takeover;
+    private final SaveRequests requests = new SaveRequests();
 
     private boolean uploading;
     private boolean wasLeader;
@@ -87,6 +98,9 @@ public final class BackupUploader implements Part, AutoCloseable {
 
     private volatile boolean isSavedAtClose;
 
+    /** Whether the claims in the timeline forbade the last upload. */
+    private volatile boolean isFenced;
+
     public BackupUploader(
             BackupTarget target,
             BackupSource source,
@@ -101,15 +115,48 @@ public final class BackupUploader implements Part, AutoCloseable {
         this.upkeep = new BackupUpkeep(schedule, environment, failures);
         this.clockSteps = new ClockStepDetector(environment.clock(), environment.wallClock());
         this.environment = environment;
+        IntSupplier random = environment.random();
+        long writerId = (long) random.getAsInt() << 32 | Integer.toUnsignedLong(random.getAsInt());
+        this.fence = new WriterFence(writerId, source, spool, environment.clock(), failures);
+        this.takeover =
+                new TakeoverProbe(
+                        target, source, spool.lineage(), environment.clock(), failures, writerId);
         long now = environment.clock().now();
         this.leaderSeenNanos = now;
         this.nextReviewNanos = now;
         this.progress = new Progress(false, null, null, 0, now);
     }
 
-    /** The part that deletes and verifies files. It may block, and needs turns of its own. */
+    /** The part that deletes, verifies and probes. It may block, and needs turns of its own. */
     public Part upkeep() {
-        return upkeep;
+        return new Part() {
+            @Override
+            public boolean turn() {
+                takeover.runIfDue();
+                return upkeep.turn();
+            }
+
+            @Override
+            public long patience(long usual) {
+                return upkeep.patience(usual);
+            }
+        };
+    }
+
+    /**
+     * Makes the next turns save all that this member has applied, whatever its role. The result
+     * fails with an {@link IOException} if the target does; the caller sets the timeout. Any
+     * thread.
+     */
+    public CompletableFuture<SavedMoment> save() {
+        return requests.add(spool.coverage().lastIndex());
+    }
+
+    /** Says what a {@link #save} is waiting for. Any thread. */
+    public String describeWait() {
+        return isFenced
+                ? FENCED
+                : "the leader has not stored the full backup that the changes need";
     }
 
     @Override
@@ -124,8 +171,8 @@ public final class BackupUploader implements Part, AutoCloseable {
         if (!uploading && now - nextReviewNanos >= 0) {
             nextReviewNanos = now + REVIEW_INTERVAL_NANOS;
             writer = null;
-            locateTarget();
         }
+        serveRequests(now);
         if (!uploading || now - nextUploadNanos < 0) {
             return false;
         }
@@ -134,12 +181,10 @@ public final class BackupUploader implements Part, AutoCloseable {
             more = upload(now);
             failures.onSuccess(Task.UPLOAD);
         } catch (TimelineWriter.GapException gap) {
-            gaps++;
-            LOG.log(
-                    Level.WARNING,
-                    "the continuous backup to %s has a gap, and needs a new full backup: %s"
-                            .formatted(target, gap.getMessage()));
+            onGap(gap);
             more = true;
+        } catch (WriterFence.FencedException _) {
+            onFenced();
         } catch (IOException | RuntimeException failure) {
             failures.onFailure(Task.UPLOAD, failure);
             nextUploadNanos = environment.clock().now() + RETRY_NANOS;
@@ -154,20 +199,61 @@ public final class BackupUploader implements Part, AutoCloseable {
         return Math.min(usual, POLL_NANOS);
     }
 
-    private void locateTarget() {
+    private void serveRequests(long now) {
+        List<SaveRequests.Request> pending = requests.pending();
+        if (pending.isEmpty()) {
+            return;
+        }
         try {
-            target.locate();
-        } catch (IOException unavailable) {
-            LOG.log(
-                    Level.WARNING,
-                    "this member could not upload to "
-                            + target
-                            + ": "
-                            + ExceptionMessages.describe(unavailable));
+            // The review notices a target that was emptied since the last upload.
+            uploadRest(spool.coverage().lastIndex(), !jobs.isFullRunning());
+        } catch (TimelineWriter.GapException gap) {
+            if (uploading) { // A follower waits for the leader, whose spool may have the changes.
+                onGap(gap);
+            }
+        } catch (WriterFence.FencedException _) {
+            onFenced();
+        } catch (IOException | RuntimeException failure) {
+            SaveRequests.fail(pending, ExceptionMessages.describe(failure));
+        }
+        nextUploadNanos = now;
+        TimelineWriter current = writer;
+        String error = failures.errorOf(source.isLeader() ? Task.FULL : Task.TAKEOVER);
+        if (current != null
+                && (source.isLeader() ? !isFenced && !jobs.isFullNeeded(current) : error == null)) {
+            SaveRequests.complete(pending, current.timeline(), current.restorable());
+        }
+        if (error != null && !jobs.isFullRunning()) {
+            SaveRequests.fail(pending, error);
         }
     }
 
+    /** A member that does not lead and has nothing to add leaves no claim. */
+    private Access access(TimelineWriter current) throws IOException {
+        if (!source.isLeader() && (current.isBroken() || isLevel()) && !clockSteps.hasPending()) {
+            isFenced = false;
+            return Access.NONE;
+        }
+        Access access = fence.access(current.timeline());
+        isFenced = access == Access.NONE;
+        return access;
+    }
+
+    private void onGap(TimelineWriter.GapException gap) {
+        gaps++;
+        LOG.log(
+                Level.WARNING,
+                "the continuous backup to %s has a gap, and needs a new full backup: %s"
+                        .formatted(target, gap.getMessage()));
+    }
+
+    private void onFenced() {
+        jobs.cancel();
+        writer = null;
+    }
+
     private void observe() {
+        fence.observeTerm();
         spool.lineage().addMembers(source.memberIncarnations());
         clockSteps.observe(spool.coverage().lastIndex());
         jobs.finish();
@@ -208,9 +294,21 @@ public final class BackupUploader implements Part, AutoCloseable {
             nextUploadNanos = now + UPLOAD_INTERVAL_NANOS;
             return false;
         }
+        boolean wasWaiting = fence.isWaiting();
+        Access access = access(current);
+        if (access == Access.NONE) {
+            nextUploadNanos = now + RETRY_NANOS;
+            return false;
+        }
+        if (wasWaiting && access == Access.LEADER) {
+            nextReviewNanos = now; // The previous writer may have added files meanwhile.
+            return true;
+        }
         failures.attempt(Task.CLOCK, () -> clockSteps.upload(current.timeline()));
+        long appliedMillis = environment.wallClock().millis();
         long applied = spool.coverage().lastIndex();
-        if (source.isLeader()) {
+        if (access == Access.LEADER) {
+            failures.attempt(Task.HISTORY, () -> current.recordHistory(source.history()));
             for (var damage = upkeep.takeDamage(); damage != null; damage = upkeep.takeDamage()) {
                 replaceDamagedFile(current, damage);
             }
@@ -220,7 +318,13 @@ public final class BackupUploader implements Part, AutoCloseable {
         Moment restorable = current.restorable();
         if (restorable != null && restorable.index() >= applied) {
             levelAtNanos = now;
+            if (fence.holds(current.timeline()) && !jobs.isFullNeeded(current)) {
+                fence.renew(
+                        current.timeline(),
+                        new WriterClaim.Saved(restorable.index(), appliedMillis));
+            }
         }
+
         nextUploadNanos = uploaded == Uploaded.ALL ? now + UPLOAD_INTERVAL_NANOS : now;
         return uploaded == Uploaded.SOME;
     }
@@ -243,10 +347,12 @@ public final class BackupUploader implements Part, AutoCloseable {
     private void review(long now, boolean isLeader) throws IOException {
         TimelineWriter previous = writer;
         TimelineSelector.Selected selected =
-                new TimelineSelector(target, source, spool, previous).find(isLeader);
+                new TimelineSelector(target, source, spool, fence, previous).find(isLeader);
         boolean isNew = selected == null && isLeader;
         if (isNew) {
             Timeline timeline = emptyTimeline();
+            // A timeline that is chosen exists, so its absence is a fault.
+            var _ = fence.access(timeline);
             selected =
                     new TimelineSelector.Selected(
                             TimelineTail.ofNew(timeline), Continuation.NEEDS_FULL);
@@ -258,7 +364,7 @@ public final class BackupUploader implements Part, AutoCloseable {
             writer = null;
             return;
         }
-        writer = new TimelineWriter(selected.tail(), source, spool);
+        writer = new TimelineWriter(selected.tail(), source, spool, fence);
         spool.lineage().choose(selected.tail().timeline(), isNew);
         if (selected.continuation() == Continuation.NEEDS_FULL) {
             jobs.requestFull();
@@ -279,7 +385,11 @@ public final class BackupUploader implements Part, AutoCloseable {
     private Timeline emptyTimeline() throws IOException {
         TimelineMark mark = spool.lineage().mark();
         if (mark.isChosenFor(source.clusterId())) {
-            // The target does not list it, but a write to it may be in flight.
+            failures.report(
+                    ("the cluster's timeline %s is not there, so it begins again without its"
+                         + " earlier moments; unless you have emptied or changed the target, check"
+                         + " that all members share it")
+                            .formatted(mark.name()));
             return Timeline.inside(target, mark.name());
         }
         String suffix =
@@ -302,7 +412,11 @@ public final class BackupUploader implements Part, AutoCloseable {
             saved = newest;
         }
         upkeep.follow(
-                current == null || full == null || newest == null || !source.isLeader()
+                current == null
+                                || full == null
+                                || newest == null
+                                || !source.isLeader()
+                                || !fence.holds(current.timeline())
                         ? null
                         : new BackupUpkeep.Stored(
                                 current.timeline(),
@@ -326,7 +440,7 @@ public final class BackupUploader implements Part, AutoCloseable {
                 isBehind ? unsaved : 0,
                 newest,
                 full == null ? null : full.moment().time(),
-                last.isUploading() ? failures.firstError() : null,
+                last.isUploading() ? failures.firstError() : failures.errorOf(Task.TAKEOVER),
                 failures.count(),
                 last.gaps(),
                 upkeep.lastVerified(),
@@ -346,26 +460,28 @@ public final class BackupUploader implements Part, AutoCloseable {
             long applied = spool.coverage().lastIndex();
             for (int attempt = 0; attempt < CLOSE_ATTEMPTS && !isSavedAtClose; attempt++) {
                 boolean reviews = attempt > 0 || writer == null || failures.isFailing(Task.UPLOAD);
-                failures.attempt(Task.UPLOAD, () -> uploadRest(applied, reviews));
+                failures.attempt(Task.UPLOAD, () -> uploadLast(applied, reviews));
+            }
+            SaveRequests.fail(requests.pending(), "this member is stopping");
+            try {
+                fence.close();
+            } catch (IOException failed) {
+                LOG.log(Level.DEBUG, "cannot close the claim in " + target, failed);
             }
         }
     }
 
-    private void uploadRest(long applied, boolean reviews) throws IOException {
-        if (reviews) {
-            review(environment.clock().now(), source.isLeader());
+    private void uploadLast(long applied, boolean reviews) throws IOException {
+        try {
+            uploadRest(applied, reviews);
+        } catch (TimelineWriter.GapException gap) {
+            if (!source.isLeader()) {
+                throw gap;
+            }
         }
         TimelineWriter current = writer;
         if (current != null) {
-            try {
-                current.uploadUpTo(applied);
-            } catch (TimelineWriter.GapException gap) {
-                if (!source.isLeader()) {
-                    throw gap;
-                }
-            }
-            failures.attempt(Task.CLOCK, () -> clockSteps.upload(current.timeline()));
-            if (!current.isComplete() && source.isLeader()) {
+            if (!current.isComplete() && source.isLeader() && fence.holds(current.timeline())) {
                 jobs.startFull(current, Runnable::run);
                 jobs.finish();
             }
@@ -375,6 +491,17 @@ public final class BackupUploader implements Part, AutoCloseable {
         isSavedAtClose = newest != null && newest.index() >= applied;
     }
 
+    private void uploadRest(long applied, boolean reviews) throws IOException {
+        if (reviews) {
+            review(environment.clock().now(), source.isLeader());
+        }
+        TimelineWriter current = writer;
+        if (current != null && access(current) != Access.NONE) {
+            failures.attempt(Task.CLOCK, () -> clockSteps.upload(current.timeline()));
+            current.uploadUpTo(applied);
+        }
+    }
+
     /** Says what {@link #close} has not uploaded so far; null if nothing is left. Any thread. */
     public @Nullable String describeUnsaved() {
         Moment newest = saved;
@@ -382,7 +509,7 @@ public final class BackupUploader implements Part, AutoCloseable {
         if (isSavedAtClose || applied <= (newest == null ? 0 : newest.index())) {
             return null;
         }
-        String error = failures.firstError();
+        String error = isFenced ? FENCED : failures.firstError();
         return "the continuous backup in %s has unsaved changes, unless another member uploads them: %s%s"
                 .formatted(
                         target,

@@ -303,6 +303,22 @@ public final class ChangeSpool implements AutoCloseable {
         return lineage;
     }
 
+    /** Whether this member's history cannot have had that revision at that entry. */
+    boolean contradicts(long index, long revision) {
+        Coverage covered = coverage;
+        if (index > covered.lastIndex()) {
+            return true;
+        }
+        try (SpoolCursor cursor = readAfter(Math.max(index - 1, covered.afterIndex()))) {
+            return cursor.next() instanceof Change(Moment own, _, _)
+                    && (own.index() == index
+                            ? own.revision() != revision
+                            : own.revision() < revision);
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
     /** Reads the changes after that entry, as far as they are committed now. */
     SpoolCursor readAfter(long index) {
         return new SpoolCursor(disk, clusterId, coverage, index);

@@ -64,8 +64,7 @@ final class DirectoryTarget implements BackupTarget {
                                 absolute(root), absolute(dataDir).resolve(MOUNT_NOTE), mounts);
     }
 
-    @Override
-    public void locate() throws IOException {
+    private void requireMounted() throws IOException {
         if (mount != null) {
             mount.requireMounted();
         }
@@ -77,7 +76,7 @@ final class DirectoryTarget implements BackupTarget {
 
     @Override
     public void write(String name, long bytes, Contents contents) throws IOException {
-        locate();
+        requireMounted();
         Path partials = createFolder(absolute(root).resolve(PARTIAL));
         requireRoom(bytes);
         Path partial = Files.createTempFile(partials, "", ""); // Only its owner can read it.
@@ -158,7 +157,7 @@ final class DirectoryTarget implements BackupTarget {
 
     @Override
     public void list(String folder, Consumer<String> visitor) throws IOException {
-        locate();
+        requireMounted();
         retries.run(() -> names(root.resolve(folder)), DirectoryTarget::isTransient)
                 .forEach(visitor);
     }

@@ -44,11 +44,6 @@ record EncryptingTarget(BackupTarget storage, BackupKeys keys) implements Backup
     }
 
     @Override
-    public void locate() throws IOException {
-        storage.locate();
-    }
-
-    @Override
     public void discardAbandonedWrites() throws IOException {
         storage.discardAbandonedWrites();
     }

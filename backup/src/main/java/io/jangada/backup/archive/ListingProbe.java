@@ -18,12 +18,14 @@ final class ListingProbe {
 
     /** Throws unless the target stores a file of this writer, and lists it. */
     static void run(BackupTarget target, long writer) throws IOException {
-        String name = Long.toHexString(writer);
+        // A folder ends with its last file, which would fail another member's write to it.
+        String folder = FOLDER + Long.toHexString(writer) + "/";
+        String name = "probe";
         List<String> listed = new ArrayList<>();
-        target.write(FOLDER + name, 1, out -> out.write(0));
-        target.list(FOLDER, listed::add);
+        target.write(folder + name, 1, out -> out.write(0));
+        target.list(folder, listed::add);
         try {
-            target.delete(FOLDER + name);
+            target.delete(folder + name);
         } catch (IOException failed) {
             // A target that forbids deletions can still take a backup.
             LOG.log(Level.DEBUG, "cannot delete the probe in " + target, failed);

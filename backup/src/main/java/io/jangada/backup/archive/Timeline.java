@@ -63,7 +63,13 @@ public record Timeline(BackupTarget target, String name, String prefix) {
     public static List<Timeline> findAll(BackupTarget target) throws IOException {
         String location = target.toString();
         String own = location.substring(location.lastIndexOf('/') + 1);
-        List<Timeline> found = findInside(target);
+        List<Timeline> found = new ArrayList<>();
+        for (Timeline timeline : findInside(target)) {
+            // A leader claims a timeline before it has anything to store there.
+            if (!timeline.fullBackups().isEmpty() || !timeline.changeFolders().isEmpty()) {
+                found.add(timeline);
+            }
+        }
         return found.isEmpty() && NAME.matcher(own).matches()
                 ? List.of(new Timeline(target, own, ""))
                 : found;

@@ -3,6 +3,7 @@ package io.jangada.backup.archive;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Objects;
 
 /**
@@ -18,6 +19,7 @@ record TimelineSelector(
         BackupTarget target,
         BackupSource source,
         ChangeSpool spool,
+        WriterFence fence,
         @Nullable TimelineWriter previous) {
     enum Continuation {
         /** The timeline ends in this member's history. */
@@ -46,11 +48,8 @@ record TimelineSelector(
         Lineage lineage = spool.lineage();
         Selected unproven = null;
         Timeline newest = null;
-        for (Timeline timeline : Timeline.findInside(target).reversed()) {
-            TimelineTail tail =
-                    timeline.clusterId() == source.clusterId()
-                            ? TimelineTail.read(timeline, lineage)
-                            : null;
+        for (Timeline timeline : candidates()) {
+            TimelineTail tail = TimelineTail.read(timeline, lineage);
             if (tail == null) {
                 continue;
             }
@@ -80,14 +79,29 @@ record TimelineSelector(
             }
         }
         if (isLeader && unproven == null && newest != null) {
-            lineage.leave(newest);
+            fence.leave(newest, "holds another history");
         }
         return unproven;
     }
 
+    /** Returns the newest first. A clone's timelines have this cluster's incarnations too. */
+    private List<Timeline> candidates() throws IOException {
+        List<Timeline> found =
+                Timeline.findInside(target).reversed().stream()
+                        .filter(timeline -> timeline.clusterId() == source.clusterId())
+                        .takeWhile(timeline -> !fence.hasLeft(timeline))
+                        .toList();
+        for (Timeline timeline : found) {
+            if (spool.lineage().mark().names(timeline) && RivalNotices.hasAcknowledged(timeline)) {
+                return List.of(timeline);
+            }
+        }
+        return found;
+    }
+
     /** Compares backwards from the end, up to a difference or an entry that proves the rest. */
     private HistoryMatch compare(TimelineTail tail) throws IOException {
-        if (contradictsSpool(tail.end())) {
+        if (spool.contradicts(tail.end().index(), tail.end().revision())) {
             return HistoryMatch.DIFFERENT;
         }
         long comparedAfter = tail.end().index();
@@ -107,23 +121,6 @@ record TimelineSelector(
             }
         }
         return HistoryMatch.UNPROVEN;
-    }
-
-    /** Within one history, neither the index nor the revision goes back. */
-    private boolean contradictsSpool(Moment end) {
-        ChangeSpool.Coverage covered = spool.coverage();
-        if (end.index() > covered.lastIndex()) {
-            return true;
-        }
-        try (SpoolCursor cursor =
-                spool.readAfter(Math.max(end.index() - 1, covered.afterIndex()))) {
-            return cursor.next() instanceof Change(Moment own, _, _)
-                    && (own.index() == end.index()
-                            ? own.revision() != end.revision()
-                            : own.revision() < end.revision());
-        } catch (IOException _) {
-            return false;
-        }
     }
 
     /** Returns null if the spool has lost the file's changes. */

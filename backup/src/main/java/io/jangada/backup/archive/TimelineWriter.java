@@ -1,11 +1,14 @@
 package io.jangada.backup.archive;
 
+import io.jangada.kv.History;
+
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
 import java.util.Objects;
+import java.util.zip.CRC32C;
 
 /** Appends the spool's changes to a timeline, and knows whether they can be restored. */
 final class TimelineWriter {
@@ -40,6 +43,7 @@ final class TimelineWriter {
     /** What the next file will hold. */
     private static final class Extent {
         private @Nullable Moment last;
+        private final CRC32C checksum = new CRC32C();
         private long commandBytes;
         private long largestBytes;
         private boolean endsWithMark;
@@ -49,17 +53,20 @@ final class TimelineWriter {
     private final Timeline timeline;
     private final BackupSource source;
     private final ChangeSpool spool;
+    private final WriterFence fence;
     private Chain chain;
     private @Nullable FullBackup full;
     private @Nullable Moment uploaded;
     private @Nullable Moment restorable;
     private long folder;
     private int filesSinceFull;
+    private @Nullable History recorded;
 
-    TimelineWriter(TimelineTail tail, BackupSource source, ChangeSpool spool) {
+    TimelineWriter(TimelineTail tail, BackupSource source, ChangeSpool spool, WriterFence fence) {
         this.timeline = tail.timeline();
         this.source = source;
         this.spool = spool;
+        this.fence = fence;
         this.full = tail.full();
         this.uploaded = tail.newest();
         this.restorable = tail.newest();
@@ -100,6 +107,15 @@ final class TimelineWriter {
         return filesSinceFull;
     }
 
+    void recordHistory(@Nullable History history) throws IOException {
+        if (history != null && !history.equals(recorded)) {
+            if (HistoryFile.list(timeline).stream().noneMatch(each -> each.id() == history.id())) {
+                HistoryFile.write(timeline, history);
+            }
+            recorded = history;
+        }
+    }
+
     /** Uploads one file of changes up to {@code indexMax}. */
     Uploaded uploadChanges(long indexMax) throws IOException {
         Moment after = uploaded;
@@ -120,6 +136,10 @@ final class TimelineWriter {
         if (last == null) {
             return Uploaded.NOTHING;
         }
+        fence.announce(
+                timeline,
+                new AnnouncedUpload(
+                        after.index(), last.index(), last.revision(), extent.checksum.getValue()));
         write(new ChangeFile(folder, after.index(), last, source.incarnation()), extent);
         uploaded = last;
         restorable = chain == Chain.COMPLETE ? last : restorable;
@@ -207,6 +227,7 @@ final class TimelineWriter {
                     long bytes = change.isMark() ? 0 : ChangeWriter.encodedBytes(change);
                     extent.last = change.moment();
                     extent.endsWithMark = change.isMark();
+                    AnnouncedUpload.add(extent.checksum, change);
                     extent.commandBytes += bytes;
                     extent.largestBytes = Math.max(extent.largestBytes, bytes);
                 }
@@ -236,6 +257,7 @@ final class TimelineWriter {
     void beginFull(Moment moment) throws IOException {
         uploadUpTo(moment.index());
         if (isBroken()) {
+            fence.announce(timeline, AnnouncedUpload.ofFull(moment, spool));
             chain = Chain.AWAITS_FULL;
             uploaded = moment;
         }

@@ -65,7 +65,7 @@ final class DirectoryTargetTest {
         Path data = Files.createDirectories(folder.resolve("data/member")).resolve("..");
         Path mountPoint = Files.createDirectory(folder.resolve("mnt"));
         Path root = mountPoint.resolve("backup");
-        new DirectoryTarget(root, data, _ -> mountPoint, TargetRetries.NONE).locate();
+        new DirectoryTarget(root, data, _ -> mountPoint, TargetRetries.NONE).list("", _ -> {});
 
         BackupTarget unmounted = new DirectoryTarget(root, data, _ -> folder, TargetRetries.NONE);
         assertThatIOException()
@@ -75,7 +75,7 @@ final class DirectoryTargetTest {
         assertThat(mountPoint).isEmptyDirectory();
 
         Files.delete(data.resolve("member/backup-mount"));
-        unmounted.locate();
+        unmounted.list("", _ -> {});
     }
 
     @Test

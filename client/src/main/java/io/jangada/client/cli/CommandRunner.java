@@ -11,6 +11,7 @@ import io.jangada.client.cli.args.CompatibilityFlags;
 import io.jangada.client.cli.args.GlobalFlags;
 import io.jangada.client.cli.args.PicocliModel;
 import io.jangada.client.cli.command.AuthCommands;
+import io.jangada.client.cli.command.BackupNowCommand;
 import io.jangada.client.cli.command.CanStopCommand;
 import io.jangada.client.cli.command.CheckCommands;
 import io.jangada.client.cli.command.EndpointCommands;
@@ -198,6 +199,7 @@ public final class CommandRunner {
                 StandbyCommands commands = new StandbyCommands(flags, settings, console, callers);
                 return commands.run(command, client()) ? EXIT_SUCCESS : EXIT_FAILURE;
             }
+            case "backup" -> new BackupNowCommand(flags, settings, console, callers).run(client());
             case "downgrade" -> downgrade();
             case "move-leader" -> moveLeader();
             case "snapshot" -> {

@@ -78,7 +78,10 @@ final class ContinuousBackupScenario {
         }
         long last = cluster.client().put("end", "").header().revision();
         cluster.client().compact(last, true);
-        awaitBackup();
+        String follower = cluster.endpoint((cluster.awaitLeader() + 1) % EndToEndCluster.MEMBERS);
+        ExitResult saved = JangadaCommand.runClient("backup", "now", "--endpoints", follower);
+        assertThat(saved.out())
+                .contains("Saved up to revision " + last + " in " + target.location());
         cluster.kill(0, 1, 2);
 
         ExitResult verified =
@@ -87,6 +90,7 @@ final class ContinuousBackupScenario {
                         "backup",
                         "verify",
                         "--replay",
+                        "--max-age=10m",
                         "--from",
                         target.location());
         assertThat(verified.status()).as(verified.out()).isZero();
@@ -94,6 +98,7 @@ final class ContinuousBackupScenario {
                 .contains(
                         "from revision 1 at",
                         "to revision " + last + " at",
+                        "no parent, founded at",
                         "Replayed all changes",
                         "Every file is intact");
 

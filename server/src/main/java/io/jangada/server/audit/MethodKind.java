@@ -36,7 +36,7 @@ enum MethodKind {
                 "AuthEnable AuthDisable UserAdd UserDelete UserChangePassword");
         ADMIN.add("etcdserverpb.Auth", "UserGrantRole UserRevokeRole RoleAdd RoleDelete");
         ADMIN.add("etcdserverpb.Auth", "RoleGrantPermission RoleRevokePermission");
-        ADMIN.add("jangadapb.Admin", "MemberReadmit");
+        ADMIN.add("jangadapb.Admin", "MemberReadmit BackupNow");
         ADMIN.add("jangadapb.Standby", "Verify Promote");
         LOGIN.add("etcdserverpb.Auth", "Authenticate");
         READ.add("etcdserverpb.KV", "Range RangeStream");

@@ -2,14 +2,18 @@ package io.jangada.server.cli;
 
 import io.jangada.api.internal.ProgressLine;
 import io.jangada.backup.archive.Downloads;
+import io.jangada.backup.archive.HistoryFile;
 import io.jangada.backup.archive.MissingKeyException;
 import io.jangada.backup.archive.RestorePoint;
 import io.jangada.backup.archive.Timeline;
 import io.jangada.backup.archive.TimelineKeyCheck;
 import io.jangada.backup.archive.TimelineReport;
 import io.jangada.embedded.internal.offline.BackupRestorer;
+import io.jangada.kv.History;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.ScratchDirectory;
+
+import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -18,6 +22,7 @@ import picocli.CommandLine.Parameters;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.StringJoiner;
 import java.util.concurrent.Callable;
 
@@ -26,7 +31,8 @@ import java.util.concurrent.Callable;
         name = "backup",
         description = {
             "Inspects what \"server --backup-to\" has written. It needs no running cluster.",
-            "\"snapshot restore --from\" restores a cluster from it."
+            "\"snapshot restore --from\" restores a cluster from it.",
+            "\"backup now\" makes a running cluster upload its changes, and waits for that."
         },
         subcommands = {
             BackupCommand.ListCommand.class,
@@ -40,7 +46,7 @@ import java.util.concurrent.Callable;
 public final class BackupCommand implements Callable<Integer> {
     @Override
     public Integer call() throws StartupException {
-        throw new StartupException("backup needs a subcommand: list, verify or export");
+        throw new StartupException("backup needs a subcommand: now, list, verify or export");
     }
 
     /** The flags of all subcommands. */
@@ -61,7 +67,7 @@ public final class BackupCommand implements Callable<Integer> {
         }
     }
 
-    private interface Reporter {
+    interface Reporter {
         TimelineReport report(Timeline timeline) throws IOException;
     }
 
@@ -87,10 +93,13 @@ public final class BackupCommand implements Callable<Integer> {
         return intact;
     }
 
-    private static boolean print(Timeline timeline, TimelineReport report) {
+    private static boolean print(Timeline timeline, TimelineReport report) throws IOException {
         System.out.printf(
                 "%s (full backups: %d, files of changes: %d)%n",
                 timeline, report.fullBackups(), report.changeFiles());
+        for (History history : HistoryFile.list(timeline)) {
+            System.out.println("  " + describe(history));
+        }
         for (TimelineReport.Span span : report.spans()) {
             System.out.printf("  restorable from %s to %s%n", span.first(), span.last());
         }
@@ -101,10 +110,24 @@ public final class BackupCommand implements Callable<Integer> {
         return report.defects().isEmpty();
     }
 
+    private static String describe(History history) {
+        String parent =
+                history.parentId() == 0
+                        ? "no parent"
+                        : "parent %016x up to revision %s"
+                                .formatted(history.parentId(), history.forkRevision());
+        return "history %s, %s, %s at %s"
+                .formatted(
+                        history.name(),
+                        parent,
+                        history.cause().text(),
+                        Instant.ofEpochMilli(history.timeMillis()));
+    }
+
     /** {@code jangada backup list}. */
     @Command(
             name = "list",
-            description = "Prints the moments that can be restored, and the gaps between them.",
+            description = "Prints the histories, the moments that can be restored, and the gaps.",
             mixinStandardHelpOptions = true)
     static final class ListCommand implements Callable<Integer> {
         @Mixin private From from = new From();
@@ -135,13 +158,26 @@ public final class BackupCommand implements Callable<Integer> {
                                 + " leader has recorded. TMPDIR needs room for twice the store.")
         private boolean replays;
 
+        @Option(
+                names = "--max-age",
+                paramLabel = "DURATION",
+                description =
+                        "Also exit with 1 unless a timeline had all changes of its cluster within"
+                            + " this time, such as 10m. An idle cluster confirms that every 10 s.")
+        private @Nullable String maxAge;
+
         private long matchedHashes;
 
         @Override
         public Integer call() throws StartupException, IOException {
+            BackupAgeCheck age = maxAge == null ? null : BackupAgeCheck.parse(maxAge);
             try (ScratchDirectory scratch =
                     ScratchDirectory.in(SnapshotCommand.temporaryDirectory(Path.of(".")))) {
-                if (!printReports(from, timeline -> verify(timeline, scratch))) {
+                Reporter verifier = timeline -> verify(timeline, scratch);
+                boolean isIntact =
+                        printReports(from, age == null ? verifier : age.around(verifier));
+                boolean isRecent = age == null || age.printResult();
+                if (!isIntact || !isRecent) {
                     return 1;
                 }
                 if (replays) {

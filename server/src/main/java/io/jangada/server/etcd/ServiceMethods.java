@@ -104,8 +104,11 @@ public final class ServiceMethods {
                 ServiceMethod.of(ElectionGrpc.getResignMethod(), election::resign));
     }
 
-    public static List<ServiceMethod> admin(AdminGrpc.AsyncService admin) {
-        return List.of(ServiceMethod.of(AdminGrpc.getMemberReadmitMethod(), admin::memberReadmit));
+    public static List<ServiceMethod> admin(
+            AdminGrpc.AsyncService members, AdminGrpc.AsyncService backup) {
+        return List.of(
+                ServiceMethod.of(AdminGrpc.getMemberReadmitMethod(), members::memberReadmit),
+                ServiceMethod.of(AdminGrpc.getBackupNowMethod(), backup::backupNow));
     }
 
     public static List<ServiceMethod> standby(StandbyGrpc.AsyncService standby) {

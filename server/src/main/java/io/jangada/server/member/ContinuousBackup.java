@@ -105,6 +105,10 @@ final class ContinuousBackup implements AutoCloseable {
         };
     }
 
+    BackupUploader uploader() {
+        return uploader;
+    }
+
     BackupStatus status() {
         return uploader.status();
     }

@@ -1,6 +1,7 @@
 package io.jangada.server.member;
 
 import io.jangada.backup.archive.BackupStatus;
+import io.jangada.backup.archive.BackupUploader;
 import io.jangada.embedded.internal.host.Host;
 import io.jangada.embedded.internal.stopcheck.StopCheck;
 import io.jangada.frontend.ClientFrontend;
@@ -41,6 +42,7 @@ import io.jangada.server.etcd.lease.LeaseService;
 import io.jangada.server.etcd.lock.ElectionService;
 import io.jangada.server.etcd.lock.EtcdLockService;
 import io.jangada.server.etcd.lock.LockClaims;
+import io.jangada.server.etcd.maintenance.BackupNowService;
 import io.jangada.server.etcd.maintenance.HealthService;
 import io.jangada.server.etcd.maintenance.MaintenanceService;
 import io.jangada.server.etcd.maintenance.StopAdvisor;
@@ -232,8 +234,8 @@ final class MemberServices implements AutoCloseable {
                                                 storeDir)),
                                 ServiceMethods.cluster(cluster),
                                 ServiceMethods.admin(
-                                        new ReadmissionService(
-                                                executor, cluster, host.bootGuard())),
+                                        new ReadmissionService(executor, cluster, host.bootGuard()),
+                                        new BackupNowService(executor, this::backupUploader)),
                                 ServiceMethods.watch(
                                         new WatchService(
                                                 executor, state.watches, limits, activity)),
@@ -292,6 +294,10 @@ final class MemberServices implements AutoCloseable {
                         new StandbyMetrics(replica.standby().follower()::status)::write,
                         services::writeLogMetrics,
                         services.callCounter()::write));
+    }
+
+    private @Nullable BackupUploader backupUploader() {
+        return backup == null ? null : backup.uploader();
     }
 
     private @Nullable BackupStatus backupStatus() {

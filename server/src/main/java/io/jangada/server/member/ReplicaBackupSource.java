@@ -4,10 +4,12 @@ import io.jangada.backup.BackupFormat;
 import io.jangada.backup.BackupStream;
 import io.jangada.backup.archive.BackupSource;
 import io.jangada.backup.archive.HashFile;
+import io.jangada.database.ForkRequest;
 import io.jangada.embedded.internal.host.Host;
 import io.jangada.frontend.memory.ClientMemory;
 import io.jangada.frontend.memory.MemoryKind;
 import io.jangada.frontend.memory.Reservation;
+import io.jangada.kv.History;
 import io.jangada.node.ClusterVersion;
 import io.jangada.node.ImageOutcome;
 import io.jangada.node.ReadOutcome;
@@ -16,6 +18,7 @@ import io.jangada.node.internal.runtime.Clock;
 import io.jangada.node.internal.runtime.Part;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Snapshot;
+import io.jangada.raft.Status;
 import io.jangada.server.etcd.maintenance.BackupEncoder;
 import io.jangada.server.etcd.state.BackupDiskLimit;
 import io.jangada.server.etcd.state.Replica;
@@ -137,8 +140,19 @@ final class ReplicaBackupSource implements BackupSource {
     }
 
     @Override
-    public boolean knowsLeader() {
-        return replica.leader() != null;
+    public @Nullable History history() {
+        return replica.store().histories().current();
+    }
+
+    @Override
+    public long leaderTerm() {
+        Status status = replica.publishedStatus();
+        return status.leader() == null ? 0 : status.currentTerm();
+    }
+
+    @Override
+    public boolean leaderWritesClaims() {
+        return replica.clusterVersion() >= ForkRequest.CLUSTER_VERSION && !replica.isStandby();
     }
 
     @Override

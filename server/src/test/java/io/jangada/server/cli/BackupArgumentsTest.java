@@ -29,6 +29,8 @@ final class BackupArgumentsTest {
                     backup list --from ftp://host/path                                   | is neither a directory nor
                     backup list --from @/t                                               | holds no continuous backup
                     backup verify --from @/t                                             | holds no continuous backup
+                    backup verify --from @/t --max-age 10                                | a positive duration
+                    backup verify --from @/t --max-age 0s                                | a positive duration
                     backup export --from @/t @/f                                         | holds no continuous backup
                     backup export --from @/t                                             | FILE
                     backup export --from @/t @/f --to-time 2030-01-31T12:00:00           | a time with a zone

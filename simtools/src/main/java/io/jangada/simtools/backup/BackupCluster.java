@@ -22,6 +22,7 @@ final class BackupCluster {
     private static final long START_MILLIS = 1_900_000_000_000L;
 
     final MemoryTarget target;
+    final TargetLink link;
     final BackupUploader.Schedule schedule;
     final long spoolBytes;
     final Choice choice;
@@ -30,6 +31,7 @@ final class BackupCluster {
     Downloads downloads;
     CommittedLog log = new CommittedLog(0xfeedface12345678L);
     @Nullable BackupMember leader;
+    long term;
     long chargedBytes;
     int openSnapshots;
 
@@ -46,6 +48,7 @@ final class BackupCluster {
         this.downloads = new Downloads(scratchFile, Runnable::run, line -> {});
         this.run = run;
         this.target = target;
+        this.link = new TargetLink(target);
         this.schedule = schedule;
         this.spoolBytes = spoolBytes;
         this.choice = choice;
@@ -53,6 +56,22 @@ final class BackupCluster {
             addMember(0);
         }
         elect(members.getFirst());
+    }
+
+    /** Starts a cluster without a leader from images of some disks of {@code original}. */
+    BackupCluster(BackupCluster original, List<BackupMember> imaged) {
+        this.downloads = original.downloads;
+        this.target = original.target;
+        this.link = new TargetLink(target);
+        this.schedule = original.schedule;
+        this.spoolBytes = original.spoolBytes;
+        this.choice = original.choice;
+        this.log = original.log.fork(original.log.clusterId, original.log.lastIndex());
+        this.term = original.term;
+        // Its time passes only in its own turns.
+        this.run = new SimRun(original.run.seed());
+        run.runFor(original.nanos());
+        imaged.forEach(member -> members.add(new BackupMember(this, member)));
     }
 
     /** Adds a member whose store begins with the entries up to {@code snapshotIndex}. */
@@ -91,6 +110,7 @@ final class BackupCluster {
 
     void elect(BackupMember member) {
         leader = member;
+        term++;
         member.isIsolated = false;
         commit(Bytes.EMPTY);
     }

@@ -4,6 +4,7 @@ import io.jangada.backup.archive.BackupSource;
 import io.jangada.backup.archive.BackupUploader;
 import io.jangada.backup.archive.ChangeSpool;
 import io.jangada.backup.archive.LineageExchange;
+import io.jangada.kv.History;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Snapshot;
 
@@ -26,6 +27,9 @@ final class BackupMember implements BackupSource {
     long applied;
     BackupUploader uploader;
 
+    /** What the member finds under the target's name when it starts; null for the shared one. */
+    @Nullable MemoryTarget ownTarget;
+
     private final BackupCluster cluster;
     private final long incarnation;
     private final Queue<Runnable> jobs = new ArrayDeque<>();
@@ -36,6 +40,16 @@ final class BackupMember implements BackupSource {
         this.cluster = cluster;
         this.incarnation = cluster.choice.bits();
         this.applied = applied;
+        start();
+    }
+
+    /** Starts a member of {@code cluster} from an image of the original's disk. */
+    BackupMember(BackupCluster cluster, BackupMember original) {
+        this.cluster = cluster;
+        this.incarnation = original.incarnation;
+        this.applied = original.applied;
+        this.disk = original.disk.copy();
+        this.clockErrorMillis = original.clockErrorMillis;
         start();
     }
 
@@ -53,7 +67,7 @@ final class BackupMember implements BackupSource {
         spool = new ChangeSpool(disk, clusterId(), cluster.spoolBytes, applied, this::wallClock);
         uploader =
                 new BackupUploader(
-                        cluster.target,
+                        ownTarget == null ? cluster.link : ownTarget,
                         this,
                         spool,
                         cluster.schedule,
@@ -150,8 +164,18 @@ final class BackupMember implements BackupSource {
     }
 
     @Override
-    public boolean knowsLeader() {
-        return cluster.leader != null && !isIsolated;
+    public long leaderTerm() {
+        return cluster.leader == null || isIsolated ? 0 : cluster.term;
+    }
+
+    @Override
+    public boolean leaderWritesClaims() {
+        return true;
+    }
+
+    @Override
+    public @Nullable History history() {
+        return cluster.log.database.store().histories().current();
     }
 
     @Override

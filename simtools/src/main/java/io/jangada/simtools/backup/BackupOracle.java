@@ -36,10 +36,13 @@ public final class BackupOracle {
     private static final Pattern MOMENT =
             Pattern.compile("(\\d{19})-r\\d+-t(\\d+)-\\p{XDigit}+\\.(db|log)$");
 
+    /** A cluster leaves claims and notices also in a timeline that it does not continue. */
+    private static final Pattern DATA = Pattern.compile("/(full|changes|hashes|clock|histories)/");
+
     /** The documented precision of a restore by time. */
     private static final Duration TOLERANCE = Duration.ofSeconds(3);
 
-    private final SimRun run;
+    final SimRun run;
 
     private final Choice choice;
     private final Downloads downloads;
@@ -98,7 +101,8 @@ public final class BackupOracle {
         run.trace("stored " + file);
         String timeline = folderOf(file);
         var writers = histories.get(timeline);
-        if (file.startsWith(".") || (writers != null && lastHistory(timeline).equals(writer))) {
+        if (!DATA.matcher(file).find()
+                || (writers != null && lastHistory(timeline).equals(writer))) {
             return;
         }
         require(
@@ -192,7 +196,8 @@ public final class BackupOracle {
                     point + " is restored as " + reached);
             restoreListed(timeline, new RestorePoint.EndOf(span));
             if (report.clockWarning() == null
-                    && namedMoments(timeline).allMatch(this::hasTrueTime)) {
+                    && namedMoments(timeline).allMatch(this::hasTrueTime)
+                    && !hasReplacedChanges(timeline)) {
                 // A damaged file can end a span at a time that its intact start shows to be
                 // unclear.
                 Moment listed =
@@ -213,6 +218,12 @@ public final class BackupOracle {
                     timeline, Instant.ofEpochMilli(choice.between(times.getMin(), times.getMax())));
         }
         return stores;
+    }
+
+    /** A damaged file's replacement may have later times, which look like a step of the clock. */
+    private boolean hasReplacedChanges(Timeline timeline) {
+        return filesOf(timeline.name())
+                .anyMatch(file -> file.endsWith(".log") && target.damaged.contains(file));
     }
 
     private Stream<Moment> namedMoments(Timeline timeline) {

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 
 /** One run of the continuous backup under a {@link BackupOperator}, determined by its seed. */
 public final class BackupSimulation {
@@ -23,6 +24,7 @@ public final class BackupSimulation {
     private final BackupCluster cluster;
     private final BackupOracle oracle;
     private final BackupOperator operator;
+    private final Consumer<Enum<?>> onEvent;
 
     private BackupSimulation(SimRun run, Path scratchFile) {
         Choice choice = run.choice("backup");
@@ -48,7 +50,8 @@ public final class BackupSimulation {
                         schedule.retention(),
                         cluster::now,
                         () -> cluster.log);
-        operator = new BackupOperator(cluster, oracle, event -> run.record(event.name()));
+        onEvent = event -> run.record(event.name());
+        operator = new BackupOperator(cluster, oracle, onEvent);
     }
 
     public static void play(SimRun run, Path scratchFile) throws IOException {
@@ -70,6 +73,7 @@ public final class BackupSimulation {
         if (cluster.schedule.fullInterval().toMinutes() == 0) {
             checkSchedule();
         }
+        new CloneExperiment(cluster, oracle, onEvent).run();
     }
 
     private void awaitVerification(BackupMember leader) {

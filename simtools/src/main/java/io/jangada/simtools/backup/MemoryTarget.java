@@ -69,7 +69,7 @@ public final class MemoryTarget implements BackupTarget {
         boolean isNew = damaged.remove(name) || previous == null;
         ViolationError.require(out.size() == bytes, "BK1", name + " has another size than stated");
         ViolationError.require(
-                isNew || Arrays.equals(previous, out.toByteArray()),
+                isNew || name.contains("/writers/") || Arrays.equals(previous, out.toByteArray()),
                 "BK3",
                 name + " is overwritten");
         onWrite.accept(name);

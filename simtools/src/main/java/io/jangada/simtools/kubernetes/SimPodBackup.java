@@ -7,6 +7,7 @@ import io.jangada.backup.archive.ChangeSpool;
 import io.jangada.backup.archive.LineageExchange;
 import io.jangada.backup.archive.Moment;
 import io.jangada.database.StoreImage;
+import io.jangada.kv.History;
 import io.jangada.node.ClusterVersion;
 import io.jangada.node.ImageOutcome;
 import io.jangada.node.ReadMode;
@@ -16,6 +17,8 @@ import io.jangada.raft.Bytes;
 import io.jangada.raft.Snapshot;
 import io.jangada.simtools.backup.HeldSnapshot;
 import io.jangada.simtools.backup.RecordedHistory;
+
+import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -173,8 +176,18 @@ final class SimPodBackup implements BackupSource {
     }
 
     @Override
-    public boolean knowsLeader() {
-        return member.status().leader() != null;
+    public @Nullable History history() {
+        return null;
+    }
+
+    @Override
+    public long leaderTerm() {
+        return member.status().leader() == null ? 0 : member.status().currentTerm();
+    }
+
+    @Override
+    public boolean leaderWritesClaims() {
+        return true;
     }
 
     @Override

@@ -19,6 +19,7 @@ final class BackupSimulationTest {
         Coverage total = SubsystemRuns.pass(Subsystem.BACKUP, 1, Sampling.count(8, 200));
         assertThat(BackupOperator.Accident.values()).allMatch(each -> total.of(each.name()) > 0);
         assertThat(BackupOperator.Procedure.values()).allMatch(each -> total.of(each.name()) > 0);
+        assertThat(CloneExperiment.Event.values()).allMatch(each -> total.of(each.name()) > 0);
         assertThat(List.of("files deleted", "hashes matched", "times restored", "times refused"))
                 .allMatch(count -> total.of(count) > 0);
     }

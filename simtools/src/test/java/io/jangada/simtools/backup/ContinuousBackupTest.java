@@ -38,6 +38,9 @@ final class ContinuousBackupTest {
     private static final long LARGE_SPOOL = 1 << 20;
     private static final long SMALL_SPOOL = 8 << 10;
 
+    /** How long a leader waits for a writer that it has not seen stop. */
+    private static final int CRASH_WAIT_SECONDS = 12;
+
     @TempDir private Path folder;
     private final MemoryTarget target = new MemoryTarget();
 
@@ -107,7 +110,7 @@ final class ContinuousBackupTest {
     }
 
     @Test
-    void staysWithinFiveSecondsAndWritesNothingWhileIdle() throws IOException {
+    void staysWithinFiveSecondsAndAddsNoFileWhileIdle() throws IOException {
         BackupCluster cluster = start();
         BackupUploader uploader = cluster.members.getFirst().uploader;
         for (int i = 0; i < 30; i++) {
@@ -120,7 +123,7 @@ final class ContinuousBackupTest {
         cluster.run(1000);
 
         assertThat(target.files).hasSize(files);
-        assertThat(files).isLessThan(12);
+        assertThat(files).isLessThan(13);
         assertThat(uploader.status().lag()).isZero();
         assertThat(cluster.members.getLast().uploader.status().isUploading()).isFalse();
     }
@@ -173,7 +176,7 @@ final class ContinuousBackupTest {
         cluster.elect(cluster.members.getLast());
         cluster.run(3);
         target.fails = _ -> false;
-        cluster.run(3);
+        cluster.run(3 + CRASH_WAIT_SECONDS);
 
         assertComplete(cluster);
         assertThat(target.names(".db")).hasSize(1);
@@ -295,7 +298,7 @@ final class ContinuousBackupTest {
         ahead.restart(0);
         ahead.catchUp();
         cluster.elect(ahead);
-        cluster.run(1);
+        cluster.run(1 + CRASH_WAIT_SECONDS);
         cluster.put("early", "");
         cluster.skip(Duration.ofSeconds(10));
         AtTime between = new AtTime(cluster.now().minusSeconds(5));
@@ -348,6 +351,7 @@ final class ContinuousBackupTest {
         replaceAll(cluster);
         replaceAll(cluster);
         target.heal();
+        cluster.run(CRASH_WAIT_SECONDS);
         putSlowly(cluster, 2);
 
         assertRestores(cluster, new Latest());
@@ -373,6 +377,7 @@ final class ContinuousBackupTest {
         added.restart(0);
         cluster.elect(added);
         target.heal();
+        cluster.run(CRASH_WAIT_SECONDS);
         putSlowly(cluster, 2);
 
         assertRestores(cluster, new Latest());
@@ -387,7 +392,7 @@ final class ContinuousBackupTest {
         cluster.run(60);
         cluster.members.forEach(member -> member.restart(0));
         cluster.elect(cluster.members.getFirst());
-        cluster.run(3);
+        cluster.run(3 + CRASH_WAIT_SECONDS);
         putSlowly(cluster, 1);
 
         assertRestores(cluster, new AtTime(down));

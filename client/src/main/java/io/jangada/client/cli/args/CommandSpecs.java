@@ -32,6 +32,7 @@ public final class CommandSpecs {
         addCompaction(root);
         addAlarm(root);
         AuthCommandSpecs.addAuth(root);
+        addBackup(root);
         ClusterToolSpecs.addCheck(root);
         root.addCommand("completion", "<bash|zsh>", "Prints a shell completion script.")
                 .addExamples(". <(" + NAME + " completion bash)");
@@ -397,6 +398,27 @@ public final class CommandSpecs {
                 NAME
                         + " --endpoints 10.0.0.1:2379,10.0.0.2:2379 move-leader"
                         + " 8e9e05c52164694d");
+    }
+
+    private static void addBackup(CommandDefinition root) {
+        CommandDefinition backup =
+                root.addCommand(
+                        "backup",
+                        "now|list|verify|export",
+                        "Operates the continuous backup.",
+                        "Only \"now\" needs a running cluster. For the others, run: "
+                                + NAME
+                                + " backup --help");
+        root.requireFullName(backup); // The launcher knows no shorter one.
+        backup.addLauncherCommands("list", "verify", "export");
+        backup.addCommand(
+                "now",
+                "",
+                "Waits until the continuous backup has every acknowledged write.",
+                "Exits with 1 and the cause if the target fails. Waits up to a minute, unless"
+                        + " --command-timeout is set. With authentication, it needs the role root."
+                        + " etcd lacks it.");
+        backup.addExamples(NAME + " backup now", NAME + " --endpoints 10.0.0.1:2379 backup now");
     }
 
     private static void addSnapshot(CommandDefinition root) {

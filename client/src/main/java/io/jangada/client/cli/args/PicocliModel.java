@@ -47,7 +47,6 @@ public final class PicocliModel {
                 List.of(
                         "server",
                         "demo",
-                        "backup",
                         "verify",
                         "repair",
                         "reset-root-password",
@@ -55,7 +54,6 @@ public final class PicocliModel {
                         "replay",
                         "raft",
                         "help"));
-        addNames(subcommand(commands, "backup"), List.of("list", "verify", "export"));
         for (CommandDefinition group : CommandSpecs.root().subcommands()) {
             addNames(subcommand(commands, group.name()), group.launcherCommands());
         }

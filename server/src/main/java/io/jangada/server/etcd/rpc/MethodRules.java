@@ -55,6 +55,7 @@ record MethodRules(
     private static final Set<String> ROOT_MAINTENANCE =
             Set.of(
                     TOP,
+                    "jangadapb.Admin/BackupNow",
                     "jangadapb.Standby/Status",
                     "jangadapb.Standby/Verify",
                     MAINTENANCE + "Defragment",

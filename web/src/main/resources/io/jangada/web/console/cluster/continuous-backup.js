@@ -37,6 +37,11 @@ export function backupNotice(state) {
     return html`<p class="notice danger" role="alert"><strong>The continuous backup has stopped.</strong>
       The leader ${userText(memberName(leader), 40)} has no <code>--backup-to</code>. Give all members the same target.</p>`;
   }
+  const unable = state.members.find((member) => member.report?.backup?.failing);
+  if (unable) {
+    return html`<p class="notice warning"><strong>${userText(memberName(unable), 40)} could not continue the backup.</strong>
+      ${userText(unable.report?.backup?.error ?? 'The member\'s log and root\'s console give the cause.', 500)}</p>`;
+  }
   if (lagMillis > LAG_MILLIS_MAX) {
     return html`<p class="notice warning"><strong>The continuous backup is ${duration(lagMillis)} behind.</strong> Newer changes cannot be restored yet.</p>`;
   }
