@@ -51,7 +51,7 @@ import java.util.stream.Stream;
             "The members run the production code. One seed determines the disks, network,",
             "clocks, clients and faults of a run. The invariants are checked after every",
             "event, and the cluster must recover once the faults end. In a series of the",
-            "mix, every eleventh seed also runs a backup, a release, hosts or a standby."
+            "mix, every eleventh seed also runs one of the subsystems below."
         },
         footer = {
             "",
@@ -167,6 +167,13 @@ final class SimCommand implements Callable<Integer> {
             names = "--standby",
             description = "Simulate a standby cluster, its source and its promotion instead.")
     boolean standby;
+
+    @Option(
+            names = "--operator",
+            description =
+                    "Simulate an operator who restores, forces, clones, rolls back and wipes"
+                            + " members, and clients that remember revisions, instead.")
+    boolean operator;
 
     @Spec @Nullable CommandSpec spec;
 

@@ -61,6 +61,10 @@ final class MemoryEngine implements StorageEngine {
         return tables;
     }
 
+    synchronized MemoryTables copyTables() {
+        return tables.copy();
+    }
+
     @Override
     public synchronized byte @Nullable [] get(Table table, byte[] key) {
         requireUsable();

@@ -80,6 +80,19 @@ public final class MemoryEngineDirectory implements EngineDirectory {
         }
     }
 
+    /** Returns another directory with all that the active engine holds, flushed or not. */
+    public MemoryEngineDirectory copy() {
+        MemoryEngineDirectory copy = new MemoryEngineDirectory();
+        MemoryEngine original;
+        synchronized (this) {
+            original = active;
+        }
+        if (original != null) {
+            copy.activate(copy.add(original.copyTables()));
+        }
+        return copy;
+    }
+
     /** Makes the active engine, if there is one, report corruption until it is set aside. */
     public synchronized void corrupt(String file) {
         if (active != null) {

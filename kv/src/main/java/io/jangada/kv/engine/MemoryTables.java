@@ -36,6 +36,16 @@ final class MemoryTables {
         return value == null ? 0 : 2L * Integer.BYTES + key.length + value.length;
     }
 
+    MemoryTables copy() {
+        MemoryTables copy = new MemoryTables();
+        for (Table table : Table.values()) {
+            for (Map.Entry<byte[], byte[]> record : of(table).entrySet()) {
+                byte[] unused = copy.set(table, record.getKey(), record.getValue());
+            }
+        }
+        return copy;
+    }
+
     long bytes() {
         return bytes;
     }

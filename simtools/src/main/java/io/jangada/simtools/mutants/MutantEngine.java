@@ -21,6 +21,8 @@ public enum MutantEngine {
 
     /** Seeds of a standby cluster and its source. */
     STANDBY(Subsystem.class.getName()),
+    /** Seeds of an operator who forks clusters, and of clients that remember revisions. */
+    OPERATOR(Subsystem.class.getName()),
     /** The model checker within given bounds. */
     EXPLORE(io.jangada.simtools.explore.ModelCheckerEntryPoint.class.getName()),
     /** The exhaustive checks of the write-ahead log. */

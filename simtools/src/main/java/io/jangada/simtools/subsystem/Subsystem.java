@@ -6,6 +6,7 @@ import io.jangada.sim.world.World;
 import io.jangada.simtools.backup.BackupSimulation;
 import io.jangada.simtools.hosts.HostOperator;
 import io.jangada.simtools.kubernetes.ReleaseOperator;
+import io.jangada.simtools.operator.OperatorSimulation;
 import io.jangada.simtools.standby.StandbyLoad;
 
 import org.jspecify.annotations.Nullable;
@@ -25,7 +26,8 @@ public enum Subsystem {
     BACKUP("io.jangada.backup"),
     RELEASE("io.jangada"),
     HOSTS("io.jangada"),
-    STANDBY("io.jangada.standby");
+    STANDBY("io.jangada.standby"),
+    OPERATOR("io.jangada.node");
 
     private static final int SEEDS_PER_SAMPLE = 11;
 
@@ -69,6 +71,7 @@ public enum Subsystem {
                             case BACKUP -> run.play(() -> BackupSimulation.play(run, scratchFile));
                             case RELEASE -> run.play(() -> ReleaseOperator.play(run, scratchFile));
                             case HOSTS -> run.play(() -> HostOperator.play(run));
+                            case OPERATOR -> run.play(() -> OperatorSimulation.play(run));
                             case STANDBY -> run.play(StandbyLoad.world(seed));
                         };
                 result.coverage().count(label());

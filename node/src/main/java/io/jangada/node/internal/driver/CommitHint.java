@@ -35,7 +35,7 @@ public final class CommitHint {
     }
 
     /** Returns null if the file is missing, damaged, or from another directory or cluster. */
-    @Nullable LogPosition read() {
+    public @Nullable LogPosition read() {
         ByteBuffer stored = ByteBuffer.allocate(BYTES);
         try {
             if (!disk.list().contains(FILE) || disk.read(FILE, 0, stored) < BYTES) {

@@ -36,6 +36,9 @@ public final class InvariantOracle {
     /** An invariant with its id in {@code docs/reference/rules.md}. */
     private record Rule(String id, Invariant invariant) {}
 
+    /** The rules that others report, and that rest on this oracle's record of the log. */
+    private static final List<String> LOG_RULES = List.of("I13", "I27", "I28", "I29", "I30");
+
     private final ClusterHistory history = new ClusterHistory();
     private final TreeMap<ServerId, ShadowMember> shadows = new TreeMap<>();
     private final TreeMap<ServerId, Long> restoredCommits = new TreeMap<>();
@@ -62,6 +65,7 @@ public final class InvariantOracle {
                     new Rule("I20", new PayloadIntegrity()));
     private @Nullable Violation violation;
     private long checks;
+    private boolean isLogFollowed = true;
 
     /** Creates an oracle for a cluster in which every server is a voter. */
     public InvariantOracle(List<ServerId> voters) {
@@ -110,12 +114,24 @@ public final class InvariantOracle {
      * Reports a violation of the invariant with this id. Only the first violation of a run is kept.
      */
     public void report(String invariant, String sentence) {
-        if (violation == null) {
+        if (violation == null && (isLogFollowed || !LOG_RULES.contains(invariant))) {
             violation = new Violation(invariant, sentence);
         }
     }
 
+    /** Ends the checks that need the whole log, because members start on disks from elsewhere. */
+    public void stopFollowingLog() {
+        isLogFollowed = false;
+    }
+
+    public boolean isLogFollowed() {
+        return isLogFollowed;
+    }
+
     private void check(Function<Invariant, @Nullable String> hook) {
+        if (!isLogFollowed) {
+            return;
+        }
         for (Rule rule : rules) {
             checks++;
             String sentence = hook.apply(rule.invariant());
@@ -139,6 +155,9 @@ public final class InvariantOracle {
      */
     public void stepped(
             ServerId id, Raft raft, Input input, List<Payload> payloads, List<Output> outputs) {
+        if (!isLogFollowed) {
+            return;
+        }
         stepped(id, raft.status(), input, payloads, outputs);
         if (outputs.stream().anyMatch(InvariantOracle::mayReconfigure)) {
             checkConfigurationInUse(id, raft.members());
@@ -149,6 +168,9 @@ public final class InvariantOracle {
      * Checks one step of a repair; see {@link io.jangada.node.internal.observe.Observer#repaired}.
      */
     public void repaired(ServerId id, Raft raft, RepairInput input, List<Output> outputs) {
+        if (!isLogFollowed) {
+            return;
+        }
         repaired(id, raft.status(), input, outputs);
         checkConfigurationInUse(id, raft.members());
     }
@@ -164,6 +186,9 @@ public final class InvariantOracle {
 
     /** Checks a step of {@link Raft#restoreCommitIndex}, given the member's status after it. */
     public void commitIndexRestored(ServerId id, Status now, List<Output> outputs) {
+        if (!isLogFollowed) {
+            return;
+        }
         ShadowMember server = shadow(id);
         long index = now.commitIndex();
         if (index > committed() || !history.committed.matchesUpTo(server.log, index)) {
@@ -388,6 +413,9 @@ public final class InvariantOracle {
      */
     public void recovered(
             ServerId id, HardState hardState, long prevTerm, Entries log, long suspectFrom) {
+        if (!isLogFollowed) {
+            return;
+        }
         ShadowMember server = shadow(id);
         DigestLog found = checkRecoveredState(id, hardState, prevTerm, log);
         server.log.copyFrom(found);

@@ -42,6 +42,7 @@ final class CrashRecoveryCheck {
     void checkWorstPowerCut(SimHost<?> host, List<Output> outputs) {
         if (world.now() < nextCheckAt
                 || host.corrupted
+                || !world.oracle().isLogFollowed()
                 || outputs.stream().noneMatch(CrashRecoveryCheck::isAcknowledgement)) {
             return;
         }
@@ -78,7 +79,7 @@ final class CrashRecoveryCheck {
      * interrupted recovery.
      */
     void checkInterruptedRecovery(SimHost<?> host) {
-        if (!choice.happens(STARTS_SAMPLED)) {
+        if (!world.oracle().isLogFollowed() || !choice.happens(STARTS_SAMPLED)) {
             return;
         }
         world.count("start compared with one that is cut off");

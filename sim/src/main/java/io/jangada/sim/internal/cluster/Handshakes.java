@@ -163,7 +163,7 @@ public final class Handshakes implements Extension {
     }
 
     /** The handshake of the host's latest process. */
-    Handshake of(SimHost<?> host) {
+    public Handshake of(SimHost<?> host) {
         return Objects.requireNonNull(handshakes.get(host.number), "the host has never started");
     }
 

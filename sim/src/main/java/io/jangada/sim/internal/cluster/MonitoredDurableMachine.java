@@ -51,6 +51,11 @@ final class MonitoredDurableMachine<R> extends MonitoredStateMachine<R>
         this.check = host.check();
     }
 
+    /** Returns {@code state} as a snapshot that a member restores as that of {@code index}. */
+    static Image asSnapshot(long index, Image state) {
+        return Image.withHeader(new Capture(index, INITIAL_STATE, false).encode(), state);
+    }
+
     /** Returns the index in the header of a snapshot, and closes it. */
     static long capturedIndex(Image image) {
         try (image) {

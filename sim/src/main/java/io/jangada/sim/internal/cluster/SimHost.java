@@ -307,8 +307,8 @@ public final class SimHost<R> {
     }
 
     private Opening open(Disk opened, @Nullable Supplier<Position> machine) {
-        Identity identity = Identity.expected(7, id, memberRandom.bits(), "simulated");
-        boolean alone = world.setup().voters() == 1 && number == 0;
+        Identity identity = world.identity(id, memberRandom.bits());
+        boolean alone = world.hasSoleMember || (world.setup().voters() == 1 && number == 0);
         return machine == null
                 ? Recovery.open(opened, identity, alone, world.setup().limits())
                 : Recovery.open(opened, identity, alone, world.setup().limits(), machine);

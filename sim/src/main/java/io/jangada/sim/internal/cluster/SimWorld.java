@@ -4,6 +4,7 @@ import io.jangada.node.Config;
 import io.jangada.node.Frame;
 import io.jangada.node.internal.handshake.MembershipView;
 import io.jangada.node.internal.storage.Opening;
+import io.jangada.node.storage.Identity;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Standing;
@@ -65,6 +66,11 @@ public final class SimWorld<R> extends SimRun {
 
     /** The members' limit on a command, or 0 for what fits into one log entry. */
     public int commandBytesMax;
+
+    long clusterId = 7;
+
+    /** Whether an operator has made a cluster of one of the hosts. */
+    boolean hasSoleMember;
 
     public SimWorld(long seed, Setup setup, List<Trouble> faults, Workload<R> workload) {
         super(seed);
@@ -187,6 +193,11 @@ public final class SimWorld<R> extends SimRun {
 
     public List<Trouble> faults() {
         return faults;
+    }
+
+    /** Returns the identity that a directory of member {@code id} must have. */
+    public Identity identity(ServerId id, long incarnation) {
+        return Identity.expected(clusterId, id, incarnation, "simulated");
     }
 
     /** The configuration that the cluster begins with. */

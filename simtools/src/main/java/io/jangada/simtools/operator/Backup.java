@@ -1,0 +1,52 @@
+package io.jangada.simtools.operator;
+
+import io.jangada.database.StoreImage;
+import io.jangada.kv.Histories;
+import io.jangada.kv.History;
+import io.jangada.kv.KeyValue;
+import io.jangada.kv.Range;
+import io.jangada.kv.Result;
+import io.jangada.kv.Span;
+import io.jangada.kv.Store;
+import io.jangada.simtools.backup.StoreBytes;
+
+import java.util.List;
+
+/**
+ * A saved store, and what its member served when it was taken.
+ *
+ * @param digest stands for the file's hash, from which a restore derives its IDs
+ */
+record Backup(
+        StoreBytes store, long digest, long revision, List<KeyValue> keys, Histories histories) {
+    static Backup of(SimServer process, long digest) {
+        Result.RangeResult all = (Result.RangeResult) process.store().range(Range.of(Span.ALL));
+        process.cluster.fleet.memory.observe(all.revision(), all.kvs());
+        try (StoreImage image = process.database.snapshot()) {
+            return new Backup(
+                    StoreBytes.of(image),
+                    digest,
+                    all.revision(),
+                    all.kvs(),
+                    process.store().histories());
+        }
+    }
+
+    /** Checks FK3 on a restored store, before any client has used it. */
+    void checkRestored(Store restored, Fleet fleet) {
+        Result past = restored.range(Range.of(Span.ALL).at(revision));
+        fleet.require(
+                past instanceof Result.RangeResult found && found.kvs().equals(keys),
+                "FK3",
+                () -> "revision %d had %s, but is restored as %s".formatted(revision, keys, past));
+        List<History> line = restored.histories().all();
+        fleet.require(
+                line.size() == histories.all().size() + 1
+                        && line.subList(0, line.size() - 1).equals(histories.all())
+                        && line.getLast().forkRevision() == revision,
+                "FK3",
+                () ->
+                        "a backup of %s at revision %d is restored as %s"
+                                .formatted(histories, revision, line));
+    }
+}

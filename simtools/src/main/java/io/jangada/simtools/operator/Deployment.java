@@ -1,0 +1,164 @@
+package io.jangada.simtools.operator;
+
+import io.jangada.kv.Result;
+import io.jangada.node.StateMachine;
+import io.jangada.raft.Bytes;
+import io.jangada.sim.chance.Choice;
+import io.jangada.sim.internal.cluster.SimHost;
+import io.jangada.sim.internal.cluster.SimWorld;
+import io.jangada.sim.internal.extension.DurableMachines;
+import io.jangada.sim.internal.world.MachineStorage;
+import io.jangada.sim.world.Cluster;
+import io.jangada.sim.world.Workload;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+
+/** One cluster, in a {@link SimWorld} whose hosts stand for the addresses of its {@link Site}. */
+final class Deployment implements Workload<Result> {
+    /** As in the server, the same flags always found a cluster with the same ID. */
+    static final long FOUNDED_CLUSTER_ID = 7;
+
+    final Fleet fleet;
+    final Site site;
+
+    /** Later clusters have higher numbers. */
+    final int number;
+
+    final long clusterId;
+    final boolean hasSoleMember;
+    final SimWorld<Result> world;
+    final CommittedEntries committed;
+    final Choice processChoice;
+    private final List<MemberDirectory> directories = new ArrayList<>();
+    private boolean wasUsed;
+
+    /** What the cluster was restored from, or null. */
+    @Nullable Backup backup;
+
+    boolean isForced;
+
+    /** By index. A forced cluster begins with those of the cluster that its member has left. */
+    final Map<Long, Bytes> appliedCommands = new HashMap<>();
+
+    Deployment(Fleet fleet, Site site, int number, long clusterId, boolean hasSoleMember) {
+        this.hasSoleMember = hasSoleMember;
+        this.fleet = fleet;
+        this.site = site;
+        this.number = number;
+        this.clusterId = clusterId;
+        world =
+                new SimWorld<>(
+                        fleet.choice("cluster", number).bits(), fleet.setup, List.of(), this);
+        committed = new CommittedEntries(this);
+        processChoice = world.choice("server processes");
+        world.add(world.handshakes());
+        world.add(new DurableMachines<>(world, this::addDirectory));
+        world.add(committed);
+    }
+
+    private MemberDirectory addDirectory(MachineStorage.Host storageHost) {
+        directories.add(new MemberDirectory(this, host(directories.size()), storageHost));
+        return directories.getLast();
+    }
+
+    SimHost<Result> host(int address) {
+        return world.hosts().get(address);
+    }
+
+    MemberDirectory directory(int address) {
+        return directories.get(address);
+    }
+
+    /** The addresses of the members that the operator has started and not stopped. */
+    List<Integer> addresses() {
+        return site.addressesOf(this);
+    }
+
+    void start(int address) {
+        site.start(this, address);
+    }
+
+    void startAll() {
+        IntStream.range(0, directories.size()).forEach(this::start);
+    }
+
+    void stopAll() {
+        addresses().forEach(site::stop);
+    }
+
+    /** Whether all members serve, and each has accepted the running process of every other. */
+    boolean isHealthy() {
+        List<Integer> started = addresses();
+        for (int address : started) {
+            SimServer process = directory(address).process();
+            if (process == null || !process.isServing()) {
+                return false;
+            }
+            for (int peer : started) {
+                if (peer != address && !world.handshakes().isOpen(host(address), host(peer))) {
+                    return false;
+                }
+            }
+        }
+        return !world.leadingHosts().isEmpty();
+    }
+
+    /** Checks a restored cluster when one of its members first serves. */
+    void checkFirstUse(SimServer server) {
+        if (!wasUsed && backup != null) {
+            backup.checkRestored(server.store(), fleet);
+        }
+        wasUsed = true;
+    }
+
+    /** Asks for the re-admission of each directory that a peer refuses. */
+    void readmit() {
+        for (SimHost<Result> leader : world.leadingHosts()) {
+            world.peers(leader)
+                    .forEach(peer -> world.handshakes().requestReadmission(peer, leader));
+        }
+    }
+
+    @Override
+    public StateMachine<Result> machine() {
+        throw new UnsupportedOperationException("the members run only on an engine");
+    }
+
+    @Override
+    public long digest(Result result) {
+        return result instanceof Result.Answer answer ? answer.revision() : 0;
+    }
+
+    /** The clients outlive a cluster, so they belong to the {@link Fleet}. */
+    @Override
+    public void start(Cluster<Result> cluster) {}
+
+    @Override
+    public void stop() {}
+
+    @Override
+    public boolean isIdle() {
+        return true;
+    }
+
+    @Override
+    public long acknowledged() {
+        return 0;
+    }
+
+    @Override
+    public @Nullable String check() {
+        return null;
+    }
+
+    @Override
+    public String toString() {
+        return "cluster " + number;
+    }
+}
