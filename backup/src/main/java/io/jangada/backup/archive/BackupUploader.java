@@ -82,6 +82,10 @@ public final class BackupUploader implements Part, AutoCloseable {
 
     private boolean uploading;
     private boolean wasLeader;
+
+    /** Whether the timeline's end is unproven, and its last writer may have been a clone. */
+    private boolean followsStranger;
+
     private @Nullable TimelineWriter writer;
     private long gaps;
     private long leaderSeenNanos;
@@ -236,6 +240,10 @@ public final class BackupUploader implements Part, AutoCloseable {
         }
         Access access = fence.access(current.timeline());
         isFenced = access == Access.NONE;
+        followsStranger = (followsStranger || fence.isWaiting()) && jobs.isFullNeeded(current);
+        if (followsStranger) {
+            current.distrustUncomparedEnd();
+        }
         return access;
     }
 

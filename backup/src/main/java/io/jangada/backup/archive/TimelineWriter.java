@@ -97,6 +97,13 @@ final class TimelineWriter {
         return chain == Chain.COMPLETE;
     }
 
+    /** Adds no changes to an end of which the spool has nothing to compare. */
+    void distrustUncomparedEnd() {
+        if (isComplete() && uploaded != null && uploaded.index() <= spool.coverage().afterIndex()) {
+            chain = Chain.BROKEN;
+        }
+    }
+
     boolean hasWrittenEndOf(TimelineTail tail) {
         return timeline.equals(tail.timeline())
                 && (tail.end().equals(uploaded)
