@@ -26,6 +26,8 @@ import io.jangada.kv.auth.AuthCommand;
 import io.jangada.kv.auth.Caller;
 import io.jangada.raft.Bytes;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
@@ -153,6 +155,7 @@ public final class Commands {
                 to.signed(fork.timeMillis());
 
                 to.oneByte(fork.jumps() ? FIRST_FLAG : 0);
+                to.unsigned(fork.unconfirmed());
             }
         }
         return to.bytes();
@@ -303,6 +306,13 @@ public final class Commands {
         return new DecodedCommand(command, quotaBytes);
     }
 
+    /** Returns the fork in a log entry, which has no caller, or null for any other command. */
+    static @Nullable Fork asFork(Bytes entry) {
+        return !entry.isEmpty() && entry.at(0) == VERSION_WITH_HISTORIES
+                ? (Fork) decode(entry).command()
+                : null;
+    }
+
     private static Fork fork(FieldDecoder from) {
         try {
             return new Fork(
@@ -310,7 +320,8 @@ public final class Commands {
                     from.signed(),
                     from.oneOf(CAUSES, "cause"),
                     from.signed(),
-                    from.flags(FIRST_FLAG) != 0);
+                    from.flags(FIRST_FLAG) != 0,
+                    from.unsigned());
         } catch (IllegalArgumentException invalid) {
             throw from.malformed(String.valueOf(invalid.getMessage()));
         }

@@ -5,6 +5,10 @@ import io.jangada.database.internal.engine.CopyContext;
 import io.jangada.database.internal.engine.DatabaseEngine;
 import io.jangada.database.internal.engine.EngineRestorer;
 import io.jangada.database.internal.salvage.StoreSalvager;
+import io.jangada.kv.Compact;
+import io.jangada.kv.Fork;
+import io.jangada.kv.Histories;
+import io.jangada.kv.History;
 import io.jangada.kv.Result;
 import io.jangada.kv.ResultBudget;
 import io.jangada.kv.Store;
@@ -22,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.lang.System.Logger.Level;
 import java.util.Collections;
+import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.SortedMap;
@@ -156,6 +161,10 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
     /** See {@link Database#apply(long, Bytes, ResultBudget)}. */
     public Result apply(long index, Bytes command, ResultBudget budget) {
         DatabaseEngine engine = requireEngine();
+        Fork fork = Commands.asFork(command);
+        if (fork != null && RenumberedImage.isNeeded(store(), fork)) {
+            return renumber(fork);
+        }
         Result result;
         try {
             result = database.apply(index, command, budget);
@@ -170,6 +179,30 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
 
         salvager.limitQueue();
         return result;
+    }
+
+    /** Copies the store into a new engine, which is rare enough not to need steps. */
+    private Result renumber(Fork fork) {
+        LOG.log(
+                Level.WARNING,
+                "the lost members may have replaced this member's last %d entries, so their changes get new revisions; copying the store"
+                        .formatted(fork.unconfirmed()));
+        List<History> histories = store().histories().all();
+        if (histories.size() == Histories.COUNT_MAX) {
+            Result unused =
+                    store().apply(
+                                    new Compact(histories.getFirst().firstRevision()),
+                                    Long.MAX_VALUE);
+        }
+        salvager.cancel();
+        Loader copy = mirror.startCopy();
+        try (Image renumbered = new RenumberedImage(database.snapshot(), fork)) {
+            for (Bytes piece = renumbered.next(); piece != null; piece = renumbered.next()) {
+                copy.take(piece);
+            }
+        }
+        copy.end();
+        return new Result.Done(store().revision());
     }
 
     private void switchToCopy(DatabaseEngine damaged, DatabaseEngine copy) {

@@ -1,6 +1,7 @@
 package io.jangada.database;
 
 import io.jangada.database.internal.engine.DatabaseEngine;
+import io.jangada.kv.Histories;
 import io.jangada.kv.Store;
 import io.jangada.kv.engine.StorageEngine;
 import io.jangada.node.DurableStateMachine.Position;
@@ -18,6 +19,7 @@ public final class EngineInspection {
     private final Position position;
     private final long revision;
     private final long keys;
+    private final Histories histories;
     private final SortedMap<String, Bytes> records;
 
     /**
@@ -31,6 +33,7 @@ public final class EngineInspection {
         this.position = opened.position();
         this.revision = opened.store().revision();
         this.keys = opened.store().keys();
+        this.histories = opened.store().histories();
         this.records = Collections.unmodifiableSortedMap(opened.readOwnerRecords());
     }
 
@@ -42,6 +45,10 @@ public final class EngineInspection {
     /** The store's revision. */
     public long revision() {
         return revision;
+    }
+
+    public Histories histories() {
+        return histories;
     }
 
     /** The number of live keys. */

@@ -4,6 +4,8 @@ import io.jangada.kv.Fork;
 import io.jangada.kv.Histories;
 import io.jangada.kv.History.Cause;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.Locale;
 
 /**
@@ -12,8 +14,9 @@ import java.util.Locale;
  *
  * @param token equal on all members that are to fork together, and different for any later request
  * @param jumps see {@link Fork#jumps}
+ * @param unconfirmed see {@link Fork#unconfirmed}
  */
-public record ForkRequest(Cause cause, long token, boolean jumps) {
+public record ForkRequest(Cause cause, long token, boolean jumps, long unconfirmed) {
 
     /** The cluster version from which members know histories. */
     public static final int CLUSTER_VERSION = 4;
@@ -22,11 +25,28 @@ public record ForkRequest(Cause cause, long token, boolean jumps) {
     public static final ForkRequest FOUNDING = keep(Cause.FOUNDED, 0);
 
     public static ForkRequest jump(Cause cause, long token) {
-        return new ForkRequest(cause, token, true);
+        return new ForkRequest(cause, token, true, 0);
     }
 
     public static ForkRequest keep(Cause cause, long token) {
-        return new ForkRequest(cause, token, false);
+        return new ForkRequest(cause, token, false, 0);
+    }
+
+    /**
+     * Returns the request of a survivor that is forced.
+     *
+     * @param unconfirmed how many of its last entries the others may have replaced
+     * @param earlier the request that the directory had, if any
+     * @param stored the histories of its store
+     */
+    public static ForkRequest forced(
+            long token,
+            boolean jumps,
+            long unconfirmed,
+            @Nullable ForkRequest earlier,
+            Histories stored) {
+        long inherited = earlier == null || earlier.isFulfilledBy(stored) ? 0 : earlier.unconfirmed;
+        return new ForkRequest(Cause.FORCED, token, jumps, unconfirmed + inherited);
     }
 
     public boolean isFulfilledBy(Histories histories) {
@@ -34,16 +54,17 @@ public record ForkRequest(Cause cause, long token, boolean jumps) {
     }
 
     public Fork toCommand(long historyId, long timeMillis) {
-        return new Fork(historyId, token, cause, timeMillis, jumps);
+        return new Fork(historyId, token, cause, timeMillis, jumps, unconfirmed);
     }
 
     /** One line of text. */
     public String encode() {
-        return "%s %s %s"
+        return "%s %s %s %s"
                 .formatted(
                         cause.name().toLowerCase(Locale.ROOT),
                         Long.toHexString(token),
-                        jumps ? "jump" : "keep");
+                        jumps ? "jump" : "keep",
+                        unconfirmed);
     }
 
     /**
@@ -51,12 +72,13 @@ public record ForkRequest(Cause cause, long token, boolean jumps) {
      */
     public static ForkRequest parse(String text) {
         String[] parts = text.split(" ", -1);
-        if (parts.length != 3 || !parts[2].matches("jump|keep")) {
+        if (parts.length != 4 || !parts[2].matches("jump|keep")) {
             throw new IllegalArgumentException("not a fork request: " + text);
         }
         return new ForkRequest(
                 Cause.valueOf(parts[0].toUpperCase(Locale.ROOT)),
                 Long.parseUnsignedLong(parts[1], 16),
-                parts[2].equals("jump"));
+                parts[2].equals("jump"),
+                Long.parseLong(parts[3]));
     }
 }

@@ -8,8 +8,11 @@ package io.jangada.kv;
  * @param timeMillis the proposer's wall clock, since 1970
  * @param jumps whether the revision jumps above every one that an ancestor or an earlier sibling
  *     can have used
+ * @param unconfirmed how many of the last revisions the parent may have given to other changes. The
+ *     database moves them behind the jump; a store by itself leaves them
  */
-public record Fork(long id, long token, History.Cause cause, long timeMillis, boolean jumps)
+public record Fork(
+        long id, long token, History.Cause cause, long timeMillis, boolean jumps, long unconfirmed)
         implements Command {
 
     /** 2020-01-01. Microseconds since then stay below 2^53, as JSON clients need, until 2305. */
@@ -24,8 +27,10 @@ public record Fork(long id, long token, History.Cause cause, long timeMillis, bo
     private static final long BLIND_JUMP_SPREAD = 1_000_000_000_000L;
 
     public Fork {
-        if (id == 0) {
-            throw new IllegalArgumentException("a history cannot have the ID 0");
+        if (id == 0 || unconfirmed < 0) {
+            throw new IllegalArgumentException(
+                    "cannot begin history %x with %d unconfirmed revisions"
+                            .formatted(id, unconfirmed));
         }
     }
 

@@ -42,7 +42,7 @@ class ForkTest {
     }
 
     private static long fork(Store store, long id, long timeMillis) {
-        return apply(store, new Fork(id, id, Cause.RESTORED, timeMillis, true));
+        return apply(store, new Fork(id, id, Cause.RESTORED, timeMillis, true, 0));
     }
 
     private static long apply(Store store, Command command) {
@@ -165,11 +165,11 @@ class ForkTest {
 
     @Test
     void repeatedRequestAndSecondFoundingHaveNoEffect() {
-        apply(store, new Fork(1, 0, Cause.FOUNDED, NOW, false));
-        apply(store, new Fork(2, 0, Cause.FOUNDED, NOW, false));
+        apply(store, new Fork(1, 0, Cause.FOUNDED, NOW, false, 0));
+        apply(store, new Fork(2, 0, Cause.FOUNDED, NOW, false, 0));
         assertThat(store.revision()).isEqualTo(4);
-        long first = apply(store, new Fork(3, 7, Cause.FORCED, NOW, true));
-        apply(store, new Fork(4, 7, Cause.FORCED, NOW + 1_000, true));
+        long first = apply(store, new Fork(3, 7, Cause.FORCED, NOW, true, 0));
+        apply(store, new Fork(4, 7, Cause.FORCED, NOW + 1_000, true, 0));
 
         assertThat(store.histories().all())
                 .containsExactly(
@@ -232,7 +232,8 @@ class ForkTest {
                                             step,
                                             Cause.FORCED,
                                             NOW + step,
-                                            random.nextInt(4) > 0));
+                                            random.nextInt(4) > 0,
+                                            0));
                     case 1 ->
                             apply(
                                     live,

@@ -57,9 +57,10 @@ public final class Guard {
             case LeaseGrant ignored -> authStore.get().checkCaller(caller);
             case Compact ignored -> authStore.get().checkRoot(caller);
             case Disarm ignored -> authStore.get().checkRoot(caller);
-            case Fork ignored -> authStore.get().checkRoot(caller);
+
             // Only members propose these.
             case LeaseRevoke ignored -> null;
+            case Fork ignored -> null;
             case LeaseKeeper ignored -> null;
             case LeaseCheckpoint ignored -> null;
         };

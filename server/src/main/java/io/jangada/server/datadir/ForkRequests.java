@@ -3,6 +3,7 @@ package io.jangada.server.datadir;
 import io.jangada.database.ForkRequest;
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.offline.ForcedCluster;
+import io.jangada.kv.Histories;
 import io.jangada.kv.History;
 import io.jangada.node.internal.storage.Opening;
 import io.jangada.raft.ServerId;
@@ -31,7 +32,7 @@ public final class ForkRequests {
      */
     public static ClusterRecord forNewCluster(
             ClusterRecord record, History.Cause cause, boolean jumps) {
-        return record.withFork(new ForkRequest(cause, record.clusterId(), jumps).encode());
+        return record.withFork(new ForkRequest(cause, record.clusterId(), jumps, 0).encode());
     }
 
     /**
@@ -44,14 +45,18 @@ public final class ForkRequests {
             Opening.Recovered storage,
             String name,
             List<String> defaultUrls,
-            boolean jumps) {
+            boolean jumps,
+            long unconfirmed,
+            Histories stored) {
         List<String> urls =
                 new ForcedCluster(survivor, defaultUrls).peerUrls(survivor.latestMembers(storage));
         var alone = new ClusterRecord.KnownMember(survivor.memberId(), name, urls);
         ClusterRecord forced =
                 survivor.withClusterId(storage.identity().clusterId())
                         .withMode(ClusterRecord.Mode.FORCED, List.of(alone));
-        return forNewCluster(forced, History.Cause.FORCED, jumps);
+        return forced.withFork(
+                ForkRequest.forced(forced.clusterId(), jumps, unconfirmed, of(survivor), stored)
+                        .encode());
     }
 
     /** A fork needs cluster version 4, so it overrides a lower {@code --max-cluster-version}. */

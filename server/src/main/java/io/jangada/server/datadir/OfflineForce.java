@@ -1,9 +1,14 @@
 package io.jangada.server.datadir;
 
+import com.google.common.base.Suppliers;
+
+import io.jangada.database.EngineInspection;
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.host.RecoveryPlan;
 import io.jangada.embedded.internal.offline.ForcedCluster;
+import io.jangada.kv.Histories;
 import io.jangada.kv.engine.EngineException;
+import io.jangada.node.internal.offline.UnconfirmedTail;
 import io.jangada.node.internal.runtime.Chance;
 import io.jangada.node.internal.storage.NewCluster;
 import io.jangada.node.internal.storage.Opening;
@@ -14,6 +19,7 @@ import io.jangada.server.config.StartupException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * Does to a stopped member what a start with {@code --force-new-cluster} does, but any number of
@@ -34,16 +40,27 @@ public record OfflineForce(Path path) {
             List<String> peerUrls = List.of();
             Disk disk = directory.openMemberDisk();
             NewCluster alone = new ForcedCluster(record, peerUrls).create();
+            UnconfirmedTail tail = UnconfirmedTail.readBeforeForcing(disk);
+            Supplier<StoreInspection> store = Suppliers.memoize(() -> inspectStore(disk));
             Opening.Recovered storage =
-                    new RecoveryPlan(
-                                    disk,
-                                    directory.limits(),
-                                    () -> inspectStore(disk).position(),
-                                    alone)
+                    new RecoveryPlan(disk, directory.limits(), () -> store.get().position(), alone)
                             .run(record, Chance.system());
             try {
+                EngineInspection contents = store.get().contents();
+                long unconfirmed =
+                        tail.count(
+                                storage,
+                                record.initialConfiguration(),
+                                store.get().position().index());
                 directory.writeRecord(
-                        ForkRequests.afterForce(record, storage, name, peerUrls, jumps));
+                        ForkRequests.afterForce(
+                                record,
+                                storage,
+                                name,
+                                peerUrls,
+                                jumps,
+                                unconfirmed,
+                                contents == null ? Histories.NONE : contents.histories()));
             } finally {
                 storage.journal().close();
             }

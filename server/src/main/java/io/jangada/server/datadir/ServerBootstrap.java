@@ -16,6 +16,7 @@ import io.jangada.kubernetes.EntryDecision;
 import io.jangada.kubernetes.PodVolume;
 import io.jangada.kubernetes.StatefulSetConfig;
 import io.jangada.node.internal.advice.StartRefusal;
+import io.jangada.node.internal.offline.UnconfirmedTail;
 import io.jangada.node.internal.storage.NewCluster;
 import io.jangada.node.internal.storage.Opening;
 import io.jangada.node.storage.Limits;
@@ -65,6 +66,7 @@ public final class ServerBootstrap implements HostApplication<StartupException> 
     private final @Nullable ClusterRecord admitted;
 
     private @Nullable MonitoredDisk recovering;
+    private UnconfirmedTail tail = UnconfirmedTail.UNKNOWN;
 
     private ServerBootstrap(
             ServerConfig config,
@@ -287,6 +289,9 @@ public final class ServerBootstrap implements HostApplication<StartupException> 
 
         MonitoredDisk disk = new MonitoredDisk(directory.openMemberDisk(), store::headroomBytes);
         recovering = disk;
+        if (forceNow) {
+            tail = UnconfirmedTail.readBeforeForcing(disk);
+        }
         NewCluster forced = forceNow ? new ForcedCluster(record, ownUrls).create() : null;
         return new RecoveryPlan(disk, walLimits(), () -> store.open(disk, !forceNow), forced);
     }
@@ -389,7 +394,16 @@ public final class ServerBootstrap implements HostApplication<StartupException> 
         if (clusterId != record.clusterId()) {
             ClusterRecord forced =
                     ForkRequests.afterForce(
-                            record, storage, config.name(), ownUrls, !config.keepRevisions());
+                            record,
+                            storage,
+                            config.name(),
+                            ownUrls,
+                            !config.keepRevisions(),
+                            tail.count(
+                                    storage,
+                                    record.initialConfiguration(),
+                                    store.database().position().index()),
+                            store.database().store().histories());
             // With both flags the operator keeps the way back to an older release.
             return config.keepRevisions()
                             && config.maxClusterVersion() < ForkRequest.CLUSTER_VERSION

@@ -18,6 +18,7 @@ import io.jangada.kv.History.Cause;
 import io.jangada.server.support.CommandResult;
 import io.jangada.server.support.TestMember;
 import io.jangada.testing.Await;
+import io.jangada.testing.FreePorts;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -173,6 +174,36 @@ class HistoriesTest {
         assertThat(restore(backup, "held", "--max-cluster-version=2").err())
                 .contains("the revision cannot jump");
         assertThat(folder.resolve("held")).doesNotExist();
+    }
+
+    /** Its peers could have elected another leader, and given that revision to another write. */
+    @Test
+    void writeThatAForcedLeaderCannotConfirmGetsANewRevision() throws Exception {
+        List<Integer> ports = FreePorts.free(3);
+        int leader;
+        try (TestMember a = TestMember.launch(folder, ports, 0);
+                TestMember b = TestMember.launch(folder, ports, 1);
+                TestMember c = TestMember.launch(folder, ports, 2)) {
+            List<TestMember> members = List.of(a, b, c);
+            members.forEach(TestMember::awaitReady);
+            TestMember leading =
+                    members.stream()
+                            .filter(each -> each.replica().isLeader())
+                            .findAny()
+                            .orElseThrow();
+            leader = members.indexOf(leading);
+            assertThat(put(leading)).isEqualTo(2);
+        }
+        // As after a power cut, only the log is left.
+        Path member = folder.resolve("m" + leader).resolve("member");
+        Files.delete(member.resolve("commit"));
+        Files.move(member.resolve("store"), folder.resolve("lost"));
+        try (TestMember forced = TestMember.launch(folder, ports, leader, "--force-new-cluster")) {
+            forced.awaitReady();
+            assertCompacted(forced, 2);
+            assertThat(read(forced, 0))
+                    .isEqualTo(histories(forced).all().getLast().firstRevision() + 1);
+        }
     }
 
     @Test

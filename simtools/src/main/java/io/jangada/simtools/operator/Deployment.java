@@ -2,7 +2,6 @@ package io.jangada.simtools.operator;
 
 import io.jangada.kv.Result;
 import io.jangada.node.StateMachine;
-import io.jangada.raft.Bytes;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.cluster.SimHost;
 import io.jangada.sim.internal.cluster.SimWorld;
@@ -14,9 +13,7 @@ import io.jangada.sim.world.Workload;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.IntStream;
 
 /** One cluster, in a {@link SimWorld} whose hosts stand for the addresses of its {@link Site}. */
@@ -42,9 +39,6 @@ final class Deployment implements Workload<Result> {
     @Nullable Backup backup;
 
     boolean isForced;
-
-    /** By index. A forced cluster begins with those of the cluster that its member has left. */
-    final Map<Long, Bytes> appliedCommands = new HashMap<>();
 
     Deployment(Fleet fleet, Site site, int number, long clusterId, boolean hasSoleMember) {
         this.hasSoleMember = hasSoleMember;

@@ -8,6 +8,7 @@ import io.jangada.node.ClusterVersion;
 import io.jangada.node.Image;
 import io.jangada.node.Seed;
 import io.jangada.node.boot.LogPosition;
+import io.jangada.node.internal.offline.UnconfirmedTail;
 import io.jangada.node.internal.storage.NewCluster;
 import io.jangada.node.internal.storage.Opening;
 import io.jangada.node.internal.storage.Recovery;
@@ -68,7 +69,8 @@ record DirectoryCopy(SimDisk disk, MemoryEngineDirectory engines, @Nullable Fork
     }
 
     /** Forces a cluster of this member. The first attempt may lose its power. */
-    DirectoryCopy force(Identity identity, long clusterId, Limits limits, Choice choice) {
+    DirectoryCopy force(
+            Identity identity, Members founders, long clusterId, Limits limits, Choice choice) {
         int[] operationsLeft = {choice.happens(0.3) ? choice.below(FORCE_OPERATIONS_MAX) : -1};
         SimDisk forced =
                 disk.copy((kind, file) -> {
@@ -80,14 +82,21 @@ record DirectoryCopy(SimDisk disk, MemoryEngineDirectory engines, @Nullable Fork
         NewCluster alone = new NewCluster(clusterId, latest -> Members.of(identity.memberId()));
         while (true) {
             try (DurableDatabase database = new DurableDatabase(engines.copy(), 1 << 16)) {
+                UnconfirmedTail tail = UnconfirmedTail.readBeforeForcing(forced);
                 Opening opening =
                         Recovery.forceNewCluster(forced, identity, alone, limits, database::open);
                 ViolationError.require(
                         opening instanceof Opening.Recovered,
                         "FK6",
                         "an intact directory cannot be forced: " + opening);
+                long unconfirmed =
+                        tail.count(
+                                (Opening.Recovered) opening, founders, database.position().index());
                 return new DirectoryCopy(
-                        forced.copy(), engines, ForkRequest.jump(History.Cause.FORCED, clusterId));
+                        forced.copy(),
+                        engines,
+                        ForkRequest.forced(
+                                clusterId, true, unconfirmed, fork, database.store().histories()));
             } catch (PowerCut cut) {
                 forced.powerCut(choice, false);
             }

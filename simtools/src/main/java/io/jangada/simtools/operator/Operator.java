@@ -176,14 +176,19 @@ final class Operator {
     private void force(Deployment old, int address, Site site) {
         Deployment next = fleet.deploy(site, choice.bits(), true);
         next.isForced = true;
-        next.appliedCommands.putAll(old.appliedCommands);
+
         Identity identity = old.world.identity(old.host(address).id, choice.bits() | 1);
 
         next.directory(address)
                 .replaceWith(
                         old.directory(address)
                                 .copy()
-                                .force(identity, next.clusterId, fleet.setup.limits(), choice));
+                                .force(
+                                        identity,
+                                        old.world.founders(),
+                                        next.clusterId,
+                                        fleet.setup.limits(),
+                                        choice));
         fleet.current = next;
         next.start(address);
         accidents.disturb(next);

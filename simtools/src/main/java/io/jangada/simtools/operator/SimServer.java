@@ -135,14 +135,9 @@ final class SimServer implements EngineDatabase.Checker, TimerHost {
     @Override
     public Result apply(long index, Bytes command) {
         long before = store().revision();
-        boolean isForked = fork == null || fork.isFulfilledBy(store().histories());
         Result result = database.apply(index, command);
-        // A forced member commits its whole log, but the others may have replaced its tail.
-        boolean isNew = !command.equals(cluster.appliedCommands.put(index, command));
-        boolean isUnconfirmed = isNew && !isForked && cluster.isForced;
-        if (store().revision() == before + 1
-                && (isUnconfirmed || cluster.committed.hasLostEntries())) {
-            cluster.fleet.count(isUnconfirmed ? "unconfirmed write forced" : "write after a loss");
+        if (store().revision() == before + 1 && cluster.committed.hasLostEntries()) {
+            cluster.fleet.count("write after a loss");
             cluster.fleet.memory.excuse(store().revision());
         }
         return result;

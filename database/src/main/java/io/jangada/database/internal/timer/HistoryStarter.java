@@ -92,7 +92,7 @@ public final class HistoryStarter implements Part {
         inFlight = true;
         long id = environment.random().getAsLong() | 1;
         host.propose(
-                Caller.MEMBER,
+                Caller.ANONYMOUS,
                 due.toCommand(id, environment.wallClock().millis()),
                 outcome -> inFlight = false);
         return false;

@@ -104,7 +104,7 @@ public final class DatabaseModel {
                     authorizeLease(caller, id, Permission.Type.WRITE);
             case Compact ignored -> auth.checkRoot(caller);
             case Disarm ignored -> auth.checkRoot(caller);
-            case Fork ignored -> auth.checkRoot(caller);
+            case Fork ignored -> null;
             // Only a leader proposes these, and it has no user.
             case LeaseRevoke ignored -> null;
             case LeaseKeeper ignored -> null;

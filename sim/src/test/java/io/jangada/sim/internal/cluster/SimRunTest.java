@@ -37,7 +37,7 @@ final class SimRunTest {
         World.Run result =
                 run.play(() -> {
                     // A future swallows the error, as one in the code under test may.
-                    var unused = CompletableFuture.runAsync(() -> run.runFor(10), Runnable::run);
+                    var _ = CompletableFuture.runAsync(() -> run.runFor(10), Runnable::run);
                     ViolationError.require(false, "GL2", "second");
                 });
         assertThat(result.violation()).isEqualTo(new Violation("GL1", "first"));

@@ -129,12 +129,13 @@ class HelloVersionsTest {
     @Test
     void stopsWhenMemberHasAppliedUnsupportedVersion() throws IOException {
         caller.versions = new VersionSupport("0.9.0", 2, 5, 5);
-caller.clusterVersion = 5;
+        caller.clusterVersion = 5;
         assertThat(verify(hello().setFrom(9).addPeerUrls("http://127.0.0.1:1")))
                 .isInstanceOf(HelloExchange.Refused.class);
         assertThat(callee.unsupported).as("after the hello of an unknown server").isEmpty();
         String reason =
-                "member 2 is too old: the cluster is at version 5, but release 0.7.0 supports" + " cluster versions 1 to 4; start it with a newer release";
+                "member 2 is too old: the cluster is at version 5, but release 0.7.0 supports"
+                        + " cluster versions 1 to 4; start it with a newer release";
         assertThat(TestTransport.refusalOf(verify(hello()))).isEqualTo(reason);
         assertThat(callee.unsupported).containsExactly(reason);
     }
