@@ -65,4 +65,9 @@ public record EndpointReport(
         }
         return reports;
     }
+
+    /** Whether one of the errors of a status says that members disagree about their history. */
+    public static boolean isHistoryAlarm(String error) {
+        return error.startsWith("TWO HISTORIES") || error.startsWith("LOST ENTRIES");
+    }
 }

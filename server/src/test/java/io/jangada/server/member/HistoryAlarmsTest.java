@@ -9,6 +9,7 @@ import io.jangada.api.etcdserverpb.SnapshotRequest;
 import io.jangada.api.etcdserverpb.SnapshotResponse;
 import io.jangada.api.etcdserverpb.StatusRequest;
 import io.jangada.client.Client;
+import io.jangada.server.etcd.ClientCommandsTest;
 import io.jangada.server.support.CommandResult;
 import io.jangada.server.support.TestMember;
 import io.jangada.testing.Await;
@@ -157,6 +158,9 @@ final class HistoryAlarmsTest {
         assertThat(members[0].body("/metrics"))
                 .contains("jangada_history_alarm{kind=\"two_histories\"} 1");
         assertThat(List.of(code(0, "/health"), code(0, "/readyz"))).containsOnly(200);
+        CommandResult health = ClientCommandsTest.run(members[0], "endpoint health");
+        assertThat(health.err()).contains("is unhealthy", TWO_HISTORIES);
+        assertThat(health.exit()).isOne();
 
         stop(1);
         members[2].awaitReady();

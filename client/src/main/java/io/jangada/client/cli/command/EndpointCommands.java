@@ -1,5 +1,6 @@
 package io.jangada.client.cli.command;
 
+import io.jangada.api.internal.EndpointReport;
 import io.jangada.client.CallException;
 import io.jangada.client.Client;
 import io.jangada.client.Maintenance;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -164,7 +166,7 @@ public record EndpointCommands(Client client, List<String> endpoints, CommandCon
                 .handle((ignored, error) -> describeProbeFailure(error))
                 .thenCompose(problem ->
                         problem.isEmpty()
-                                ? pinned.async().alarms().handle(EndpointCommands::describeAlarms)
+                                ? findAlarms(pinned, endpoint)
                                 : withReason(endpoint, problem))
                 .thenApply(problem ->
                         new EndpointHealth(
@@ -173,17 +175,41 @@ public record EndpointCommands(Client client, List<String> endpoints, CommandCon
                                 problem.isEmpty() ? null : problem));
     }
 
+    /** The alarm list has only etcd's alarms; those about histories are in the status. */
+    private CompletableFuture<String> findAlarms(Client pinned, String endpoint) {
+        return pinned.async()
+                .alarms()
+                .handle(EndpointCommands::describeAlarms)
+                .thenCombine(
+                        statusErrors(endpoint, EndpointReport::isHistoryAlarm),
+                        EndpointCommands::join);
+    }
+
     /** A read's error is the same for every cause, so this adds the reason from the status. */
     private CompletableFuture<String> withReason(String endpoint, String problem) {
+        return statusErrors(
+                        endpoint,
+                        error ->
+                                error.startsWith("not ready: ")
+                                        || EndpointReport.isHistoryAlarm(error))
+                .thenApply(reasons -> join(problem, reasons))
+                .completeOnTimeout(problem, REASON_WAIT_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    /** Returns the empty string if the call fails, as it does for lack of a login. */
+    private CompletableFuture<String> statusErrors(String endpoint, Predicate<String> filter) {
         return client.async()
                 .status(endpoint)
                 .thenApply(status ->
                         status.errors().stream()
-                                .filter(error -> error.startsWith("not ready: "))
-                                .map(error -> "; " + ByteText.of(error))
-                                .collect(Collectors.joining("", problem, "")))
-                .exceptionally(ignored -> problem)
-                .completeOnTimeout(problem, REASON_WAIT_MILLIS, TimeUnit.MILLISECONDS);
+                                .filter(filter)
+                                .map(ByteText::of)
+                                .collect(Collectors.joining("; ")))
+                .exceptionally(ignored -> "");
+    }
+
+    private static String join(String one, String other) {
+        return one.isEmpty() || other.isEmpty() ? one + other : one + "; " + other;
     }
 
     /**
