@@ -153,7 +153,7 @@ public final class DiffCommand {
                             .formatted(revision, newest));
         }
         String compacted =
-                "revision %d has been compacted; read it from a backup, as BACKUP@%1$d"
+                "revision %d has been compacted, or belongs to another history that a recovery has left; read it from a backup or a kept data directory, as COPY@%1$d"
                         .formatted(revision);
         try {
             var unused = client.get(probe.atRevision(revision));
