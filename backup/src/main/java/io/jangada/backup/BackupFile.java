@@ -117,6 +117,11 @@ public record BackupFile(
     }
 
     @Override
+    public long authRevision() {
+        return inspection.authRevision();
+    }
+
+    @Override
     public Histories histories() {
         return inspection.histories();
     }

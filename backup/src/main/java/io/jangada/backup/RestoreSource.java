@@ -23,6 +23,9 @@ public interface RestoreSource extends AutoCloseable {
 
     Histories histories();
 
+    /** Rises with every change of users and roles, which {@link #revision} does not count. */
+    long authRevision();
+
     /** The number of keys at that revision. */
     long keys();
 

@@ -6,6 +6,7 @@ import io.jangada.database.internal.snapshot.StoreSnapshotReader;
 import io.jangada.kv.EventOrder;
 import io.jangada.kv.Histories;
 import io.jangada.kv.KeyValue;
+import io.jangada.kv.auth.AuthStore;
 import io.jangada.node.ClusterVersion;
 import io.jangada.raft.Bytes;
 
@@ -22,6 +23,7 @@ public final class Inspection {
     private long revision;
     private long compactRevision;
     private long keys;
+    private long authRevision = AuthStore.State.INITIAL.revision();
     private Histories histories = Histories.NONE;
     private int clusterVersion = ClusterVersion.INITIAL;
     private final StoreSize withHistory = new StoreSize();
@@ -34,6 +36,11 @@ public final class Inspection {
                         @Override
                         public void eventOrder(EventOrder order) {
                             clusterVersion = Database.WRITE_ORDER_CLUSTER_VERSION;
+                        }
+
+                        @Override
+                        public void auth(AuthStore.State state) {
+                            authRevision = state.revision();
                         }
 
                         @Override
@@ -103,6 +110,10 @@ public final class Inspection {
     /** The store's compact revision when the snapshot was taken; -1 if it was never compacted. */
     public long compactRevision() {
         return compactRevision;
+    }
+
+    public long authRevision() {
+        return authRevision;
     }
 
     public Histories histories() {

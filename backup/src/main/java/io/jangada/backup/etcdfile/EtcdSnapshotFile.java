@@ -224,6 +224,11 @@ public final class EtcdSnapshotFile implements RestoreSource {
     }
 
     @Override
+    public long authRevision() {
+        return state.auth().revision();
+    }
+
+    @Override
     public Histories histories() {
         return state.histories();
     }

@@ -54,6 +54,8 @@ final class RecoverIT {
 
         member.kill(0);
         run(0, "recover", "--use", data(), "--yes");
+        assertThat(run(1, "recover", data(), "--yes"))
+                .contains("already forced", "Start the member with");
         restart();
         long jumped = put("k", "2");
         assertThat(jumped).isGreaterThan(seen + 1_000_000_000);
@@ -107,12 +109,66 @@ final class RecoverIT {
         member.kill(0);
         Files.delete(member.data(0).resolve("member/vote"));
 
-        assertThat(run(0, "recover", data(), "--yes")).contains("Advice: repair " + data());
+        assertThat(run(0, "recover", data(), "--yes"))
+                .contains("Advice: repair " + data())
+                .doesNotContain("only with --force-new-cluster");
+        assertThat(run(1, "recover", data(), "--yes"))
+                .contains("Advice: finish", "Start the member");
 
         restart();
         assertThat(client.get(Operation.Get.of(Range.key("k"))).kvs().getFirst().text())
                 .isEqualTo("1");
         assertThat(put("k", "2")).isGreaterThan(seen + 1_000_000_000);
+        assertThat(diff(2, Long.toString(seen + 1), "now")).contains("another history");
+    }
+
+    @Test
+    void restoresOneClusterOnAllHostsAndRepeatsOnlyItsSteps() {
+        put("k", "1");
+        String backup = folder.resolve("backup.db").toString();
+        assertThat(JangadaCommand.runClient(endpoints(), "snapshot", "save", backup).status())
+                .isZero();
+        member.kill(0);
+        String members =
+                "--initial-cluster=a=http://127.0.0.1:1,b=http://127.0.0.1:2,c=http://127.0.0.1:3";
+        assertThat(run(2, "recover", backup, "--yes"))
+                .contains("--data-dir")
+                .doesNotContain("Helm");
+
+        String second = folder.resolve("b").toString();
+        String first =
+                run(
+                        0,
+                        "recover",
+                        "--use",
+                        backup,
+                        "--data-dir",
+                        data(),
+                        "--name=a",
+                        members,
+                        "--yes");
+        String command =
+                first.lines().filter(line -> line.contains("--name=c")).findAny().orElseThrow();
+        assertThat(run(0, "recover", backup, "--data-dir", second, "--name=b", members, "--yes"))
+                .contains(command);
+        assertThat(run(1, "recover", data(), second, backup, "--yes"))
+                .contains("Advice: finish", "Nothing was changed.", command);
+    }
+
+    @Test
+    void restoresABackupThatHasLaterUsersAtTheSameRevision() {
+        put("k", "1");
+        member.kill(0);
+        String earlier = folder.resolve("earlier").toString();
+        assertThat(TestProcess.run(folder, List.of("cp", "-a", data(), earlier)).status()).isZero();
+        restart();
+        assertThat(JangadaCommand.runClient(endpoints(), "role", "add", "reader").status())
+                .isZero();
+        String backup = folder.resolve("backup.db").toString();
+        assertThat(JangadaCommand.runClient(endpoints(), "snapshot", "save", backup).status())
+                .isZero();
+
+        assertThat(run(1, "recover", earlier, backup)).contains("Advice: restore");
     }
 
     @Test

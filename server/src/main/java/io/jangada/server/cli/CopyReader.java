@@ -5,6 +5,7 @@ import io.jangada.backup.RestoreSource;
 import io.jangada.backup.archive.RestorePoint;
 import io.jangada.backup.archive.Timeline;
 import io.jangada.backup.etcdfile.EtcdSnapshotFile.HashCheck;
+import io.jangada.database.ForkRequest;
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.host.DataDirectory;
 import io.jangada.embedded.internal.offline.Diagnosis;
@@ -20,6 +21,7 @@ import io.jangada.raft.ServerId;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.CorruptAlarmFile;
 import io.jangada.server.datadir.DirectoryCopy;
+import io.jangada.server.datadir.ForkRequests;
 import io.jangada.server.datadir.RemovalMarker;
 import io.jangada.server.datadir.ScratchDirectory;
 import io.jangada.server.datadir.ServerDirectory;
@@ -107,7 +109,12 @@ final class CopyReader {
         try (DirectoryCopy copy = DirectoryCopy.open(path, temporary)) {
             Store store = copy.database().store();
             var contents =
-                    new Copy.Contents(identity.clusterId(), store.histories(), store.revision());
+                    new Copy.Contents(
+                            identity.clusterId(),
+                            store.histories(),
+                            store.revision(),
+                            copy.database().auth().revision(),
+                            pendingFork(verified, store));
             State state =
                     new CorruptAlarmFile(path).read() > 0
                             ? State.DISPUTED
@@ -140,6 +147,12 @@ final class CopyReader {
                     null,
                     member(verified, identity, null));
         }
+    }
+
+    private static @Nullable ForkRequest pendingFork(VerifiedDirectory verified, Store store) {
+        ClusterRecord record = verified.record();
+        ForkRequest request = record == null ? null : ForkRequests.of(record);
+        return request == null || request.isFulfilledBy(store.histories()) ? null : request;
     }
 
     private static boolean isInUse(Path path) throws StartupException {
@@ -241,7 +254,11 @@ final class CopyReader {
                                         State.SOUND,
                                         "",
                                         new Copy.Contents(
-                                                clusterId, backup.histories(), backup.revision()),
+                                                clusterId,
+                                                backup.histories(),
+                                                backup.revision(),
+                                                backup.authRevision(),
+                                                null),
                                         null));
                     } catch (StartupException unusable) {
                         found.add(
@@ -271,7 +288,9 @@ final class CopyReader {
                                         new Copy.Contents(
                                                 timeline.clusterId(),
                                                 store.snapshot().histories(),
-                                                store.moment().revision());
+                                                store.moment().revision(),
+                                                store.snapshot().auth().revision(),
+                                                null);
                                 found.add(
                                         new Copy(
                                                 place,

@@ -35,7 +35,7 @@ final class EndpointCopies {
             return new Copy(
                     name,
                     Copy.Kind.ENDPOINT,
-                    status.getLeader() == 0 ? State.NO_LEADER : State.HAS_LEADER,
+                    stateOf(status),
                     status.getErrorsList().stream()
                             .filter(error -> !error.equals("etcdserver: no leader"))
                             .map(String::strip)
@@ -43,7 +43,9 @@ final class EndpointCopies {
                     new Copy.Contents(
                             status.getHeader().getClusterId(),
                             histories,
-                            status.getHeader().getRevision()),
+                            status.getHeader().getRevision(),
+                            0,
+                            null),
                     member(report));
         } catch (IllegalArgumentException malformed) {
             return Copy.unread(
@@ -52,6 +54,13 @@ final class EndpointCopies {
                     State.NO_STATUS,
                     String.valueOf(malformed.getMessage()));
         }
+    }
+
+    private static State stateOf(StatusResponse status) {
+        if (status.getErrorsList().stream().anyMatch(EndpointReport::isHistoryAlarm)) {
+            return State.HISTORY_ALARM;
+        }
+        return status.getLeader() == 0 ? State.NO_LEADER : State.HAS_LEADER;
     }
 
     private static Copy.Member member(EndpointReport report) {

@@ -71,6 +71,11 @@ final class RecoverCommand implements Callable<Integer> {
         if (advice.way() == Advice.Way.NOTHING) {
             return 0;
         }
+        if (advice.way() == Advice.Way.FINISH) {
+            System.out.println("Nothing was changed. These steps remain:");
+            print(remainingSteps(Objects.requireNonNull(advice.source()), copies));
+            return EXIT_STEPS_REMAIN;
+        }
         if (!yes || !advice.way().changesData()) {
             System.out.println(
                     "Nothing was changed."
@@ -126,6 +131,33 @@ final class RecoverCommand implements Callable<Integer> {
         }
     }
 
+    private List<String> remainingSteps(Copy begun, List<Copy> copies) throws StartupException {
+        return switch (begun.requirePendingFork().cause()) {
+            case RESTORED, RESTORED_TO_MOMENT, IMPORTED ->
+                    RestoreTarget.remainingSteps(begun, copies, keys);
+            case FORCED ->
+                    beforeForce(begun)
+                            .map(HostSteps::afterForce)
+                            .orElseGet(HostSteps::afterForceOfUnknownPeers);
+            case FOUNDED, REPAIRED, PROMOTED -> List.of("Start the member with its usual flags.");
+        };
+    }
+
+    /** A forced member has forgotten its peers, but the copy that was kept of it lists them. */
+    private Optional<Copy.Member> beforeForce(Copy forced) throws StartupException {
+        Optional<Path> kept = KeptDirectory.latestIn(Path.of(forced.name()));
+        if (kept.isEmpty() || !CopyReader.isDataDirectory(kept.get().toString())) {
+            return Optional.empty();
+        }
+        Copy before = new CopyReader(keys).read(kept.get().toString()).getFirst();
+        Copy.Contents contents = before.contents();
+        boolean isOfThisForce =
+                contents != null
+                        && contents.pendingFork() == null
+                        && contents.histories().equals(forced.requireContents().histories());
+        return isOfThisForce ? Optional.ofNullable(before.member()) : Optional.empty();
+    }
+
     /** Repairs and forces the survivor as far as it needs that, and returns the remaining steps. */
     private List<String> revive(Copy survivor, Advice.Way way) throws StartupException {
         Path directory = Path.of(survivor.name());
@@ -148,7 +180,7 @@ final class RecoverCommand implements Callable<Integer> {
 
     private void repair(String directory) throws StartupException {
         int status =
-                new CommandLine(new RepairCommand())
+                new CommandLine(RepairCommand.asStep())
                         .setExpandAtFiles(false)
                         .execute(
                                 "--force",

@@ -74,6 +74,15 @@ public final class RepairCommand implements Callable<Integer> {
                             + " (default: jump to a revision that was never used).")
     private boolean keepRevisions;
 
+    private boolean isStep;
+
+    /** Returns a command that leaves it to its caller to say how the member starts. */
+    static RepairCommand asStep() {
+        RepairCommand command = new RepairCommand();
+        command.isStep = true;
+        return command;
+    }
+
     @Override
     public Integer call() {
         try {
@@ -188,6 +197,10 @@ public final class RepairCommand implements Callable<Integer> {
     }
 
     private int endRebuild(Path kept) throws StartupException {
+        if (isStep) {
+            System.out.println("REPAIRED. The replaced files are saved in " + kept);
+            return 0;
+        }
         boolean needsForce =
                 new ServerVerifier(directory, false)
                         .reportFindings().directory().diagnoses().stream()
@@ -364,7 +377,7 @@ public final class RepairCommand implements Callable<Integer> {
         if (!after.directory().canStart()) {
             return EXIT_CORRUPT;
         }
-        if (report.isOnlyMember() && !after.directory().isOnlyMember()) {
+        if (!isStep && report.isOnlyMember() && !after.directory().isOnlyMember()) {
             System.out.println(
                     "the repair also discarded the configuration that made this the only member:"
                             + " start it once with --force-new-cluster");

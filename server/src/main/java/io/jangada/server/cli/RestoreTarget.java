@@ -1,13 +1,15 @@
 package io.jangada.server.cli;
 
-import io.jangada.node.internal.runtime.Chance;
+import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.server.config.InitialCluster;
 import io.jangada.server.config.MemberUrl;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.KeptDirectory;
+import io.jangada.server.datadir.ServerDirectory;
 import io.jangada.server.recover.ChartSteps;
 import io.jangada.server.recover.Copy;
 import io.jangada.server.recover.HostSteps;
+import io.jangada.server.recover.RestoreToken;
 
 import org.jspecify.annotations.Nullable;
 
@@ -63,17 +65,14 @@ final class RestoreTarget {
             return ChartSteps.restore(backup, keepsRevisions);
         }
         if (dataDir == null && directories.size() != 1) {
-            throw new StartupException(
-                    "name the directory to restore into with --data-dir. "
-                            + String.join("\n", ChartSteps.restore(backup, keepsRevisions)));
+            throw new StartupException("name the directory to restore into with --data-dir");
         }
         Path directory = Path.of(dataDir == null ? directories.getFirst().name() : dataDir);
-        Optional<Copy.Member> former =
+        Optional<Copy> replaced =
                 directories.stream()
                         .filter(copy -> isSameFile(Path.of(copy.name()), directory))
-                        .map(Copy::member)
-                        .filter(Objects::nonNull)
                         .findAny();
+        Optional<Copy.Member> former = replaced.map(Copy::member);
         String own =
                 name != null
                         ? name
@@ -89,23 +88,60 @@ final class RestoreTarget {
                             + " and --initial-cluster");
         }
 
-        // A token of its own keeps out the directories of an earlier restore of this backup.
         InitialCluster cluster =
                 InitialCluster.parse(
-                        "initial-cluster",
-                        members,
-                        "recovered-%016x".formatted(Chance.system().bits()));
+                        "initial-cluster", members, RestoreToken.of(backup, replaced.orElse(null)));
         if (!cluster.peerUrls().containsKey(own)) {
             throw new StartupException(
                     "--initial-cluster does not list the member "
                             + own
                             + "; give this member's --name");
         }
+        List<String> flags = flags(keys, keepsRevisions);
+        replace(directory, arguments(backup, cluster, own, flags));
+        return restoreOthers(backup, cluster, own, flags);
+    }
+
+    /** Returns the steps that remain for {@code restored}. Its cluster's ID confirms the token. */
+    static List<String> remainingSteps(Copy restored, List<Copy> copies, BackupKeyOption keys)
+            throws StartupException {
+        ClusterRecord record = new ServerDirectory(Path.of(restored.name())).readRecord();
+        if (record == null || record.restoreDigest().isEmpty()) {
+            return HostSteps.afterUnknownRestore(restored);
+        }
+        for (Copy backup :
+                copies.stream()
+                        .filter(copy -> copy.isBackup() && copy.contents() != null)
+                        .toList()) {
+            for (Copy replaced : copies) {
+                InitialCluster cluster =
+                        InitialCluster.parse(
+                                "initial-cluster",
+                                record.initialCluster(),
+                                RestoreToken.of(backup, replaced));
+                if (cluster.withRestoreDigest(record.restoreDigest()).clusterId()
+                        == record.clusterId()) {
+                    return restoreOthers(
+                            backup,
+                            cluster,
+                            record.names().getOrDefault(record.memberId(), ""),
+                            flags(keys, !restored.requirePendingFork().jumps()));
+                }
+            }
+        }
+        return HostSteps.afterUnknownRestore(restored);
+    }
+
+    private static List<String> flags(BackupKeyOption keys, boolean keepsRevisions) {
         List<String> flags = new ArrayList<>(keys.asArguments());
         if (keepsRevisions) {
             flags.add("--keep-revisions");
         }
-        replace(directory, arguments(backup, cluster, own, flags));
+        return flags;
+    }
+
+    private static List<String> restoreOthers(
+            Copy backup, InitialCluster cluster, String own, List<String> flags) {
         return HostSteps.afterRestore(
                 cluster.peerUrls().keySet().stream()
                         .filter(other -> !other.equals(own))

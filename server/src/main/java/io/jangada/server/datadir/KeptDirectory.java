@@ -20,6 +20,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -43,6 +44,17 @@ public record KeptDirectory(Path dataDir, Path path) {
         return Files.exists(path)
                 ? in(dataDir, now.plusSeconds(1))
                 : new KeptDirectory(dataDir, path);
+    }
+
+    /** Returns the directory that was kept last, if any. */
+    public static Optional<Path> latestIn(Path dataDir) throws StartupException {
+        try (Stream<Path> entries = Files.list(dataDir)) {
+            return entries.filter(entry ->
+                            String.valueOf(entry.getFileName()).startsWith(PodDirectory.KEPT))
+                    .max(Path::compareTo);
+        } catch (IOException failed) {
+            throw new ServerDirectory(dataDir).unusable(failed);
+        }
     }
 
     /** Copies {@code member/} and the store, durably. */

@@ -16,6 +16,8 @@ public record Advice(Way way, @Nullable Copy source, String reason) {
         WAIT,
         /** A member must stop before its log can be compared, or its cluster be replaced. */
         STOP,
+        /** A directory was restored, forced or repaired, and has not served since. */
+        FINISH,
         REPAIR,
         FORCE,
         RESTORE,

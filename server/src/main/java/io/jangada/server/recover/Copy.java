@@ -1,5 +1,6 @@
 package io.jangada.server.recover;
 
+import io.jangada.database.ForkRequest;
 import io.jangada.kv.Histories;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
@@ -38,6 +39,8 @@ public record Copy(
     public enum State {
         HAS_LEADER("running, with a leader"),
         NO_LEADER("running, without a leader"),
+        /** It may lead a cluster that should not exist, or serve nothing. */
+        HISTORY_ALARM("running, with a history alarm"),
         SILENT("does not respond"),
         /** Something runs there, and may have a leader. */
         NO_STATUS("does not tell its status"),
@@ -66,8 +69,15 @@ public record Copy(
      *
      * @param clusterId 0 if the copy does not name its cluster
      * @param revision with the whole log applied for a directory, but not for an endpoint
+     * @param authRevision counts the changes of users and roles; 0 for an endpoint
+     * @param pendingFork what a restore, force or repair has left for the next start, or null
      */
-    public record Contents(long clusterId, Histories histories, long revision) {}
+    public record Contents(
+            long clusterId,
+            Histories histories,
+            long revision,
+            long authRevision,
+            @Nullable ForkRequest pendingFork) {}
 
     /**
      * The member that a directory or an endpoint belongs to.
@@ -122,15 +132,40 @@ public record Copy(
     }
 
     boolean isRunning() {
-        return state == State.HAS_LEADER || state == State.NO_LEADER || state == State.IN_USE;
+        return state == State.HAS_LEADER
+                || state == State.NO_LEADER
+                || state == State.HISTORY_ALARM
+                || state == State.IN_USE;
     }
 
-    boolean isBackup() {
+    public boolean isBackup() {
         return kind == Kind.BACKUP_FILE || kind == Kind.CONTINUOUS_BACKUP;
     }
 
     long revision() {
         return requireContents().revision();
+    }
+
+    long authRevision() {
+        return requireContents().authRevision();
+    }
+
+    boolean hasPendingFork() {
+        return contents != null && contents.pendingFork() != null;
+    }
+
+    public ForkRequest requirePendingFork() {
+        return Objects.requireNonNull(requireContents().pendingFork(), name);
+    }
+
+    /** Whether both hold the data of one member of one cluster. */
+    boolean isSameMember(Copy other) {
+        return contents != null
+                && other.contents != null
+                && member != null
+                && other.member != null
+                && clusterId() == other.clusterId()
+                && member.id().equals(other.member.id());
     }
 
     long clusterId() {

@@ -3,14 +3,15 @@ package io.jangada.server.recover;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /**
  * The steps that remain after {@code recover --yes}, for members that run on hosts of their own.
  */
 public final class HostSteps {
     private static final String RETIRE =
-            "1. On every other host, stop the member and move its data directory away, also on a"
-                    + " host that returns later.";
+            "1. On every other host, stop the old member and move its data directory away, also on"
+                    + " a host that returns later.";
 
     private HostSteps() {}
 
@@ -49,6 +50,32 @@ public final class HostSteps {
         return lines;
     }
 
+    /** Returns the steps for a forced member whose former peers are unknown. */
+    public static List<String> afterForceOfUnknownPeers() {
+        return List.of(
+                RETIRE,
+                "2. Start this member with its usual flags.",
+                "3. Add the others one at a time, with \"jangada member add\".");
+    }
+
+    /** Returns the steps for a restored member whose backup or token is unknown. */
+    public static List<String> afterUnknownRestore(Copy restored) {
+        List<Copy.Peer> others = restored.requireMember().others();
+        if (others.isEmpty()) {
+            return afterRestore(List.of());
+        }
+        return List.of(
+                "1. Restore %s with the same backup, flags and --initial-cluster-token. \"jangada recover DIR\" must show the cluster %x for each. Name the backup here too, to see the commands of an earlier \"recover --yes\"."
+                        .formatted(
+                                RecoveryReport.printable(
+                                        others.stream()
+                                                .map(Copy.Peer::nameOrId)
+                                                .sorted()
+                                                .collect(Collectors.joining(", "))),
+                                restored.clusterId()),
+                "2. Start all members with their usual flags.");
+    }
+
     /**
      * Returns the steps that restore the other members, and start all.
      *
@@ -63,7 +90,8 @@ public final class HostSteps {
                         List.of(
                                 RETIRE,
                                 "2. Give each of them the same backup, set DATA_DIR to its data"
-                                        + " directory, and run its command."));
+                                        + " directory, and run its command, unless it is restored"
+                                        + " already."));
         restores.forEach(words ->
                 lines.add(
                         "     jangada "

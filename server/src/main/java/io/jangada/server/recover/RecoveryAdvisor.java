@@ -24,9 +24,10 @@ import java.util.stream.Stream;
  * a member is known to run, and leaves the choice between conflicting histories to the operator.
  */
 public final class RecoveryAdvisor {
-    /** At the same revision, a sound log may hold more than a backup, such as leases and users. */
+    /** At the same revision, a sound log may hold more than a backup, such as leases. */
     private static final Comparator<Copy> BY_REVISION =
             Comparator.comparingLong(Copy::revision)
+                    .thenComparingLong(Copy::authRevision)
                     .thenComparing(copy -> copy.state() == State.SOUND)
                     .thenComparing(copy -> !copy.isBackup());
 
@@ -35,12 +36,38 @@ public final class RecoveryAdvisor {
     /** The copies whose contents are known and trusted. */
     private final List<Copy> readable;
 
+    /** The readable copies, with only the best directory of each member. */
+    private final List<Copy> candidates;
+
     private RecoveryAdvisor(List<Copy> copies) {
         this.copies = copies;
         this.readable =
                 copies.stream()
                         .filter(copy -> copy.contents() != null && copy.state() != State.DISPUTED)
                         .toList();
+        this.candidates = readable.stream().filter(copy -> !isSuperseded(copy)).toList();
+    }
+
+    private boolean isSuperseded(Copy copy) {
+        return copy.kind() == Kind.DIRECTORY
+                && readable.stream()
+                        .anyMatch(other ->
+                                other.kind() == Kind.DIRECTORY
+                                        && other.isSameMember(copy)
+                                        && compareCopiesOfMember(other, copy) > 0);
+    }
+
+    private static int compareCopiesOfMember(Copy one, Copy other) {
+        // A repair rewrites the log, so its term says nothing about the data.
+        Comparator<Copy> order =
+                one.hasPendingFork() || other.hasPendingFork()
+                        ? BY_REVISION.thenComparing(Copy::hasPendingFork)
+                        : Lineage.BY_LOG.thenComparing(BY_REVISION);
+        return Comparator.comparing((Copy copy) ->
+                        Lineage.isAncestor(one, copy) || Lineage.isAncestor(other, copy))
+                .thenComparing(order)
+                .thenComparing(Copy::name)
+                .compare(one, other);
     }
 
     /**
@@ -52,7 +79,8 @@ public final class RecoveryAdvisor {
     }
 
     private Advice follow(Copy chosen) {
-        Advice obstacle = findUnknownStatus().or(this::findRunning).orElse(null);
+        Advice obstacle =
+                findHistoryAlarm().or(this::findUnknownStatus).or(this::findRunning).orElse(null);
         if (obstacle != null) {
             return obstacle;
         }
@@ -62,13 +90,15 @@ public final class RecoveryAdvisor {
     }
 
     private Advice choose() {
-        return findConflict()
+        return findHistoryAlarm()
+                .or(this::findRecoveryInProgress)
+                .or(this::findConflict)
                 .or(this::findLeader)
                 .or(this::findUnknownStatus)
                 .or(this::findMajority)
                 .or(this::findRunning)
                 .or(() ->
-                        newest(readable)
+                        newest(candidates)
                                 .map(best ->
                                         continueFrom(
                                                 best,
@@ -78,6 +108,55 @@ public final class RecoveryAdvisor {
                         undecided(
                                 "No copy has data to continue from. Name a data directory or a"
                                         + " backup."));
+    }
+
+    private Optional<Advice> findHistoryAlarm() {
+        return copies.stream()
+                .filter(copy -> copy.state() == State.HISTORY_ALARM)
+                .findFirst()
+                .map(copy ->
+                        undecided(
+                                copy.name()
+                                        + " reports that members disagree about the history. Stop"
+                                        + " the members of the side that you give up, and run this"
+                                        + " command again; see"
+                                        + " docs/operate/members.md#history-alarms."));
+    }
+
+    /**
+     * Another recovery of such a directory would split it from those that were restored with it.
+     */
+    private Optional<Advice> findRecoveryInProgress() {
+        if (copies.stream()
+                .anyMatch(copy ->
+                        copy.state() == State.HAS_LEADER || copy.state() == State.NO_STATUS)) {
+            return Optional.empty();
+        }
+        List<Copy> begun =
+                byCluster(candidates.stream().filter(this::awaitsFirstStart).toList()).stream()
+                        .map(List::getFirst)
+                        .toList();
+        if (begun.size() > 1) {
+            return Optional.of(
+                    conflict(begun.get(0), begun.get(1), "were recovered into two clusters"));
+        }
+        return begun.stream()
+                .findAny()
+                .map(copy ->
+                        new Advice(
+                                Way.FINISH,
+                                copy,
+                                "A recovery is in progress: it is already %s, and has not served since. To continue from another copy instead, move it away, and name that copy with --use."
+                                        .formatted(copy.requirePendingFork().cause().text())));
+    }
+
+    private boolean awaitsFirstStart(Copy copy) {
+        return copy.hasPendingFork()
+                && copy.state() == State.SOUND
+                && copy.requireMember().canVote()
+                && readable.stream()
+                        .noneMatch(other ->
+                                copy.requirePendingFork().isFulfilledBy(other.histories()));
     }
 
     private Optional<Advice> findConflict() {
@@ -147,14 +226,15 @@ public final class RecoveryAdvisor {
      */
     private Optional<Advice> findMajority() {
         List<Copy> resumable = new ArrayList<>();
-        Copy best = newest(readable).orElse(null);
-        for (List<Copy> cluster : byCluster(readable)) {
+        Copy best = newest(candidates).orElse(null);
+        for (List<Copy> cluster : byCluster(candidates)) {
             Copy own = newest(cluster).orElseThrow();
             boolean isBehind =
                     best != null
                             && cluster.stream().noneMatch(Copy::isRunning)
                             && (Lineage.isAncestor(own, best)
-                                    || Lineage.revisionsLost(best, own) > 0);
+                                    || Lineage.revisionsLost(best, own) > 0
+                                    || best.authRevision() > own.authRevision());
             boolean hasIntactCopy =
                     cluster.stream().anyMatch(copy -> copy.state() != State.DAMAGED);
             if (!isBehind && hasIntactCopy && hasMajority(own)) {
@@ -190,7 +270,12 @@ public final class RecoveryAdvisor {
         return copies.stream()
                 .filter(copy -> copy.contents() == null || copy.clusterId() == own.clusterId())
                 .filter(copy -> copy.member() != null && copy.requireMember().canVote())
+                .filter(copy -> copy.isRunning() || !(isSuperseded(copy) || runsElsewhere(copy)))
                 .toList();
+    }
+
+    private boolean runsElsewhere(Copy directory) {
+        return copies.stream().anyMatch(copy -> copy.isRunning() && copy.isSameMember(directory));
     }
 
     private String describeWait(Copy own) {

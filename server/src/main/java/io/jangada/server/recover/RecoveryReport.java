@@ -9,7 +9,6 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -28,6 +27,13 @@ public final class RecoveryReport {
         Copy.Contents contents = copy.contents();
         if (contents != null) {
             lines.add(field("history", describe(contents.histories())));
+            if (copy.hasPendingFork()) {
+                lines.add(
+                        field(
+                                "recovery",
+                                copy.requirePendingFork().cause().text()
+                                        + ", and has not served since"));
+            }
             lines.add(field("revision", Long.toString(contents.revision())));
             lines.add(
                     field(
@@ -52,7 +58,13 @@ public final class RecoveryReport {
                                     + (voters == 0 ? "" : "; voters: " + voters)));
             if (copy.kind() == Copy.Kind.DIRECTORY) {
                 lines.add(
-                        field("log", "term %d, index %d".formatted(member.term(), member.index())));
+                        field(
+                                "log",
+                                copy.hasPendingFork()
+                                        ? "rewritten by the recovery; not comparable with other"
+                                                + " logs"
+                                        : "term %d, index %d"
+                                                .formatted(member.term(), member.index())));
             }
         }
         return lines;
@@ -80,6 +92,7 @@ public final class RecoveryReport {
                     case NOTHING -> "nothing to do";
                     case WAIT -> "wait";
                     case STOP -> "wait, or stop the members that run";
+                    case FINISH -> "finish the recovery of " + name;
                     case REPAIR -> "repair " + name;
                     case FORCE ->
                             (source != null && source.state() == Copy.State.DAMAGED
@@ -93,6 +106,18 @@ public final class RecoveryReport {
                 new ArrayList<>(List.of("Advice: " + way, field("why", advice.reason())));
         if (source != null) {
             losses(advice.way(), source, copies).forEach(loss -> lines.add(field("loses", loss)));
+            copies.stream()
+                    .filter(copy -> isRival(copy, source))
+                    .forEach(copy ->
+                            lines.add(
+                                    field(
+                                            "beware",
+                                            "%s is already %s, and would serve on its own. Move it away."
+                                                    .formatted(
+                                                            copy.name(),
+                                                            copy.requirePendingFork()
+                                                                    .cause()
+                                                                    .text()))));
         }
         if (source != null && advice.way().changesData()) {
             String unseen = unseenVoters(source, copies);
@@ -109,12 +134,18 @@ public final class RecoveryReport {
         return lines;
     }
 
+    private static boolean isRival(Copy copy, Copy source) {
+        return copy.hasPendingFork()
+                && !copy.equals(source)
+                && (copy.clusterId() != source.clusterId() || copy.isSameMember(source));
+    }
+
     private static List<String> losses(Way way, Copy source, List<Copy> copies) {
+        boolean forks = way.changesData() || way == Way.FINISH;
         List<String> losses = new ArrayList<>();
         for (Copy copy : copies) {
             // The members of a cluster that goes on agree on their log by themselves.
-            if (copy.contents() == null
-                    || (!way.changesData() && copy.clusterId() == source.clusterId())) {
+            if (copy.contents() == null || (!forks && copy.clusterId() == source.clusterId())) {
                 continue;
             }
             long lost = Lineage.revisionsLost(copy, source);
@@ -124,8 +155,12 @@ public final class RecoveryReport {
                                 .formatted(
                                         lost, lost == 1 ? "" : "s", copy.name(), copy.revision()));
             }
+            if (source.kind() != Copy.Kind.ENDPOINT
+                    && copy.authRevision() > source.authRevision()) {
+                losses.add("changes of users and roles that " + copy.name() + " has");
+            }
         }
-        if (way.changesData()) {
+        if (forks) {
             losses.add(
                     "any write after revision "
                             + source.revision()
@@ -140,19 +175,26 @@ public final class RecoveryReport {
                         .filter(copy ->
                                 copy.member() != null
                                         && copy.contents() != null
-                                        && copy.clusterId() == source.clusterId())
+                                        && (source.isBackup()
+                                                || copy.clusterId() == source.clusterId()))
                         .map(Copy::requireMember)
                         .toList();
+        if (members.isEmpty()) {
+            return "any member";
+        }
         Set<ServerId> seen = members.stream().map(Copy.Member::id).collect(Collectors.toSet());
-        return Optional.ofNullable(source.member()).or(() -> members.stream().findFirst()).stream()
-                .flatMap(member ->
-                        member.peers().stream()
-                                .filter(peer ->
-                                        member.configuration().isVoter(peer.id())
-                                                && !seen.contains(peer.id())))
-                .map(Copy.Peer::nameOrId)
-                .sorted()
-                .collect(Collectors.joining(", "));
+        // A backup lists no members, and in etcd's format does not name its cluster.
+        return (source.isBackup() ? members : List.of(source.requireMember()))
+                .stream()
+                        .flatMap(member ->
+                                member.peers().stream()
+                                        .filter(peer ->
+                                                member.configuration().isVoter(peer.id())
+                                                        && !seen.contains(peer.id())))
+                        .map(Copy.Peer::nameOrId)
+                        .distinct()
+                        .sorted()
+                        .collect(Collectors.joining(", "));
     }
 
     private static String field(String label, String text) {

@@ -2,6 +2,7 @@ package io.jangada.server.recover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.database.ForkRequest;
 import io.jangada.kv.Histories;
 import io.jangada.kv.History;
 import io.jangada.kv.History.Cause;
@@ -188,6 +189,100 @@ final class RecoveryAdvisorTest {
     }
 
     @Test
+    void finishesARestoreInsteadOfForcingIt() {
+        Copy restored = pending(Cause.RESTORED, of(2, FIRST, directory("c", 1, 8)));
+        Copy backup = backup(FIRST, 8);
+        assertAdvice(Way.FINISH, restored, restored, backup);
+        assertThat(RecoveryAdvisor.advise(List.of(restored, backup), backup).way())
+                .isEqualTo(Way.RESTORE);
+        assertAdvice(
+                Way.UNDECIDED,
+                null,
+                restored,
+                pending(Cause.RESTORED, of(3, FIRST, directory("a", 1, 8))));
+    }
+
+    @Test
+    void takesARecoveryAsFinishedOnceAnotherMemberHasForked() {
+        Copy late = pending(Cause.RESTORED, directory("c", 1, 5));
+        Copy forked = of(1, FORKED_AT_5, directory("a", 2, 1002));
+        assertAdvice(Way.WAIT, forked, forked, late);
+    }
+
+    @Test
+    void showsAForcedDirectoryAsForcedAndHidesItsTerm() {
+        Copy forced =
+                pending(Cause.FORCED, of(2, FIRST, in(Members.of(id("c")), directory("c", 3, 6))));
+        Copy newer = directory("a", 2, 8);
+        assertAdvice(Way.FINISH, forced, forced, newer);
+        assertThat(String.join("\n", RecoveryReport.describe(forced)))
+                .contains("forced from a survivor")
+                .doesNotContain("term 3");
+        assertThat(report(forced, newer)).contains("already forced", "2 revisions that a has");
+        List<Copy> both = List.of(forced, newer);
+        assertThat(RecoveryReport.describe(RecoveryAdvisor.advise(both, newer), both))
+                .anyMatch(line -> line.matches(".*c is already forced.*Move it away."));
+    }
+
+    @Test
+    void derivesOneTokenOnAllHostsAndAnotherForTheNextRecovery() {
+        Copy backup = backup(FIRST, 5);
+        assertThat(RestoreToken.of(backup, directory("a", 2, 4)))
+                .isEqualTo(RestoreToken.of(backup, directory("b", 1, 3)))
+                .isEqualTo(RestoreToken.of(backup, null))
+                .isNotEqualTo(RestoreToken.of(backup(FIRST, 6), null));
+        assertThat(RestoreToken.of(backup, of(2, FORKED_AT_5, directory("a", 2, 1002))))
+                .isEqualTo(RestoreToken.of(backup, of(2, FORKED_AT_5, directory("b", 2, 1001))))
+                .isNotEqualTo(RestoreToken.of(backup, null));
+    }
+
+    @Test
+    void prefersTheLaterUsersAndRolesAtOneRevision() {
+        Copy secured = withAuthRevision(4, backup(FIRST, 8));
+        assertAdvice(Way.RESTORE, secured, directory("a", 2, 8), secured);
+        assertAdvice(Way.RESTORE, secured, directory("a", 2, 8), directory("b", 2, 8), secured);
+        assertThat(report(directory("a", 2, 9), secured))
+                .contains("changes of users and roles that backup has")
+                .doesNotContain("no other copy");
+    }
+
+    @Test
+    void namesTheUnseenMembersBeforeARestore() {
+        Copy ofUnknownCluster = of(0, FIRST, backup(FIRST, 9));
+        assertThat(report(directory("c", 2, 6), ofUnknownCluster))
+                .contains("Advice: restore", "not seen  a, b. If a majority can return, wait");
+        assertThat(report(ofUnknownCluster)).contains("If a majority can return, wait");
+    }
+
+    @Test
+    void leavesAHistoryAlarmToTheOperator() {
+        Copy alarmed = endpoint("c", State.HISTORY_ALARM, 8);
+        assertAdvice(Way.UNDECIDED, null, alarmed);
+        assertAdvice(Way.UNDECIDED, null, alarmed, endpoint("a", State.HAS_LEADER, 8));
+    }
+
+    @Test
+    void startsOnlyTheBetterCopyOfAMember() {
+        Members alone = Members.of(id("a"));
+        Copy complete = in(alone, directory("a", 2, 9));
+        Copy better =
+                new Copy(
+                        "one",
+                        Kind.DIRECTORY,
+                        State.SOUND,
+                        "",
+                        complete.contents(),
+                        complete.member());
+        for (Copy worse :
+                List.of(
+                        in(alone, directory("a", 2, 6)),
+                        pending(Cause.REPAIRED, in(alone, directory("a", 3, 6))))) {
+            assertAdvice(Way.WAIT, better, better, worse);
+            assertThat(report(worse, better)).contains("start the members of one as usual");
+        }
+    }
+
+    @Test
     void hasNoAdviceWithoutData() {
         assertAdvice(Way.UNDECIDED, null, Copy.unread("a", Kind.DIRECTORY, State.UNUSABLE, ""));
     }
@@ -263,7 +358,7 @@ final class RecoveryAdvisorTest {
                 Kind.DIRECTORY,
                 State.SOUND,
                 "",
-                new Copy.Contents(1, FIRST, revision),
+                new Copy.Contents(1, FIRST, revision, 1, null),
                 member(id(name), THREE, term, revision, true));
     }
 
@@ -273,7 +368,7 @@ final class RecoveryAdvisorTest {
                 Kind.ENDPOINT,
                 state,
                 "",
-                new Copy.Contents(1, FIRST, revision),
+                new Copy.Contents(1, FIRST, revision, 1, null),
                 member(id(name), THREE, 0, 0, true));
     }
 
@@ -283,7 +378,7 @@ final class RecoveryAdvisorTest {
                 Kind.BACKUP_FILE,
                 State.SOUND,
                 "",
-                new Copy.Contents(1, histories, revision),
+                new Copy.Contents(1, histories, revision, 1, null),
                 null);
     }
 
@@ -329,7 +424,26 @@ final class RecoveryAdvisorTest {
                 copy.kind(),
                 copy.state(),
                 "",
-                new Copy.Contents(clusterId, histories, copy.revision()),
+                new Copy.Contents(clusterId, histories, copy.revision(), 1, null),
+                copy.member());
+    }
+
+    private static Copy pending(Cause cause, Copy copy) {
+        return with(1, ForkRequest.jump(cause, 2), copy);
+    }
+
+    private static Copy withAuthRevision(long authRevision, Copy copy) {
+        return with(authRevision, null, copy);
+    }
+
+    private static Copy with(long authRevision, @Nullable ForkRequest fork, Copy copy) {
+        return new Copy(
+                copy.name(),
+                copy.kind(),
+                copy.state(),
+                "",
+                new Copy.Contents(
+                        copy.clusterId(), copy.histories(), copy.revision(), authRevision, fork),
                 copy.member());
     }
 }
