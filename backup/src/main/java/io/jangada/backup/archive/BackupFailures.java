@@ -25,7 +25,7 @@ final class BackupFailures {
         CLOCK("recording a clock step"),
         HASH("recording the store's hash"),
         HISTORY("recording the cluster's history"),
-        TAKEOVER("checking that this member could continue it");
+        TAKEOVER("the check of this member's access");
 
         private final String label;
 

@@ -77,7 +77,11 @@ final class TakeoverProbe {
         }
         Timeline timeline = Timeline.inside(target, subject.mark().name());
         TimelineKeyCheck.run(timeline);
-        List<WriterClaim> found = WriterClaim.readAll(timeline, WriterClaim.list(timeline));
+        // This member's own uploads would make a private copy look alive.
+        List<WriterClaim> found =
+                WriterClaim.readAll(timeline, WriterClaim.list(timeline)).stream()
+                        .filter(claim -> claim.generation() > 0)
+                        .toList();
         if (!found.equals(claims)) {
             claims = found;
             claimsSinceNanos = clock.now();

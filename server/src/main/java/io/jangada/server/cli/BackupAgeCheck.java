@@ -36,7 +36,9 @@ final class BackupAgeCheck {
             // The message below covers both.
         }
         throw new StartupException(
-                "--max-age must be a positive duration such as 10m or 24h, was \"" + text + "\"");
+                "--max-age must be a positive duration in s, m or h, such as 10m or 24h, was \""
+                        + text
+                        + "\"");
     }
 
     /** The age is that at the start of a verification, which may take long. */

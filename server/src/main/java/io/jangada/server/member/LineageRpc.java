@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /** The call in which members tell each other which timeline of the continuous backup is theirs. */
@@ -22,12 +23,21 @@ final class LineageRpc {
 
     private static final Duration TIMEOUT = Duration.ofMillis(500);
 
+    private static final System.Logger LOG = System.getLogger(LineageRpc.class.getName());
+
     private LineageRpc() {}
 
     /** Returns a handler that responds to this call, and passes on all others. */
     static Answerer answerBefore(@Nullable ChangeSpool spool, Answerer others) {
+        AtomicBoolean warned = new AtomicBoolean();
         return (ServerId from, Bytes request, Consumer<@Nullable Bytes> callback) -> {
             if (request.equals(REQUEST)) {
+                if (spool == null && !warned.getAndSet(true)) {
+                    LOG.log(
+                            System.Logger.Level.WARNING,
+                            "member %s keeps a continuous backup, which would stop if this member led; give this member the same --backup-to"
+                                    .formatted(from));
+                }
                 callback.accept(spool == null ? null : spool.encodeLineage());
             } else {
                 others.answer(from, request, callback);

@@ -1,8 +1,10 @@
 package io.jangada.server.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.contentOf;
 
 import io.jangada.backup.archive.SpoolDirectory;
+import io.jangada.server.config.LogSettings;
 import io.jangada.server.support.TestMember;
 import io.jangada.testing.Await;
 import io.jangada.testing.FreePorts;
@@ -39,6 +41,28 @@ final class LineageRpcTest {
 
                 assertThat(mark(folder, 2)).isIn(mark(folder, 0), mark(folder, 1));
             }
+        }
+    }
+
+    @Test
+    @SuppressWarnings("SystemOut")
+    void memberWithoutATargetWarnsBesideOneThatHasIt(@TempDir Path folder) throws Exception {
+        Path log = folder.resolve("log");
+        Logging.apply(
+                new LogSettings("info", false, List.of(log.toString())), System.out, System.err);
+        List<Integer> ports = FreePorts.free(2);
+        Path target = Files.createDirectory(folder.resolve("target"));
+        try (TestMember _ = TestMember.launch(folder, ports, 0, "--backup-to=" + target);
+                TestMember _ = TestMember.launch(folder, ports, 1)) {
+            Await.sparingly(
+                    "the warning",
+                    () -> {
+                        Logging.flush();
+                        return contentOf(log.toFile())
+                                .contains("give this member the same --backup-to");
+                    });
+        } finally {
+            Logging.reset();
         }
     }
 

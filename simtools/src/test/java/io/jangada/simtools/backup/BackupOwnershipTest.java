@@ -202,6 +202,17 @@ final class BackupOwnershipTest {
         return member;
     }
 
+    @Test
+    void followersOwnUploadsDoNotHideThatItsTargetIsACopy() {
+        BackupMember follower = giveLastMemberItsOwnTarget(true);
+        for (int round = 0; round < 20; round++) {
+            original.put("key" + round, "");
+            var _ = follower.uploader.save();
+            original.run(10);
+        }
+        assertThat(status(original, 2).error()).contains("the same, shared target");
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void followerReportsATargetThatIsNotShared(boolean isCopy) {

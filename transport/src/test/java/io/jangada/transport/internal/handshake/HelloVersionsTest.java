@@ -146,10 +146,10 @@ class HelloVersionsTest {
                 List.of(
                         hello().setRelease("0.7.0\nERROR"),
                         hello().setRelease("x".repeat(65)),
-                        hello().setAllowedClusterVersion(4),
+                        hello().setAllowedClusterVersion(5),
                         hello().setLowestClusterVersion(0),
                         hello().setHighestClusterVersion(-1),
-                        hello().setClusterVersion(4))) {
+                        hello().setClusterVersion(5))) {
             assertThat(TestTransport.refusalOf(verify(hello)))
                     .isEqualTo(
                             "the hello has an invalid release name or invalid cluster"
