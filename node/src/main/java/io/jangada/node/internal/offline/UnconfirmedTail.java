@@ -79,7 +79,7 @@ public record UnconfirmedTail(@Nullable LogPosition hint, @Nullable HardState vo
     }
 
     /**
-     * Two voters elect nobody without this one. Of three, a follower and the leader that sent it
+     * Two voters elect no leader without this one. Of three, a follower and the leader that sent it
      * the entries are a majority, unless the leader lost power before its own fsync.
      */
     private boolean hasMajority(Members members, ServerId self, long firstTerm) {
