@@ -153,7 +153,7 @@ public final class BackupUploader implements Part, AutoCloseable {
      * thread.
      */
     public CompletableFuture<SavedMoment> save() {
-        return requests.add(spool.coverage().lastIndex());
+        return requests.add(spool.coverage().lastIndex(), takeover.begun());
     }
 
     /** Says what a {@link #save} is waiting for. Any thread. */
@@ -222,13 +222,16 @@ public final class BackupUploader implements Part, AutoCloseable {
         }
         nextUploadNanos = now;
         TimelineWriter current = writer;
+        long probes = source.isLeader() ? Long.MAX_VALUE : takeover.ended();
         String error = failures.errorOf(source.isLeader() ? Task.FULL : Task.TAKEOVER);
         if (current != null
                 && (source.isLeader() ? !isFenced && !jobs.isFullNeeded(current) : error == null)) {
             SaveRequests.complete(pending, current.timeline(), current.restorable());
         }
         if (error != null && !jobs.isFullRunning()) {
-            SaveRequests.fail(pending, error);
+            // The target may have come back since an earlier probe.
+            SaveRequests.fail(
+                    pending.stream().filter(each -> each.probes() < probes).toList(), error);
         }
     }
 

@@ -12,12 +12,15 @@ import java.util.concurrent.CompletableFuture;
 final class SaveRequests {
     private static final int REQUESTS_MAX = 64;
 
-    record Request(long index, CompletableFuture<BackupUploader.SavedMoment> result) {}
+    /**
+     * @param probes how many {@link TakeoverProbe}s had begun before the request
+     */
+    record Request(long index, long probes, CompletableFuture<BackupUploader.SavedMoment> result) {}
 
     private final Queue<Request> waiting = new ArrayBlockingQueue<>(REQUESTS_MAX);
 
-    CompletableFuture<BackupUploader.SavedMoment> add(long index) {
-        Request request = new Request(index, new CompletableFuture<>());
+    CompletableFuture<BackupUploader.SavedMoment> add(long index, long probes) {
+        Request request = new Request(index, probes, new CompletableFuture<>());
         waiting.removeIf(each -> each.result().isDone());
         if (!waiting.offer(request)) {
             fail(List.of(request), REQUESTS_MAX + " requests are waiting already");

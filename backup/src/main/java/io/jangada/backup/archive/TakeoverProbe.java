@@ -30,6 +30,8 @@ final class TakeoverProbe {
     private final long writer;
     private Subject subject = new Subject(TimelineMark.NONE, 0);
     private long subjectSinceNanos;
+    private volatile long begun;
+    private volatile long ended;
     private long nextNanos;
     private List<WriterClaim> claims = List.of();
     private long claimsSinceNanos;
@@ -50,6 +52,16 @@ final class TakeoverProbe {
         this.nextNanos = this.subjectSinceNanos = clock.now();
     }
 
+    /** How many probes have begun. Any thread. */
+    long begun() {
+        return begun;
+    }
+
+    /** How many probes have ended. Any thread. */
+    long ended() {
+        return ended;
+    }
+
     void runIfDue() {
         long now = clock.now();
         Subject current = new Subject(lineage.mark(), source.leaderTerm());
@@ -64,7 +76,10 @@ final class TakeoverProbe {
             boolean isSettled = now - subjectSinceNanos >= GRACE_NANOS;
             // Within the grace, a new leader is no reason to take a failure back.
             boolean isStrict = isSettled || failures.isFailing(Task.TAKEOVER);
+            long number = ended + 1;
+            begun = number;
             failures.attempt(Task.TAKEOVER, () -> run(isStrict));
+            ended = number;
             boolean isProven = isSettled && !failures.isFailing(Task.TAKEOVER);
             nextNanos = clock.now() + (isProven ? INTERVAL_NANOS : RETRY_NANOS);
         }

@@ -203,6 +203,19 @@ final class BackupOwnershipTest {
     }
 
     @Test
+    void followerSavesOnRequestAsSoonAsItsTargetIsBack() {
+        target.refusesReads = true;
+        original.run(70);
+        assertThat(status(original, 2).error()).isNotNull();
+        target.refusesReads = false;
+
+        var request = original.members.get(2).uploader.save();
+        original.run(7);
+
+        assertThat(request).isCompleted().isNotCompletedExceptionally();
+    }
+
+    @Test
     void followersOwnUploadsDoNotHideThatItsTargetIsACopy() {
         BackupMember follower = giveLastMemberItsOwnTarget(true);
         for (int round = 0; round < 20; round++) {
@@ -219,8 +232,7 @@ final class BackupOwnershipTest {
         BackupMember follower = giveLastMemberItsOwnTarget(isCopy);
         original.run(isCopy ? 200 : 20);
         var request = follower.uploader.save();
-        original.run(1);
-
+        original.run(7);
         assertThat(status(original, 2).error()).contains("the same, shared target");
         assertThat(request).isCompletedExceptionally();
     }
