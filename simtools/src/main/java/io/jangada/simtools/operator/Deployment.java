@@ -40,6 +40,12 @@ final class Deployment implements Workload<Result> {
 
     boolean isForced;
 
+    /**
+     * Whether it was forced from a cluster that had gone back in time, whose last writes it
+     * applies.
+     */
+    boolean inheritsLoss;
+
     Deployment(Fleet fleet, Site site, int number, long clusterId, boolean hasSoleMember) {
         this.hasSoleMember = hasSoleMember;
         this.fleet = fleet;

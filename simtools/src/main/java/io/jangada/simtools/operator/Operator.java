@@ -176,6 +176,7 @@ final class Operator {
     private void force(Deployment old, int address, Site site) {
         Deployment next = fleet.deploy(site, choice.bits(), true);
         next.isForced = true;
+        next.inheritsLoss = old.committed.hasLostEntries();
 
         Identity identity = old.world.identity(old.host(address).id, choice.bits() | 1);
 

@@ -135,8 +135,11 @@ final class SimServer implements EngineDatabase.Checker, TimerHost {
     @Override
     public Result apply(long index, Bytes command) {
         long before = store().revision();
+        boolean isInherited =
+                cluster.inheritsLoss && fork != null && !fork.isFulfilledBy(store().histories());
         Result result = database.apply(index, command);
-        if (store().revision() == before + 1 && cluster.committed.hasLostEntries()) {
+        if (store().revision() == before + 1
+                && (isInherited || cluster.committed.hasLostEntries())) {
             cluster.fleet.count("write after a loss");
             cluster.fleet.memory.excuse(store().revision());
         }

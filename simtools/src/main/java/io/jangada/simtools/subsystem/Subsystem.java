@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.logging.Level;
@@ -27,16 +28,16 @@ public enum Subsystem {
     RELEASE("io.jangada"),
     HOSTS("io.jangada"),
     STANDBY("io.jangada.standby"),
-    OPERATOR("io.jangada.node");
+    OPERATOR("io.jangada.node", "io.jangada.database");
 
     private static final int SEEDS_PER_SAMPLE = 11;
 
     /** The logging framework keeps a logger's level only while the logger is referenced. */
     @SuppressWarnings("ImmutableEnumChecker")
-    private final Logger memberLog;
+    private final List<Logger> memberLogs;
 
-    Subsystem(String logger) {
-        this.memberLog = Logger.getLogger(logger);
+    Subsystem(String... loggers) {
+        this.memberLogs = Stream.of(loggers).map(Logger::getLogger).toList();
     }
 
     /** Returns the subsystem that this seed of a series of the mix switches on, if any. */
@@ -59,7 +60,7 @@ public enum Subsystem {
 
     /** Runs one seed, and passes its events to {@code trace} unless that is null. */
     public World.Run run(long seed, @Nullable Consumer<String> trace) {
-        memberLog.setLevel(Level.OFF);
+        memberLogs.forEach(log -> log.setLevel(Level.OFF));
         SimRun run = new SimRun(seed);
         run.traceSink = trace;
         try {
