@@ -56,9 +56,13 @@ final class FollowSession {
                 })
                 .thenCompose(_ -> {
                     copy = null;
-                    new RevisionStream(link, source, approach == Approach.WATCH_IN_FRAGMENTS)
-                            .start();
                     metadata = new MetadataSync(link);
+                    new RevisionStream(
+                                    link,
+                                    source,
+                                    metadata.newPreconditions(),
+                                    approach == Approach.WATCH_IN_FRAGMENTS)
+                            .start();
                     return metadata.run();
                 });
     }

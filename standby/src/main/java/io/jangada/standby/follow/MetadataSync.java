@@ -38,6 +38,10 @@ final class MetadataSync {
         this.link = link;
     }
 
+    WritePreconditions newPreconditions() {
+        return new WritePreconditions(link);
+    }
+
     /** Polls until that fails. */
     CompletableFuture<Void> run() {
         return Scope.repeat(() ->

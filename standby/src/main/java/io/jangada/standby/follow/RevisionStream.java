@@ -15,8 +15,6 @@ import org.jspecify.annotations.Nullable;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -39,8 +37,7 @@ final class RevisionStream {
     private final Queue<KeyValue> buffer = new ArrayDeque<>();
     private long bufferedBytes;
 
-    /** The leases that the store lacks, of the events that have left the buffer. */
-    private final SortedSet<Long> newLeases = new TreeSet<>();
+    private final WritePreconditions preconditions;
 
     /** Null while the next response is awaited. */
     private SourceConnection.@Nullable Events response;
@@ -52,10 +49,18 @@ final class RevisionStream {
     /** No revision up to this one can be confirmed by itself. */
     private long unconfirmable;
 
+    /** What ends the session once the revisions before a jump of the watch are written. */
+    private @Nullable StandbyException jump;
+
     private boolean isSending;
     private int silentChecks;
 
-    RevisionStream(SessionLink link, SourceMonitor monitor, boolean inFragments) {
+    RevisionStream(
+            SessionLink link,
+            SourceMonitor monitor,
+            WritePreconditions preconditions,
+            boolean inFragments) {
+        this.preconditions = preconditions;
         this.link = link;
         this.monitor = monitor;
         writtenRevision = link.store().revision();
@@ -94,7 +99,7 @@ final class RevisionStream {
     }
 
     private void pump() {
-        if (response != null) {
+        if (response != null && jump == null) {
             takeFrom(response);
         }
         if (isSending) {
@@ -102,6 +107,8 @@ final class RevisionStream {
         }
         if (complete.revision > Math.max(writtenRevision, unconfirmable)) {
             send(writeUpTo(complete));
+        } else if (jump != null) {
+            throw jump;
         } else if (isFull() && complete.revision > writtenRevision) {
             throw compactedPast();
         } else if (isFull()) {
@@ -114,10 +121,10 @@ final class RevisionStream {
     }
 
     private void takeFrom(SourceConnection.Events events) {
-        while (!isFull() && events.events().hasNext()) {
+        while (!isFull() && jump == null && events.events().hasNext()) {
             add(events.events().next());
         }
-        if (!events.events().hasNext()) {
+        if (jump == null && !events.events().hasNext()) {
             complete = events.isFragment() ? complete : received;
             fetch();
         }
@@ -128,11 +135,15 @@ final class RevisionStream {
         if (revision == received.revision + 1) {
             complete = received;
         } else if (revision != received.revision || revision == complete.revision) {
-            // Each revision changes a key, so etcd has dropped the deletes of one.
-            throw new StandbyException(
-                    Kind.COMPACTED,
-                    "the source's watch went from revision %d to %d"
-                            .formatted(received.revision, revision));
+            // Each revision changes a key, so the source has forked, or etcd has dropped the
+            // deletes of one.
+            jump =
+                    new StandbyException(
+                            Kind.COMPACTED,
+                            "the source's watch went from revision %d to %d"
+                                    .formatted(received.revision, revision));
+            complete = revision > received.revision ? received : complete;
+            return;
         }
         int growth = event.isTombstone() ? -1 : event.version() == 1 ? 1 : 0;
         received = new Boundary(revision, received.keys + growth);
@@ -164,13 +175,13 @@ final class RevisionStream {
                     pump();
                     return link.stage(false, events, link.context.pieceBytes())
                             .thenCompose(tail ->
-                                    LeaseLookup.ttlsOf(link, newLeases)
+                                    preconditions
+                                            .establish()
                                             .thenCompose(leases ->
                                                     link.propose(
                                                             new StandbyCommand.WriteRevisions(
                                                                     leases, tail))))
                             .thenRun(() -> {
-                                newLeases.clear();
                                 writtenRevision = end.revision;
                             });
                 });
@@ -208,9 +219,7 @@ final class RevisionStream {
             KeyValue event = buffer.remove();
             bufferedBytes -= bytesOf(event);
             EventStream.write(event, to);
-            if (event.lease() != 0 && link.store().lease(event.lease()) == null) {
-                newLeases.add(event.lease());
-            }
+            preconditions.add(event);
         }
         return to.bytes();
     }
