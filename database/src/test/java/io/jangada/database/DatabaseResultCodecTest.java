@@ -84,7 +84,7 @@ final class DatabaseResultCodecTest {
                 INVALID_SORT_OPTION COMPACTED FUTURE_REVISION NO_SPACE USER_EMPTY ROLE_EMPTY
                 USER_EXISTS USER_NOT_FOUND ROLE_EXISTS ROLE_NOT_FOUND ROLE_NOT_GRANTED
                 PERMISSION_NOT_GRANTED PERMISSION_DENIED OLD_AUTH_REVISION NO_ROOT_USER
-                NO_ROOT_ROLE INVALID_AUTH_MANAGEMENT\
+                NO_ROOT_ROLE INVALID_AUTH_MANAGEMENT READ_ONLY\
                 """
                         .split("\\s", -1);
         assertThat(names).hasSameSizeAs(Refusal.values());

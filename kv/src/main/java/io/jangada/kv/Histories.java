@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The history of a store and its ancestors, oldest first. It is empty below cluster version 4 and
@@ -66,7 +67,7 @@ public record Histories(List<History> all) {
                     ? Relation.ANCESTOR
                     : isKnownToOther ? Relation.SAME : Relation.DESCENDANT;
         }
-        if (all.stream().anyMatch(other::includes)) {
+        if (all.stream().anyMatch(each -> other.includes(each))) {
             return Relation.SIBLING;
         }
         return startsAtFounding() && other.startsAtFounding()
@@ -74,8 +75,37 @@ public record Histories(List<History> all) {
                 : Relation.UNKNOWN;
     }
 
+    /**
+     * Returns the histories after the last one that {@code other} has too; all, if it has none of
+     * them.
+     */
+    public List<History> beyond(Histories other) {
+        int start = all.size();
+        while (start > 0 && !other.includes(all.get(start - 1))) {
+            start--;
+        }
+        return all.subList(start, all.size());
+    }
+
+    /**
+     * Returns the last revision that means the same in both stores, if they have a common origin.
+     * It is {@link Long#MAX_VALUE} if neither has forked.
+     */
+    public long lastRevisionSharedWith(Histories other) {
+        return Stream.concat(beyond(other).stream(), other.beyond(this).stream())
+                .filter(each -> each.cause() != History.Cause.FOUNDED)
+                .mapToLong(History::forkRevision)
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
+    /** Whether the history with this ID is the current one or an ancestor. */
+    public boolean includes(long id) {
+        return all.stream().anyMatch(each -> each.id() == id);
+    }
+
     private boolean includes(History history) {
-        return all.stream().anyMatch(each -> each.id() == history.id());
+        return includes(history.id());
     }
 
     private boolean startsAtFounding() {

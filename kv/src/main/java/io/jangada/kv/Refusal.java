@@ -55,5 +55,7 @@ public enum Refusal implements Result {
     /** Authentication cannot be enabled before the user root has the role root. */
     NO_ROOT_ROLE,
     /** The change would remove root's access, or grants a permission on an empty key range. */
-    INVALID_AUTH_MANAGEMENT
+    INVALID_AUTH_MANAGEMENT,
+    /** The cluster was fenced, or became a standby, while the command was on its way. */
+    READ_ONLY
 }

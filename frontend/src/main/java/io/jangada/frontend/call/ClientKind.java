@@ -17,12 +17,15 @@ public enum ClientKind {
     JANGADA,
     /** Patroni uses the JSON gateway, and leaves a member only after a timeout. */
     PATRONI,
+    /** Another cluster that follows this one, and must drain it when it is fenced. */
+    STANDBY,
+
     /** The rest leave an error to the application. */
     OTHER;
 
     /** Whether the client repeats a refused call, and resumes a watch, on another endpoint. */
     public boolean failsOver() {
-        return this != OTHER && this != PATRONI;
+        return this == GO || this == JETCD || this == JANGADA;
     }
 
     /** Whether gRPC chooses the client's endpoint, so that only a GOAWAY makes it prefer others. */
@@ -48,6 +51,9 @@ public enum ClientKind {
         }
         if (agent.contains("grpc-go/")) {
             return GO;
+        }
+        if (agent.startsWith("jangada-standby ")) {
+            return STANDBY;
         }
         if (agent.startsWith("jangada ")) {
             return JANGADA;

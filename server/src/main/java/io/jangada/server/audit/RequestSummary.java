@@ -40,7 +40,9 @@ import io.jangada.api.etcdserverpb.WatchCreateRequest;
 import io.jangada.api.jangadapb.KeyListRequest;
 import io.jangada.api.jangadapb.KeyUsageRequest;
 import io.jangada.api.jangadapb.MemberReadmitRequest;
+import io.jangada.api.jangadapb.StandbyFenceRequest;
 import io.jangada.api.jangadapb.StandbyPromoteRequest;
+import io.jangada.api.jangadapb.StandbyRejoinRequest;
 import io.jangada.api.v3electionpb.CampaignRequest;
 import io.jangada.api.v3electionpb.LeaderRequest;
 import io.jangada.api.v3electionpb.ProclaimRequest;
@@ -174,6 +176,11 @@ public final class RequestSummary {
             case MemberReadmitRequest readmit -> addId("member", readmit.getID());
             case StandbyPromoteRequest promote ->
                     addName("mode", promote.getForce() ? "FORCED" : "PLANNED");
+            case StandbyRejoinRequest rejoin -> addName("source", rejoin.getEndpoints());
+            case StandbyFenceRequest fence -> {
+                addName("action", fence.getAction().name());
+                addId("fence", fence.getId());
+            }
             case MoveLeaderRequest move -> addId("member", move.getTargetID());
             case AlarmRequest alarm -> {
                 addName("action", alarm.getAction().name());

@@ -48,7 +48,9 @@ final class Protections {
                                     ServerFlags.PEER_CERT_ALLOWED_HOSTNAME)),
                     new Feature(
                             List.of(ServerFlags.BACKUP_TO), List.of(ServerFlags.BACKUP_KEY_FILE)),
-                    new Feature(List.of(ServerFlags.FOLLOW), List.of(ServerFlags.FOLLOW_CACERT)));
+                    new Feature(
+                            List.of(ServerFlags.FOLLOW_CACERT),
+                            List.of(ServerFlags.FOLLOW_CACERT)));
 
     /** An empty one of these is harmless or checked below, but a second value would undo it. */
     private static final List<Flag<?>> RESTRICTIONS =
@@ -74,7 +76,6 @@ final class Protections {
             List.of(
                     options(ServerFlags.BACKUP_TO, "backup-(?!to|format).*"),
                     options(ServerFlags.AUDIT_LOG_PATH, "audit-log-(?!path).*"),
-                    options(ServerFlags.FOLLOW, "follow-.*"),
                     options(ServerFlags.KUBERNETES_STATEFULSET, "kubernetes-credentials"));
 
     private Protections() {}

@@ -66,7 +66,6 @@ import java.util.TreeMap;
  * @param compaction the auto-compaction policy, or null to keep all history
  * @param backupFormat the format of a backup whose client asks for none
  * @param continuousBackup null if the member has no backup target
- * @param source null unless the member was started with {@code --follow}
  * @param signedTokens the JWT settings, or null for simple tokens, which go through the log
  * @param tokenTtl how long an unused simple token stays valid
  * @param bcryptCost the base-2 logarithm of the number of bcrypt rounds
@@ -113,7 +112,7 @@ public record ServerConfig(
         AutoCompaction.@Nullable Policy compaction,
         BackupFormat backupFormat,
         @Nullable ContinuousBackupConfig continuousBackup,
-        @Nullable SourceSettings source,
+        SourceSettings source,
         @Nullable JwtTokens signedTokens,
         Duration tokenTtl,
         int bcryptCost,

@@ -326,7 +326,8 @@ public final class ServerFlags {
             STANDBY.flag("follow-cacert", FILE)
                     .help(
                             "CA certificates (PEM) that verify the source, in place of the JDK's."
-                                    + " Not in etcd.");
+                                + " Like the next flags, it also serves a cluster that becomes a"
+                                + " standby by a switchover or a rejoin. Not in etcd.");
     public static final Flag<String> FOLLOW_CERT =
             STANDBY.flag("follow-cert", FILE)
                     .help("Client certificate (PEM) for the source. Not in etcd.");

@@ -21,12 +21,8 @@ final class StandbyFlags {
 
     private StandbyFlags() {}
 
-    /** Returns null if the member follows nothing. */
-    static @Nullable SourceSettings read(Flags flags, List<String> warnings)
-            throws StartupException {
-        if (!flags.isSet(ServerFlags.FOLLOW)) {
-            return null;
-        }
+    /** A member without {@code --follow} uses the credentials after a switchover or a rejoin. */
+    static SourceSettings read(Flags flags, List<String> warnings) throws StartupException {
         Path authorities = file(flags, ServerFlags.FOLLOW_CACERT);
         Path certificate = file(flags, ServerFlags.FOLLOW_CERT);
         Path key = file(flags, ServerFlags.FOLLOW_KEY);
@@ -39,12 +35,15 @@ final class StandbyFlags {
         String[] login = flags.text(ServerFlags.FOLLOW_USER).split(":", 2);
         SourceSettings settings =
                 new SourceSettings(
-                        endpoints(flags, authorities != null || certificate != null),
+                        flags.isSet(ServerFlags.FOLLOW)
+                                ? endpoints(flags, authorities != null || certificate != null)
+                                : List.of(),
                         authorities,
                         certificate,
                         key,
                         login[0],
-                        password(flags, login, warnings));
+                        password(flags, login, warnings),
+                        flags.get(ServerFlags.SECURE));
         try {
             if (authorities != null || certificate != null) {
                 EtcdSource.checkFiles(settings);

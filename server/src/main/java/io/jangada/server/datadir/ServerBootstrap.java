@@ -378,7 +378,7 @@ public final class ServerBootstrap implements HostApplication<StartupException> 
             Path file = path.resolve(DataDirectory.MEMBER).resolve(DataDirectory.CLUSTER);
             LOG.log(Level.WARNING, file + " is damaged; writing it again");
         }
-        if (config.source() != null) {
+        if (!config.source().endpoints().isEmpty()) {
             StandbyMarker.write(path);
         }
         CorruptAlarmFile alarm = new CorruptAlarmFile(path);

@@ -115,7 +115,12 @@ public final class ServiceMethods {
         return List.of(
                 ServiceMethod.of(StandbyGrpc.getStatusMethod(), standby::status),
                 ServiceMethod.of(StandbyGrpc.getVerifyMethod(), standby::verify),
-                ServiceMethod.of(StandbyGrpc.getPromoteMethod(), standby::promote));
+                ServiceMethod.of(StandbyGrpc.getPromoteMethod(), standby::promote),
+                ServiceMethod.of(StandbyGrpc.getSwitchoverMethod(), standby::switchover),
+                ServiceMethod.of(StandbyGrpc.getCancelMethod(), standby::cancel),
+                ServiceMethod.of(StandbyGrpc.getRejoinMethod(), standby::rejoin),
+                ServiceMethod.of(StandbyGrpc.getFenceMethod(), standby::fence),
+                ServiceMethod.of(StandbyGrpc.getProbeMethod(), standby::probe));
     }
 
     public static List<ServiceMethod> session(SessionGrpc.AsyncService session) {

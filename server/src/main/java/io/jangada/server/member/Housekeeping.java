@@ -21,8 +21,6 @@ import io.jangada.server.kubernetes.PodLifecycle;
 import io.jangada.server.schedule.BackgroundJobs;
 import io.jangada.standby.source.Source;
 
-import org.jspecify.annotations.Nullable;
-
 import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -52,7 +50,7 @@ final class Housekeeping implements AutoCloseable {
             ServerConfig config,
             MemberState state,
             Replica replica,
-            @Nullable Source source,
+            Source source,
             ForkGate forkGate,
             Stop stop,
             Runnable onTrustChanged) {
@@ -75,7 +73,7 @@ final class Housekeeping implements AutoCloseable {
                             onTrustChanged.run();
                             readinessSlot.wake();
                         });
-        StandbyParts standby = new StandbyParts(source, state, replica, background);
+        StandbyParts standby = new StandbyParts(config, source, state, replica, background, stop);
         BackgroundJobs.Slot historySlot = background.newSlot("beginning a history");
         HistoryStarter history =
                 new HistoryStarter(

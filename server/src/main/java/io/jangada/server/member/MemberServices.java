@@ -116,7 +116,7 @@ final class MemberServices implements AutoCloseable {
             throws StartupException {
         this.state = state;
         this.replica = replica;
-        Source source = StandbyParts.openSource(config);
+        Source source = StandbyParts.openSource(config, state);
         audit = config.audit() == null ? null : AuditLog.open(config.audit(), state.memory);
         if (audit != null) {
             state.removed.connect(audit::abort);

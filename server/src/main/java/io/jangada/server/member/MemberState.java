@@ -219,7 +219,7 @@ final class MemberState {
                 checker,
                 new StandbyGate(
                         machine.standby(),
-                        config.source() == null ? null : config.source().toString()),
+                        config.source().endpoints().isEmpty() ? null : config.source().toString()),
                 clusterId);
     }
 }

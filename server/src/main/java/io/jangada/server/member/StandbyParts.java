@@ -3,15 +3,19 @@ package io.jangada.server.member;
 import io.jangada.database.consistency.StoreTrust;
 import io.jangada.kv.Result;
 import io.jangada.node.Outcome;
+import io.jangada.node.Stop;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Standing;
 import io.jangada.raft.Status;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.ServerDirectory;
+import io.jangada.server.datadir.StandbyMarker;
+import io.jangada.server.etcd.state.MemberView;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.schedule.BackgroundJobs;
 import io.jangada.standby.etcd.EtcdSource;
+import io.jangada.standby.etcd.SourceSettings;
 import io.jangada.standby.follow.FollowContext;
 import io.jangada.standby.follow.SourceFollower;
 import io.jangada.standby.follow.SourceReadBarrier;
@@ -20,15 +24,16 @@ import io.jangada.standby.source.Source;
 import io.jangada.standby.state.StandbyMachine;
 import io.jangada.standby.state.StandbyState;
 
-import org.jspecify.annotations.Nullable;
-
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 
 /** Runs the parts of a standby. In any other cluster they sleep. */
 final class StandbyParts {
+    private static final System.Logger LOG = System.getLogger(StandbyParts.class.getName());
+
     private record ReplicaHost(Replica replica) implements StandbyHost {
         @Override
         public long leaderTerm() {
@@ -49,23 +54,46 @@ final class StandbyParts {
         }
 
         @Override
+        public long clusterId() {
+            return replica.clusterId();
+        }
+
+        @Override
+        public String clientUrls() {
+            return replica.memberView().entries().stream()
+                    .filter(MemberView.MemberInfo::voting)
+                    .flatMap(member -> member.clientUrls().stream())
+                    .filter(url -> url.startsWith("http"))
+                    .distinct()
+                    .limit(SourceSettings.ENDPOINTS_MAX)
+                    .collect(Collectors.joining(","));
+        }
+
+        @Override
         public CompletableFuture<Outcome<Result>> propose(Bytes command) {
             return replica.node().propose(command);
         }
     }
 
+    private final ServerConfig config;
+    private final Stop stop;
+    private final long startMillis = System.currentTimeMillis();
     private final StandbyMachine machine;
     private final SourceReadBarrier barrier;
     private final BackgroundJobs.Slot followerSlot;
 
-    /** The phase after the previous batch. Owned by the apply thread. */
-    private StandbyState.Phase phase = StandbyState.Phase.NONE;
+    /** The state after the previous batch. Owned by the apply thread. */
+    private StandbyState before = StandbyState.NONE;
 
     StandbyParts(
-            @Nullable Source source,
+            ServerConfig config,
+            Source source,
             MemberState state,
             Replica replica,
-            BackgroundJobs background) {
+            BackgroundJobs background,
+            Stop stop) {
+        this.config = config;
+        this.stop = stop;
         machine = state.machine.standby();
         FollowContext context =
                 new FollowContext(
@@ -85,14 +113,15 @@ final class StandbyParts {
         barrierSlot.start(barrier);
     }
 
-    /** Returns null if the member was started without {@code --follow}. */
-    static @Nullable Source openSource(ServerConfig config) throws StartupException {
+    static Source openSource(ServerConfig config, MemberState state) throws StartupException {
+        String conflict =
+                FollowFlagCheck.check(config.source().toString(), state.machine.standby().state());
+        if (conflict != null) {
+            throw new StartupException(conflict);
+        }
         try {
-            return config.source() == null
-                    ? null
-                    : new EtcdSource(
-                            config.source(),
-                            config.dataDir().resolve(ServerDirectory.SOURCE_SNAPSHOTS));
+            return new EtcdSource(
+                    config.source(), config.dataDir().resolve(ServerDirectory.SOURCE_SNAPSHOTS));
         } catch (IOException unusable) {
             throw new StartupException("cannot prepare to follow " + config.source(), unusable);
         }
@@ -101,10 +130,36 @@ final class StandbyParts {
     /** Called on the apply thread after each batch. */
     void onApplied() {
         barrier.onApplied();
-        StandbyState.Phase now = machine.state().phase();
-        if (now != phase) {
-            phase = now;
+        StandbyState now = machine.state();
+        if (now.phase() != before.phase()) {
+            onNewPhase(now);
+        }
+        if (now.phase() != before.phase()
+                || !now.fence().equals(before.fence())
+                || !now.attempt().equals(before.attempt())) {
             followerSlot.wake();
+        }
+        before = now;
+    }
+
+    private void onNewPhase(StandbyState now) {
+        // After a crash, the store may learn of an old promotion only from the log.
+        String conflict =
+                now.phase() == StandbyState.Phase.PROMOTED
+                                && now.promotion().timeMillis() < startMillis
+                        ? FollowFlagCheck.check(config.source().toString(), now)
+                        : null;
+        if (conflict != null) {
+            stop.fatal(conflict, null);
+        }
+        try {
+            StandbyMarker.write(config.dataDir());
+        } catch (IOException failure) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "cannot mark the data directory as a standby's, so a start with --follow will"
+                            + " be refused",
+                    failure);
         }
     }
 }

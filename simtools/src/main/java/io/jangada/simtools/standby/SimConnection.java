@@ -8,6 +8,7 @@ import io.jangada.raft.Bytes;
 import io.jangada.raft.Snapshot;
 import io.jangada.sim.chance.Choice;
 import io.jangada.standby.source.SourceConnection;
+import io.jangada.standby.source.SourceControl;
 import io.jangada.standby.source.StandbyException;
 import io.jangada.standby.source.StandbyException.Kind;
 
@@ -39,7 +40,7 @@ final class SimConnection implements SourceConnection {
         isBroken = source.cluster.now() < source.downUntilNanos;
     }
 
-    private <T> CompletableFuture<T> call(Supplier<T> handler) {
+    <T> CompletableFuture<T> call(Supplier<T> handler) {
         CompletableFuture<T> response = new CompletableFuture<>();
         source.cluster.after(source.delayNanos(), () -> respond(response, handler));
         return response;
@@ -140,6 +141,11 @@ final class SimConnection implements SourceConnection {
     @Override
     public CompletableFuture<Snapshot> snapshot() {
         return call(() -> new SimSnapshot(data.snapshot(source.dropsDeletes)));
+    }
+
+    @Override
+    public SourceControl control() {
+        return new SimControl(this, data);
     }
 
     @Override

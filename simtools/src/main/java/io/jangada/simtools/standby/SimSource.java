@@ -3,7 +3,6 @@ package io.jangada.simtools.standby;
 import io.jangada.kv.Compact;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.world.Cluster;
-import io.jangada.standby.source.Source;
 import io.jangada.standby.source.SourceConnection;
 
 import java.util.ArrayList;
@@ -13,7 +12,7 @@ import java.util.Locale;
 /**
  * The source behind the standby's endpoints: its clients, its outages, and at most one accident.
  */
-final class SimSource implements Source {
+final class SimSource {
     /** What may replace the original source. */
     enum Accident {
         WIPE,
@@ -50,7 +49,7 @@ final class SimSource implements Source {
     long process;
 
     long downUntilNanos;
-    long quietUntilNanos;
+
     private boolean isHealed;
 
     SimSource(Cluster<?> cluster) {
@@ -72,13 +71,7 @@ final class SimSource implements Source {
         act();
     }
 
-    @Override
-    public String name() {
-        return "source:2379";
-    }
-
-    @Override
-    public SourceConnection connect() {
+    SourceConnection connect() {
         return new SimConnection(this);
     }
 
@@ -113,12 +106,13 @@ final class SimSource implements Source {
             current().term++;
             restart();
         }
-        if (cluster.now() >= quietUntilNanos && choice.happens(compactions / 2)) {
+        boolean takesWrites = current().fences.isEmpty();
+        if (takesWrites && choice.happens(compactions / 2)) {
             // A watch that has everything else then meets the deletes of the compact revision.
             current().apply(writer.transaction());
             current().apply(new Compact(current().store.revision()));
             wakeWatches();
-        } else if (cluster.now() >= quietUntilNanos) {
+        } else if (takesWrites) {
             for (long left = choice.spread(1, 4); left > 0; left--) {
                 writer.write();
                 if (choice.happens(compactions)) {
@@ -145,7 +139,9 @@ final class SimSource implements Source {
     void heal() {
         isHealed = true;
         downUntilNanos = 0;
-        writer.changePassword();
+        if (current().fences.isEmpty()) {
+            writer.changePassword();
+        }
     }
 
     void suffer(Accident accident) {

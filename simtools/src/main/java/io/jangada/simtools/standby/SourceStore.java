@@ -17,10 +17,15 @@ import io.jangada.raft.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** The data and the log position of one source, with all that it has ever held. */
 final class SourceStore {
+    /** The IDs of its alarms. While it has one, it takes no writes. */
+    final SortedSet<Long> fences = new TreeSet<>();
+
     /**
      * What a watch does not carry. The auth state has revision 0, because a standby counts its own.
      */

@@ -20,6 +20,7 @@ import io.jangada.sim.world.Answer;
 import io.jangada.sim.world.Cluster;
 import io.jangada.sim.world.Workload;
 import io.jangada.sim.world.World;
+import io.jangada.standby.follow.PromotionMode;
 import io.jangada.standby.source.Source;
 import io.jangada.standby.source.SourceConnection;
 import io.jangada.standby.source.StandbyException;
@@ -94,13 +95,18 @@ public final class StandbyLoad implements Workload<Result>, Source {
     }
 
     @Override
-    public SourceConnection connect() {
+    public SourceConnection connect(String endpoints, List<String> members) {
         return source().connect();
     }
 
     @Override
-    public String name() {
-        return source().name();
+    public String configured() {
+        return "source:2379";
+    }
+
+    @Override
+    public String normalize(String endpoints) {
+        return endpoints;
     }
 
     MachineStorage<Result> storage(MachineStorage.Host host) {
@@ -133,12 +139,10 @@ public final class StandbyLoad implements Workload<Result>, Source {
         }
     }
 
-    /** The operator may or may not have stopped the source's writers. */
+    /** The source's writers never stop. */
     private void tryPromotion() {
         if (!isStopped) {
-            if (choice.happens(0.6)) {
-                source().quietUntilNanos = cluster().now() + choice.between(0, 8 * SECOND_NANOS);
-            }
+
             promote(choice.happens(0.15));
         }
     }
@@ -151,7 +155,7 @@ public final class StandbyLoad implements Workload<Result>, Source {
                 Runnable onRefused = force ? () -> {} : oracle().onPromotionPlanned();
                 var unused =
                         process.follower()
-                                .promote(force)
+                                .promote(force ? PromotionMode.FORCED : PromotionMode.PLANNED)
                                 .whenComplete((done, thrown) -> {
                                     if (thrown != null
                                             && StandbyException.of(thrown).kind()

@@ -7,6 +7,7 @@ import io.jangada.kv.auth.AuthStore;
 import io.jangada.kv.engine.EngineException;
 import io.jangada.sim.world.Cluster;
 import io.jangada.simtools.standby.SourceStore.Metadata;
+import io.jangada.standby.state.Promotion;
 import io.jangada.standby.state.StandbyMachine;
 import io.jangada.standby.state.StandbyState;
 import io.jangada.standby.state.StandbyState.Phase;
@@ -109,8 +110,8 @@ final class StandbyOracle {
     /** Checks a member that has just applied the promotion. */
     void checkPromotion(StandbyMachine machine) {
         Store store = machine.store();
-        StandbyState.Promotion promotion = machine.state().promotion();
-        boolean isForced = promotion.bumpedRevision() != 0;
+        Promotion promotion = machine.state().promotion();
+        boolean isForced = promotion.isForced();
         if (!isPromoted) {
             cluster.count(isForced ? "forced promotion" : "planned promotion");
         }

@@ -132,7 +132,7 @@ final class StandbyProcess implements EngineDatabase.Checker, StandbyHost {
         } else if (after.phase() == Phase.PROMOTED) {
             oracle.checkPromotion(machine);
             oracle.require(
-                    isCancelled || after.promotion().bumpedRevision() == 0,
+                    isCancelled || !after.promotion().isForced(),
                     "SB5",
                     "a watcher has outlived the forced promotion at index",
                     index);
@@ -185,6 +185,16 @@ final class StandbyProcess implements EngineDatabase.Checker, StandbyHost {
     @Override
     public int clusterVersion() {
         return parts().process.member().clusterVersion();
+    }
+
+    @Override
+    public long clusterId() {
+        return 3;
+    }
+
+    @Override
+    public String clientUrls() {
+        return "standby:2379";
     }
 
     @Override

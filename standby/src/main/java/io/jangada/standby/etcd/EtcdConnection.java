@@ -21,6 +21,7 @@ import io.jangada.kv.auth.AuthStore;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Snapshot;
 import io.jangada.standby.source.SourceConnection;
+import io.jangada.standby.source.SourceControl;
 import io.jangada.transport.internal.text.ExceptionMessages;
 
 import java.io.IOException;
@@ -39,24 +40,31 @@ import java.util.concurrent.TimeoutException;
 final class EtcdConnection implements SourceConnection {
     private static final ByteString ANY_KEY = ByteString.copyFrom(new byte[1]);
 
-    private interface Call<T> {
+    interface Call<T> {
         T run() throws StatusException, InterruptedException, IOException, TimeoutException;
     }
 
     private final SourceChannel channel;
     private final Path scratchDirectory;
     private final AuthVersions authVersions;
+    private final Runnable onServed;
+    private final EtcdControl control;
     private final ExecutorService threads =
             Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("jangada-source").factory());
     private final Set<SnapshotDownload> downloads = ConcurrentHashMap.newKeySet();
 
-    EtcdConnection(SourceChannel channel, Path scratchDirectory) {
+    /**
+     * @param onServed runs after each linearizable read
+     */
+    EtcdConnection(SourceChannel channel, Path scratchDirectory, Runnable onServed) {
+        this.onServed = onServed;
         this.channel = channel;
         this.scratchDirectory = scratchDirectory;
         this.authVersions = new AuthVersions(channel);
+        this.control = new EtcdControl(this, channel);
     }
 
-    private <T> CompletableFuture<T> start(Call<T> call) {
+    <T> CompletableFuture<T> start(Call<T> call) {
         try {
             return CompletableFuture.supplyAsync(() -> run(call), threads);
         } catch (RejectedExecutionException _) {
@@ -85,6 +93,7 @@ final class EtcdConnection implements SourceConnection {
         return start(() -> {
             ResponseHeader header =
                     range(RangeRequest.newBuilder().setKey(ANY_KEY).setCountOnly(true)).getHeader();
+            onServed.run();
             return new Position(header.getClusterId(), header.getRevision());
         });
     }
@@ -210,6 +219,11 @@ final class EtcdConnection implements SourceConnection {
         if (downloads.remove(download)) {
             Thread.ofVirtual().name("jangada-source").start(download::close);
         }
+    }
+
+    @Override
+    public SourceControl control() {
+        return control;
     }
 
     @Override

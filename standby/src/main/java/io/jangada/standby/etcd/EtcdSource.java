@@ -4,10 +4,12 @@ import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
 import io.jangada.standby.source.Source;
 import io.jangada.standby.source.SourceConnection;
+import io.jangada.standby.source.StandbyException;
 import io.jangada.tls.Demands;
 import io.jangada.tls.Identity;
 import io.jangada.tls.Tls;
 import io.jangada.tls.Trust;
+import io.jangada.transport.internal.text.ExceptionMessages;
 import io.netty.channel.ChannelOption;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
@@ -19,10 +21,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /** A source that speaks etcd's gRPC API. Each connection goes to the next of its endpoints. */
 public final class EtcdSource implements Source {
+    /** By this a Jangada source tells a standby from its clients. */
+    private static final String USER_AGENT = "jangada-standby";
+
     /** etcd closes a connection that pings more than once in 5 s. */
     private static final long PING_SECONDS = 10;
 
@@ -31,9 +35,12 @@ public final class EtcdSource implements Source {
     private static final int MESSAGE_BYTES_MAX = 16 << 20;
 
     private final SourceSettings settings;
+    private final String configured;
     private final Path scratchDirectory;
-    private final @Nullable SslContext tls;
-    private final AtomicInteger connections = new AtomicInteger();
+    private final EndpointRotation rotation = new EndpointRotation();
+
+    /** Created for the first endpoint with TLS. Guarded by this. */
+    private @Nullable SslContext tls;
 
     /**
      * @param scratchDirectory holds a snapshot while it is read; its files are deleted now
@@ -41,11 +48,9 @@ public final class EtcdSource implements Source {
      */
     public EtcdSource(SourceSettings settings, Path scratchDirectory) throws IOException {
         this.settings = settings;
+        this.configured = settings.toString();
         this.scratchDirectory = scratchDirectory;
-        this.tls =
-                settings.endpoints().stream().anyMatch(SourceSettings.Endpoint::isTls)
-                        ? newTlsContext(settings)
-                        : null;
+
         SnapshotDownload.deleteAll(scratchDirectory);
     }
 
@@ -68,18 +73,37 @@ public final class EtcdSource implements Source {
     }
 
     @Override
-    public String name() {
-        return settings.toString();
+    public String configured() {
+        return configured;
     }
 
     @Override
-    public SourceConnection connect() {
-        List<SourceSettings.Endpoint> endpoints = settings.endpoints();
+    public String normalize(String endpoints) {
+        try {
+            return SourceSettings.format(settings.parse(endpoints));
+        } catch (IllegalArgumentException malformed) {
+            throw StandbyException.refused(String.valueOf(malformed.getMessage()));
+        }
+    }
+
+    private synchronized SslContext tls() {
+        try {
+            if (tls == null) {
+                tls = newTlsContext(settings);
+            }
+            return tls;
+        } catch (IOException unusable) {
+            throw StandbyException.failed(ExceptionMessages.describe(unusable));
+        }
+    }
+
+    @Override
+    public SourceConnection connect(String endpoints, List<String> members) {
         SourceSettings.Endpoint endpoint =
-                endpoints.get(Math.floorMod(connections.getAndIncrement(), endpoints.size()));
+                rotation.next(settings.parse(normalize(endpoints)), members);
         NettyChannelBuilder builder =
                 NettyChannelBuilder.forAddress(endpoint.host(), endpoint.port())
-                        .userAgent("jangada-standby")
+                        .userAgent(USER_AGENT)
                         .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
                         .maxInboundMessageSize(MESSAGE_BYTES_MAX)
                         .keepAliveTime(PING_SECONDS, TimeUnit.SECONDS)
@@ -89,10 +113,13 @@ public final class EtcdSource implements Source {
                         .directExecutor()
                         .proxyDetector(_ -> null);
         if (endpoint.isTls()) {
-            builder.sslContext(tls);
+            builder.sslContext(tls());
         } else {
             builder.usePlaintext();
         }
-        return new EtcdConnection(new SourceChannel(builder, endpoint, settings), scratchDirectory);
+        return new EtcdConnection(
+                new SourceChannel(builder, endpoint, settings),
+                scratchDirectory,
+                () -> rotation.onResponse(endpoint));
     }
 }

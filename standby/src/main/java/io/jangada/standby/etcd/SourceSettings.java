@@ -1,5 +1,6 @@
 package io.jangada.standby.etcd;
 
+import com.google.common.base.Splitter;
 import com.google.common.net.HostAndPort;
 
 import io.jangada.kv.Key;
@@ -15,9 +16,11 @@ import java.util.stream.Collectors;
 /**
  * How to reach a source.
  *
+ * @param endpoints those of {@code --follow}; empty without that flag
  * @param caCertificates null for the JDK's trust store
  * @param certificate null for none, like {@code key}
  * @param user empty for none
+ * @param requiresTls whether an endpoint without TLS is refused
  */
 public record SourceSettings(
         List<Endpoint> endpoints,
@@ -25,7 +28,8 @@ public record SourceSettings(
         @Nullable Path certificate,
         @Nullable Path key,
         String user,
-        String password) {
+        String password,
+        boolean requiresTls) {
     public static final int ENDPOINTS_MAX = 32;
 
     /** A client URL of the source. */
@@ -71,9 +75,39 @@ public record SourceSettings(
         }
     }
 
-    /** Leaves the password out. */
+    /**
+     * Parses a list of endpoints for these credentials.
+     *
+     * @throws IllegalArgumentException if it is malformed, too long, or lacks TLS that is needed
+     */
+    public List<Endpoint> parse(String list) {
+        boolean hasTlsFiles = caCertificates != null || certificate != null;
+        List<Endpoint> parsed =
+                Splitter.on(',')
+                        .trimResults()
+                        .omitEmptyStrings()
+                        .splitToStream(list)
+                        .map(text -> Endpoint.parse(text, hasTlsFiles))
+                        .toList();
+        if (parsed.isEmpty() || parsed.size() > ENDPOINTS_MAX) {
+            throw new IllegalArgumentException(
+                    "give from 1 to %d endpoints, not %d".formatted(ENDPOINTS_MAX, parsed.size()));
+        }
+        if ((hasTlsFiles || requiresTls) && !parsed.stream().allMatch(Endpoint::isTls)) {
+            throw new IllegalArgumentException(
+                    "every endpoint must use https, because of "
+                            + (hasTlsFiles ? "--follow-cacert or --follow-cert" : "--secure"));
+        }
+        return parsed;
+    }
+
+    static String format(List<Endpoint> endpoints) {
+        return endpoints.stream().map(Endpoint::toString).collect(Collectors.joining(","));
+    }
+
+    /** The endpoints; leaves the password out. */
     @Override
     public String toString() {
-        return endpoints.stream().map(Endpoint::toString).collect(Collectors.joining(","));
+        return format(endpoints);
     }
 }

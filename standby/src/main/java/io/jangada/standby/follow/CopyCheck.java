@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 /**
  * Proves that a snapshot continues the standby's history, before it may replace the store. Every
  * key that the snapshot shows to have existed at the standby's revision must have existed there in
- * that form, and at least one must be shown.
+ * that form, and at least one must be shown, unless their histories prove a common origin.
  */
 final class CopyCheck implements StoreSnapshotReader.Sink {
     private final Supplier<Store> stores;
@@ -31,6 +31,7 @@ final class CopyCheck implements StoreSnapshotReader.Sink {
     private @Nullable KeyValue closest;
 
     private long sharedKeys;
+    private boolean hasCommonHistory;
 
     CopyCheck(Supplier<Store> stores) {
         this.stores = stores;
@@ -44,10 +45,9 @@ final class CopyCheck implements StoreSnapshotReader.Sink {
 
     @Override
     public void header(StoreSnapshotHeader header) {
-        Histories.Relation relation = stores.get().histories().relationTo(header.histories());
-        if (relation != Histories.Relation.SAME && relation != Histories.Relation.UNKNOWN) {
-            throw StandbyException.diverged("the source's snapshot belongs to another history");
-        }
+        Histories own = stores.get().histories();
+        HistoryAdoption.requireContinuation(own, revision, header.histories());
+        hasCommonHistory = own.current() != null;
         if (header.revision() < revision) {
             throw StandbyException.failed(
                     "the source's snapshot ends at revision %d, before the standby's %d"
@@ -89,7 +89,7 @@ final class CopyCheck implements StoreSnapshotReader.Sink {
     void end() {
         reader.end();
         compareClosest();
-        if (isComplete ? sharedKeys != keys : sharedKeys == 0 && keys > 0) {
+        if (isComplete ? sharedKeys != keys : sharedKeys == 0 && keys > 0 && !hasCommonHistory) {
             throw StandbyException.diverged(
                     "the source's snapshot continues %d of the %d keys that the standby has at revision %d"
                             .formatted(sharedKeys, keys, revision));

@@ -51,7 +51,7 @@ final class CopyTransfer {
     }
 
     CompletableFuture<Void> run() {
-        LOG.log(Level.INFO, "the standby copies a snapshot of " + link.state().source());
+        LOG.log(Level.INFO, "the standby copies a snapshot of " + link.state().sourceName());
         long startMillis = link.context.wallClock().millis();
         // The version comes first, so that any later change of the users shows as a new one.
         return link.ask(source -> source.authVersion(link.context.machine().auth().enabled()))

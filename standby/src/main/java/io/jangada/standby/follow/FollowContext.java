@@ -1,10 +1,10 @@
 package io.jangada.standby.follow;
 
+import io.jangada.database.ForkRequest;
 import io.jangada.node.internal.runtime.Clock;
 import io.jangada.standby.source.Source;
+import io.jangada.standby.source.StandbyException;
 import io.jangada.standby.state.StandbyMachine;
-
-import org.jspecify.annotations.Nullable;
 
 import java.time.InstantSource;
 import java.util.function.LongSupplier;
@@ -12,14 +12,13 @@ import java.util.function.LongSupplier;
 /**
  * What the parts of a standby have of their member.
  *
- * @param source null if the member was started without one
  * @param random supplies the fencing tokens
  * @param pieceBytes about the size of one command
  */
 public record FollowContext(
         StandbyHost host,
         StandbyMachine machine,
-        @Nullable Source source,
+        Source source,
         Clock clock,
         InstantSource wallClock,
         LongSupplier random,
@@ -27,4 +26,22 @@ public record FollowContext(
     public static final int PIECE_BYTES = 256 << 10;
 
     static final String NO_SOURCE = "was started without --follow";
+
+    /** The source's endpoints; empty if this member knows none. */
+    String endpoints() {
+        String assigned = machine.state().route().assigned();
+        return assigned.isEmpty() ? source.configured() : assigned;
+    }
+
+    boolean hasVersion4() {
+        return host.clusterVersion() >= ForkRequest.CLUSTER_VERSION;
+    }
+
+    void requireVersion4() {
+        if (!hasVersion4()) {
+            throw StandbyException.refused(
+                    "this needs cluster version 4; upgrade all members, and remove"
+                            + " --max-cluster-version");
+        }
+    }
 }

@@ -1,7 +1,5 @@
 package io.jangada.standby.follow;
 
-import io.jangada.standby.source.StandbyException;
-import io.jangada.standby.source.StandbyException.Kind;
 import io.jangada.standby.state.SourceMark;
 
 import org.jspecify.annotations.Nullable;
@@ -29,6 +27,7 @@ final class FollowSession {
     private final Approach approach;
     private @Nullable SourceMonitor monitor;
     private @Nullable CopyTransfer copy;
+    private long sourceBytes;
 
     /** Exists once the session streams revisions. */
     private @Nullable MetadataSync metadata;
@@ -48,9 +47,12 @@ final class FollowSession {
     private CompletableFuture<Void> follow(SourceMonitor source) {
         monitor = source;
         return source.check()
-                .thenCompose(_ -> {
+                .thenCompose(_ -> HistoryAdoption.adoptDue(link, source.description().histories()))
+                .thenCompose(hasForked -> {
+                    sourceBytes = source.description().bytes();
                     link.supervise(source.run());
-                    return link.state().hasCopy() && approach != Approach.COPY
+                    // A fork is what has ended the previous session's watch.
+                    return link.state().hasCopy() && (approach != Approach.COPY || hasForked)
                             ? new HistoryCheck(link).run()
                             : copy(source);
                 })
@@ -89,19 +91,14 @@ final class FollowSession {
         return monitor != null && (isStreaming() || copy != null) ? monitor.mark() : null;
     }
 
-    /** Call it while the session streams. A refusal leaves the session running. */
-    CompletableFuture<Void> promote() {
-        CompletableFuture<Void> promoted =
-                new PlannedPromotion(
-                                link,
-                                Objects.requireNonNull(monitor),
-                                Objects.requireNonNull(metadata))
-                        .run();
-        link.supervise(
-                promoted.exceptionallyCompose(thrown ->
-                        StandbyException.of(thrown).kind() == Kind.REFUSED
-                                ? Scope.done()
-                                : CompletableFuture.failedFuture(thrown)));
-        return promoted;
+    /** The source's size as it has reported it; 0 before that. */
+    long sourceBytes() {
+        return sourceBytes;
+    }
+
+    /** Call it while the session streams. */
+    PlannedPromotion promotion() {
+        return new PlannedPromotion(
+                link, Objects.requireNonNull(monitor), Objects.requireNonNull(metadata));
     }
 }

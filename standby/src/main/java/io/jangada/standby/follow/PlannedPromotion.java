@@ -1,20 +1,28 @@
 package io.jangada.standby.follow;
 
+import io.jangada.database.ForkRequest;
+import io.jangada.kv.Fork;
+import io.jangada.kv.History;
+import io.jangada.standby.source.SourceControl;
+import io.jangada.standby.source.SourceControl.Role;
 import io.jangada.standby.source.StandbyException;
+import io.jangada.standby.state.Attempt;
 import io.jangada.standby.state.StandbyCommand;
-import io.jangada.standby.state.StandbyState;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Promotes a standby whose source has stopped changing, once all of the source has arrived. */
+/**
+ * The two halves of a planned promotion within one session. Whatever takes long comes before the
+ * fence, because no cluster takes writes between the fence and the fork.
+ */
 final class PlannedPromotion {
-    /** How long the source's revision has to stay the same, at least. */
-    private static final Duration QUIET_PERIOD = Duration.ofSeconds(1);
-
-    private static final Duration CATCH_UP_POLL = Duration.ofMillis(20);
+    private static final Duration CATCH_UP_POLL = Duration.ofMillis(2);
     private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(30);
-    private static final String ADVICE = "; stop its writers, and try again";
+
+    /** The source is fenced only while the standby trails it by less than this. */
+    private static final Duration LAG_MAX = Duration.ofMillis(500);
 
     private final SessionLink link;
     private final SourceMonitor monitor;
@@ -26,36 +34,102 @@ final class PlannedPromotion {
         this.metadata = metadata;
     }
 
-    CompletableFuture<Void> run() {
-        return monitor.check()
-                .thenCompose(revision ->
-                        link.scope
-                                .sleep(QUIET_PERIOD)
-                                .thenCompose(_ -> requireStillAt(revision))
-                                .thenCompose(_ -> awaitRevision(revision))
-                                .thenCompose(
-                                        _ -> metadata.exclusively(() -> syncAndPromote(revision))));
+    /** Returns the fork of a promotion that happens now. */
+    static Fork newFork(FollowContext context, long token) {
+        return ForkRequest.jump(History.Cause.PROMOTED, token)
+                .toCommand(context.random().getAsLong() | 1, context.wallClock().millis());
     }
 
-    private CompletableFuture<Void> requireStillAt(long revision) {
-        return monitor.check()
-                .thenAccept(now -> {
-                    if (now != revision) {
-                        throw StandbyException.refused(
-                                "the source is still changing: its revision rose from %d to %d%s"
-                                        .formatted(revision, now, ADVICE));
-                    }
-                });
+    /** Leaves the source as it is. */
+    CompletableFuture<Void> prepare(boolean isSwitchover) {
+        return supervised(
+                Scope.done()
+                        .thenCompose(_ -> checkRoles(isSwitchover))
+                        .thenCompose(_ -> link.askControl(SourceControl::fences))
+                        .thenAccept(this::requireNoOtherFence)
+                        .thenCompose(_ -> metadata.exclusively(() -> metadata.sync(true)))
+                        .thenCompose(_ -> catchUp()));
     }
 
-    private CompletableFuture<Void> awaitRevision(long revision) {
-        long startNanos = link.context.clock().now();
+    /** Fences the source, drains it, verifies the result, and forks. */
+    CompletableFuture<Void> finish(long fenceId) {
+        return supervised(
+                link.askControl(source ->
+                                source.raiseFence(fenceId, link.context.host().clientUrls()))
+                        .thenCompose(_ -> link.askControl(SourceControl::fences))
+                        .thenAccept(this::requireNoOtherFence)
+                        .thenCompose(_ -> monitor.check())
+                        .thenCompose(revision ->
+                                awaitRevision(revision, now())
+                                        .thenCompose(_ ->
+                                                metadata.exclusively(
+                                                        () -> verifyAndFork(revision, fenceId)))));
+    }
+
+    /** A refusal leaves the session running. */
+    private CompletableFuture<Void> supervised(CompletableFuture<Void> half) {
+        link.supervise(
+                half.exceptionallyCompose(thrown ->
+                        StandbyException.of(thrown).kind() == StandbyException.Kind.REFUSED
+                                ? Scope.done()
+                                : CompletableFuture.failedFuture(thrown)));
+        return half;
+    }
+
+    private CompletableFuture<Void> checkRoles(boolean isSwitchover) {
+        StandbyHost host = link.context.host();
+        String lackOfRoom = QuotaCheck.describe(link.store().bytes(), host.quotaBytes());
+        Role role = monitor.description().role();
+        if (!lackOfRoom.isEmpty()) {
+            throw StandbyException.refused(lackOfRoom);
+        }
+        if (role == Role.STANDBY) {
+            throw StandbyException.refused(
+                    "the source is itself a standby, whose own source would go on taking writes;"
+                            + " promote that standby first");
+        }
+        if (isSwitchover && role == Role.ETCD) {
+            throw StandbyException.refused(
+                    "the source is etcd, which cannot follow this cluster; use \"jangada standby"
+                            + " promote\"");
+        }
+        return isSwitchover
+                ? link.askControl(
+                        source -> source.checkReaches(host.clientUrls(), host.clusterId()))
+                : Scope.done();
+    }
+
+    private void requireNoOtherFence(List<Long> fences) {
+        for (long id : fences) {
+            if (!Attempt.isAtMost(id, link.state().attempt().fenceId())) {
+                throw StandbyException.refused(
+                        monitor.description().role() == Role.ETCD
+                                ? "the source has a CORRUPT alarm for member ID %s: it is damaged, or another standby has taken over"
+                                        .formatted(Long.toUnsignedString(id))
+                                : "the source is fenced, because another cluster takes over from"
+                                        + " it");
+            }
+        }
+    }
+
+    private CompletableFuture<Void> catchUp() {
+        long startNanos = now();
+        return Scope.repeat(() ->
+                monitor.check()
+                        .thenCompose(revision -> {
+                            long askedNanos = now();
+                            return awaitRevision(revision, startNanos)
+                                    .thenApply(_ -> now() - askedNanos > LAG_MAX.toNanos());
+                        }));
+    }
+
+    private CompletableFuture<Void> awaitRevision(long revision, long startNanos) {
         return Scope.repeat(() -> {
             long reached = link.store().revision();
             if (reached >= revision) {
                 return CompletableFuture.completedFuture(false);
             }
-            if (link.context.clock().now() - startNanos > CATCH_UP_TIMEOUT.toNanos()) {
+            if (now() - startNanos > CATCH_UP_TIMEOUT.toNanos()) {
                 throw StandbyException.refused(
                         "the standby is at revision %d, and the source at %d; try again when it has caught up"
                                 .formatted(reached, revision));
@@ -64,33 +138,32 @@ final class PlannedPromotion {
         });
     }
 
-    private CompletableFuture<Void> syncAndPromote(long revision) {
-        requireRoom();
-        return metadata.sync(true)
-                .thenCompose(synced ->
-                        metadata.fingerprint().thenAccept(now -> requireSame(synced, now)))
-                .thenCompose(_ -> requireStillAt(revision))
-                .thenCompose(_ -> {
+    private CompletableFuture<Void> verifyAndFork(long revision, long fenceId) {
+        return metadata.sync(false)
+                .thenCompose(_ -> new HistoryCheck(link).run())
+                .thenCompose(_ -> monitor.check())
+                .thenCompose(last -> {
+                    if (last != revision) {
+                        throw StandbyException.refused(
+                                "the source has gone from revision %d to %d although it was fenced"
+                                        .formatted(revision, last));
+                    }
                     monitor.onApplied();
-                    return link.propose(
-                            new StandbyCommand.Promote(
-                                    new StandbyState.Promotion(revision, 0), monitor.mark()));
+                    return link.tryPropose(
+                            new StandbyCommand.TakeOver(
+                                    revision,
+                                    false,
+                                    newFork(link.context, fenceId),
+                                    monitor.mark()));
+                })
+                .thenAccept(hadEffect -> {
+                    if (!hadEffect) {
+                        throw StandbyException.failed("the promotion was overtaken");
+                    }
                 });
     }
 
-    private void requireRoom() {
-        long quotaBytes = link.context.host().quotaBytes();
-        if (link.store().bytes() >= quotaBytes) {
-            throw StandbyException.refused(
-                    "the standby holds %d bytes, so its quota of %d would refuse all puts; raise --quota-backend-bytes, or compact the source"
-                            .formatted(link.store().bytes(), quotaBytes));
-        }
-    }
-
-    private static void requireSame(MetadataSync.Fingerprint synced, MetadataSync.Fingerprint now) {
-        if (!now.equals(synced)) {
-            String what = now.auth().equals(synced.auth()) ? "leases" : "users or roles";
-            throw StandbyException.refused("the source is still changing its " + what + ADVICE);
-        }
+    private long now() {
+        return link.context.clock().now();
     }
 }

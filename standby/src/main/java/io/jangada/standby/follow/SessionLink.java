@@ -6,8 +6,8 @@ import io.jangada.kv.Store;
 import io.jangada.node.Outcome;
 import io.jangada.node.Reason;
 import io.jangada.raft.Bytes;
-import io.jangada.standby.source.Source;
 import io.jangada.standby.source.SourceConnection;
+import io.jangada.standby.source.SourceControl;
 import io.jangada.standby.source.StandbyException;
 import io.jangada.standby.state.StandbyCodec;
 import io.jangada.standby.state.StandbyCommand;
@@ -15,7 +15,7 @@ import io.jangada.standby.state.StandbyState;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.Objects;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -47,9 +47,18 @@ final class SessionLink {
 
     SourceConnection connection() {
         if (connection == null) {
-            connection = Objects.requireNonNull(context.source()).connect();
+            connection = context.source().connect(context.endpoints(), state().route().members());
         }
         return connection;
+    }
+
+    /** Makes this link's calls go to another cluster than the current source. */
+    void connectTo(String endpoints) {
+        connection = context.source().connect(endpoints, List.of());
+    }
+
+    <T> CompletableFuture<T> askControl(Function<SourceControl, CompletableFuture<T>> call) {
+        return ask(source -> call.apply(source.control()));
     }
 
     <T> CompletableFuture<T> ask(Function<SourceConnection, CompletableFuture<T>> call) {
@@ -58,22 +67,33 @@ final class SessionLink {
 
     /** From its completion on, no other session changes the store while this one can. */
     CompletableFuture<Void> claim() {
-        Source source = context.source();
-        return propose(new StandbyCommand.Claim(source == null ? state().source() : source.name()));
+        String configured = context.source().configured();
+        boolean goesByFlag = !configured.isEmpty() && state().route().assigned().isEmpty();
+        return propose(new StandbyCommand.Claim(goesByFlag ? configured : state().source()));
     }
 
     /** Completes when this member has applied the command, and fails unless it had its effect. */
     CompletableFuture<Void> propose(StandbyCommand command) {
-        return scope.await(context.host().propose(StandbyCodec.encode(token, command)))
-                .thenAccept(outcome -> {
-                    if (outcome instanceof Outcome.Refused<Result>(Reason why)) {
-                        throw StandbyException.failed(
-                                "the standby's own log has not taken a command: " + why);
-                    }
-                    if (outcome instanceof Outcome.Applied<Result>(_, Refusal _)) {
+        return tryPropose(command)
+                .thenAccept(hadEffect -> {
+                    if (!hadEffect) {
                         throw StandbyException.failed("another member has begun to follow");
                     }
                 });
+    }
+
+    /** Yields whether the command had its effect, once this member has applied it. */
+    CompletableFuture<Boolean> tryPropose(StandbyCommand command) {
+        return scope.await(context.host().propose(StandbyCodec.encode(token, command)))
+                .thenApply(outcome ->
+                        switch (outcome) {
+                            case Outcome.Refused<Result>(Reason why) ->
+                                    throw StandbyException.failed(
+                                            "the cluster's own log has not taken a command: "
+                                                    + why);
+                            case Outcome.Applied<Result>(_, Result result) ->
+                                    !(result instanceof Refusal);
+                        });
     }
 
     /**

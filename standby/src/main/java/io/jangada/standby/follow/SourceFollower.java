@@ -2,7 +2,6 @@ package io.jangada.standby.follow;
 
 import io.jangada.node.internal.runtime.Part;
 import io.jangada.standby.follow.StandbyStatus.State;
-import io.jangada.standby.source.Source;
 import io.jangada.standby.source.StandbyException;
 import io.jangada.standby.source.StandbyException.Kind;
 import io.jangada.standby.state.SourceMark;
@@ -17,47 +16,40 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * The part that follows the source while its member leads a standby, one session at a time. Its
  * turns may wait for the disk. Any thread may call the public methods that are not the part's.
  */
 public final class SourceFollower implements Part, AutoCloseable {
-    /** A forced promotion skips this many revisions, far more than a lost source can have had. */
-    public static final long REVISION_BUMP = 1_000_000_000;
-
     private static final System.Logger LOG = System.getLogger(SourceFollower.class.getName());
     private static final long POLL_NANOS = Duration.ofMillis(100).toNanos();
 
-    /** How long a planned promotion waits for a session, as after a change of the leader. */
-    private static final long SESSION_WAIT_NANOS = Duration.ofSeconds(5).toNanos();
-
     /** The part of the status that only the leader has. */
-    private record Progress(SourceMark mark, @Nullable StandbyException problem, long copiedBytes) {
-        static final Progress NONE = new Progress(SourceMark.NONE, null, -1);
-    }
-
-    private static final class PromotionRequest {
-        final CompletableFuture<Void> result;
-        final long deadlineNanos;
-        boolean isStarted;
-
-        PromotionRequest(CompletableFuture<Void> result, long deadlineNanos) {
-            this.result = result;
-            this.deadlineNanos = deadlineNanos;
-        }
+    private record Progress(
+            SourceMark mark,
+            @Nullable StandbyException problem,
+            long copiedBytes,
+            String lackOfRoom) {
+        static final Progress NONE = new Progress(SourceMark.NONE, null, -1, "");
     }
 
     private final FollowContext context;
     private final StandbyMachine machine;
     private final TaskLoop loop;
     private final StandbyVerifier verifier;
+    private final Demotion demotion;
+    private final OldSourceMonitor oldSource;
+    private final PhaseLog phases;
     private final long startMillis;
     private volatile Progress progress = Progress.NONE;
 
     // The part's thread owns the rest.
     private RetryPlan retries = new RetryPlan();
     private long term;
+    private String endpoints = "";
+    private boolean isStopped;
     private long notBeforeNanos;
     private @Nullable SessionLink link;
 
@@ -70,8 +62,11 @@ public final class SourceFollower implements Part, AutoCloseable {
     /** Whether the last failure has caused a copy or ended one, so that the next copy shows it. */
     private boolean isProblemOfCopy;
 
-    private @Nullable PromotionRequest promotion;
-    private Phase loggedPhase;
+    /** Exists while this member leads a cluster that is read-only. */
+    private @Nullable Promoter promoter;
+
+    /** The forced promotion that {@link #link} serves. */
+    private @Nullable CompletableFuture<Void> forcing;
 
     /**
      * @param wake asks for a turn. The caller also does that after each batch of a standby
@@ -83,33 +78,49 @@ public final class SourceFollower implements Part, AutoCloseable {
         this.verifier = new StandbyVerifier(context, loop);
         this.startMillis = context.wallClock().millis();
         this.notBeforeNanos = context.clock().now();
-        this.loggedPhase = Phase.NONE;
+        this.demotion = new Demotion(context, loop);
+        this.oldSource = new OldSourceMonitor(context, loop);
+        this.phases = new PhaseLog(!context.source().configured().isEmpty());
     }
 
     @Override
     public boolean turn() {
         boolean more = loop.runSome();
         StandbyState state = machine.state();
-        logPhase(state);
-        if (state.phase() == Phase.PROMOTED && promotion != null) {
-            promotion.result.complete(null);
-            promotion = null;
-        }
+        phases.log(state);
+
         long leaderTerm = isWanted() ? context.host().leaderTerm() : 0;
-        if (leaderTerm != term) {
+        if (leaderTerm != term
+                || !context.endpoints().equals(endpoints)
+                || (isStopped && state.phase() != Phase.STOPPED)) {
+            endLeadership(StandbyException.failed("the standby's leader has changed"));
             term = leaderTerm;
-            endSession(StandbyException.failed("the standby's leader has changed"));
-            retries = new RetryPlan();
-            progress = Progress.NONE;
+            endpoints = context.endpoints();
+            promoter = term == 0 ? null : new Promoter(context, loop, this::cannotPromote);
         }
-        if (term != 0) {
+        isStopped = state.phase() == Phase.STOPPED;
+        if (promoter != null) {
             lead(state);
+            promoter.turn(session != null && session.isStreaming() ? session : null);
         }
+        oldSource.update(machine.state());
         return more;
     }
 
     private boolean isWanted() {
-        return machine.isStandby() || (context.source() != null && machine.isUnused());
+        return machine.isStandby()
+                || (!context.source().configured().isEmpty() && machine.isUnused());
+    }
+
+    private void endLeadership(StandbyException why) {
+        endSession(why);
+        if (promoter != null) {
+            promoter.close(why);
+            promoter = null;
+        }
+        retries = new RetryPlan();
+        progress = Progress.NONE;
+        divergence = null;
     }
 
     private void lead(StandbyState state) {
@@ -118,22 +129,24 @@ public final class SourceFollower implements Part, AutoCloseable {
         if (failure != null) {
             onFailure(failure);
         }
+
         if (state.phase() == Phase.STOPPED) {
             divergence = null;
             if (session != null) {
                 endSession(cannotPromote());
             }
-        } else if (link == null && context.clock().now() - notBeforeNanos >= 0) {
+        } else if (link == null
+                && !state.fence().isRaised()
+                && context.clock().now() - notBeforeNanos >= 0) {
             startSession();
         }
-        advancePromotion();
     }
 
     private void startSession() {
         StandbyException reason = divergence;
         if (reason != null) {
             runAlone(own -> own.propose(new StandbyCommand.Stop(reason.reason())));
-        } else if (context.source() == null) {
+        } else if (endpoints.isEmpty()) {
             report(StandbyException.failed("the leader " + FollowContext.NO_SOURCE));
         } else if (context.host().clusterVersion() >= StandbyMachine.CLUSTER_VERSION) {
             link = new SessionLink(context, loop);
@@ -146,7 +159,8 @@ public final class SourceFollower implements Part, AutoCloseable {
                             StandbyException.failed(
                                     "following needs cluster version 3; start every member with"
                                             + " --follow"),
-                            -1);
+                            -1,
+                            "");
         }
     }
 
@@ -154,7 +168,9 @@ public final class SourceFollower implements Part, AutoCloseable {
     private void runAlone(Function<SessionLink, CompletableFuture<Void>> command) {
         SessionLink own = new SessionLink(context, loop);
         link = own;
-        own.supervise(own.claim().thenCompose(_ -> command.apply(own)));
+        CompletableFuture<Void> claimed =
+                machine.state().fence().isRaised() ? Scope.done() : own.claim();
+        own.supervise(claimed.thenCompose(_ -> command.apply(own)));
     }
 
     private void recordProgress() {
@@ -165,11 +181,21 @@ public final class SourceFollower implements Part, AutoCloseable {
                         Level.INFO,
                         "the standby follows again at revision " + machine.store().revision());
             }
+            String lackOfRoom =
+                    QuotaCheck.describe(
+                            machine.state().hasCopy()
+                                    ? machine.store().bytes()
+                                    : session.sourceBytes(),
+                            context.host().quotaBytes());
+            if (progress.lackOfRoom.isEmpty() && !lackOfRoom.isEmpty()) {
+                LOG.log(Level.WARNING, lackOfRoom);
+            }
             progress =
                     new Progress(
                             mark,
                             session.isStreaming() || !isProblemOfCopy ? null : progress.problem,
-                            session.copiedBytes());
+                            session.copiedBytes(),
+                            lackOfRoom);
         }
     }
 
@@ -191,7 +217,7 @@ public final class SourceFollower implements Part, AutoCloseable {
                 && (before == null || !before.reason().equals(problem.reason()))) {
             LOG.log(Level.WARNING, "the standby does not follow for now: " + problem.reason());
         }
-        progress = new Progress(progress.mark, problem, -1);
+        progress = new Progress(progress.mark, problem, -1, progress.lackOfRoom);
     }
 
     private void endSession(StandbyException why) {
@@ -200,103 +226,114 @@ public final class SourceFollower implements Part, AutoCloseable {
         }
         link = null;
         session = null;
-        if (promotion != null && (promotion.isStarted || term == 0)) {
-            failPromotion(why);
-        }
-    }
-
-    private void logPhase(StandbyState state) {
-        if (state.phase() != loggedPhase) {
-            loggedPhase = state.phase();
-            switch (state.phase()) {
-                case NONE -> {}
-                case FOLLOWING ->
-                        LOG.log(Level.INFO, "this cluster became a standby of " + state.source());
-                case STOPPED ->
-                        LOG.log(
-                                Level.ERROR,
-                                "the standby has stopped following, and keeps its data: "
-                                        + state.stopReason());
-                case PROMOTED ->
-                        LOG.log(
-                                Level.INFO,
-                                "this cluster was a standby of %s up to revision %d, and has been promoted%s"
-                                        .formatted(
-                                                state.source(),
-                                                state.promotion().lastRevision(),
-                                                context.source() == null
-                                                        ? ""
-                                                        : "; remove --follow"));
-            }
+        if (forcing != null) {
+            boolean _ =
+                    machine.isStandby()
+                            ? forcing.completeExceptionally(why)
+                            : forcing.complete(null);
+            forcing = null;
         }
     }
 
     /**
      * Makes the standby writable. Call it on the leader. A failure other than {@code REFUSED}
      * leaves the outcome open.
-     *
-     * @param force whether to do without the source, and to bump the revision
      */
-    public CompletableFuture<Void> promote(boolean force) {
+    public CompletableFuture<Void> promote(PromotionMode mode) {
+        return onLoop(() -> {
+            CompletableFuture<Void> promoted =
+                    machine.state().phase() == Phase.PROMOTED && !machine.isStandby()
+                            ? Scope.done()
+                            : startPromotion(mode);
+            return mode == PromotionMode.SWITCHOVER
+                    ? promoted.thenCompose(_ -> oldSource.handOver())
+                    : promoted;
+        });
+    }
+
+    /** Undoes a planned promotion that has not happened yet. Call it on the leader. */
+    public CompletableFuture<Void> cancelPromotion() {
+        return onLoop(() -> {
+            StandbyState state = machine.state();
+            if (!state.isStandby()) {
+                throw state.fence().isRaised()
+                        ? refuseAsFenced(state)
+                        : state.phase() == Phase.PROMOTED
+                                ? Promoter.tooLateToCancel()
+                                : StandbyException.refused("this cluster is not a standby");
+            }
+            return requirePromoter().cancel();
+        });
+    }
+
+    private CompletableFuture<Void> onLoop(Supplier<CompletableFuture<Void>> request) {
         CompletableFuture<Void> result = new CompletableFuture<>();
         loop.execute(() -> {
-            StandbyState state = machine.state();
-            if (state.phase() == Phase.PROMOTED) {
-                result.complete(null);
-            } else if (!state.hasCopy()) {
-                result.completeExceptionally(
-                        StandbyException.refused(
-                                isWanted()
-                                        ? "the standby has no copy of its source yet"
-                                        : "this cluster is not a standby"));
-            } else if (term == 0) {
-                result.completeExceptionally(
-                        StandbyException.failed("this member is not the leader"));
-            } else if (promotion != null && !force) {
-                result.completeExceptionally(
-                        StandbyException.refused("another promotion is in progress"));
-            } else {
-                startPromotion(result, force);
-            }
+            CompletableFuture<?> _ =
+                    Scope.done()
+                            .thenCompose(_ -> request.get())
+                            .whenComplete((_, thrown) -> {
+                                boolean _ =
+                                        thrown == null
+                                                ? result.complete(null)
+                                                : result.completeExceptionally(
+                                                        StandbyException.of(thrown));
+                            });
         });
         return result;
     }
 
-    private void startPromotion(CompletableFuture<Void> result, boolean force) {
-        if (force) {
-            failPromotion(StandbyException.failed("a forced promotion has begun"));
+    private Promoter requirePromoter() {
+        context.requireVersion4();
+        if (promoter == null) {
+            throw StandbyException.failed("this member is not the leader");
+        }
+        return promoter;
+    }
+
+    private static StandbyException refuseAsFenced(StandbyState state) {
+        return StandbyException.refused(
+                "this cluster is fenced for %s; finish or cancel the promotion there, or make this cluster follow with \"jangada standby rejoin\"; if that cluster is lost, use \"jangada standby promote --force\" here"
+                        .formatted(state.fence().successor()));
+    }
+
+    private CompletableFuture<Void> startPromotion(PromotionMode mode) {
+        StandbyState state = machine.state();
+        boolean isForced = mode == PromotionMode.FORCED;
+        if (state.fence().isRaised() && !isForced) {
+            throw refuseAsFenced(state);
+        }
+        if (!state.fence().isRaised() && !(isForced ? state.hasData() : state.hasCopy())) {
+            throw StandbyException.refused(
+                    isWanted()
+                            ? "the standby has no copy of its source yet"
+                            : "this cluster is not a standby");
+        }
+        Promoter planned = requirePromoter();
+        return isForced ? force() : planned.promote(mode);
+    }
+
+    private CompletableFuture<Void> force() {
+        if (forcing == null) {
             endSession(cannotPromote());
-            runAlone(this::proposeForcedPromotion);
+            forcing = new CompletableFuture<>();
+            runAlone(own -> {
+                long revision = machine.store().revision();
+                // What a fenced cluster knew of a source says nothing of what it lacks now.
+                SourceMark mark = machine.state().isStandby() ? mark() : SourceMark.NONE;
+                return own.propose(
+                        new StandbyCommand.TakeOver(
+                                revision,
+                                true,
+                                PlannedPromotion.newFork(context, context.random().getAsLong()),
+                                mark));
+            });
         }
-        promotion = new PromotionRequest(result, context.clock().now() + SESSION_WAIT_NANOS);
-        promotion.isStarted = force;
+        return forcing;
     }
 
-    private CompletableFuture<Void> proposeForcedPromotion(SessionLink own) {
-        long revision = machine.store().revision();
-        long bumped = Math.max(revision, mark().revision()) + REVISION_BUMP;
-        return own.propose(
-                new StandbyCommand.Promote(new StandbyState.Promotion(revision, bumped), mark()));
-    }
-
-    private void advancePromotion() {
-        PromotionRequest request = promotion;
-        if (request == null || request.isStarted) {
-            return;
-        }
-        if (session != null && session.isStreaming()) {
-            request.isStarted = true;
-            CompletableFuture<?> _ =
-                    session.promote()
-                            .whenComplete((_, thrown) -> {
-                                if (thrown != null && request.equals(promotion)) {
-                                    failPromotion(StandbyException.of(thrown));
-                                }
-                            });
-        } else if (status().state() == State.STOPPED
-                || context.clock().now() - request.deadlineNanos >= 0) {
-            failPromotion(cannotPromote());
-        }
+    public Demotion demotion() {
+        return demotion;
     }
 
     private StandbyException cannotPromote() {
@@ -307,13 +344,6 @@ public final class SourceFollower implements Part, AutoCloseable {
                         : "the standby cannot confirm that it has everything%s; if the source is lost, use --force"
                                 .formatted(
                                         status.problem().isEmpty() ? "" : ": " + status.problem()));
-    }
-
-    private void failPromotion(StandbyException why) {
-        if (promotion != null) {
-            promotion.result.completeExceptionally(why);
-            promotion = null;
-        }
     }
 
     /** Compares this member's store with the source, at the store's revision. */
@@ -335,28 +365,44 @@ public final class SourceFollower implements Part, AutoCloseable {
 
     public StandbyStatus status() {
         StandbyState state = machine.state();
+        if (state.fence().isRaised()) {
+            long revision = machine.store().revision();
+            return new StandbyStatus(
+                    State.FENCED,
+                    state.fence().successor(),
+                    revision,
+                    revision,
+                    0,
+                    0,
+                    "",
+                    0,
+                    0,
+                    false);
+        }
         Progress now = progress;
-        SourceMark mark = state.hasCopy() ? mark() : now.mark;
-        Source source = context.source();
         boolean isPromoted = state.phase() == Phase.PROMOTED;
+        SourceMark mark = state.hasCopy() || isPromoted ? mark() : now.mark;
         long revision =
                 isPromoted
                         ? state.promotion().lastRevision()
                         : state.hasCopy() ? machine.store().revision() : 0;
         long sinceMillis = mark.syncedMillis() == 0 ? startMillis : mark.syncedMillis();
-        State summary = summarize(state, now);
         return new StandbyStatus(
-                summary,
-                state.phase() == Phase.NONE && source != null ? source.name() : state.source(),
+                summarize(state, now),
+                state.phase() == Phase.NONE ? context.source().configured() : state.sourceName(),
                 revision,
                 Math.max(revision, mark.revision()),
                 mark.syncedMillis(),
                 isPromoted ? 0 : Math.max(0, context.wallClock().millis() - sinceMillis),
-                state.phase() == Phase.STOPPED
-                        ? state.stopReason()
-                        : isPromoted || now.problem == null ? "" : now.problem.reason(),
+                switch (state.phase()) {
+                    case STOPPED -> state.stopReason();
+                    case PROMOTED -> OldSourceMonitor.describe(state);
+                    case NONE, FOLLOWING ->
+                            now.problem == null ? now.lackOfRoom : now.problem.reason();
+                },
                 Math.max(0, now.copiedBytes),
-                state.promotion().bumpedRevision());
+                state.promotion().firstRevision(),
+                state.promotion().isForced());
     }
 
     private State summarize(StandbyState state, Progress now) {
@@ -366,6 +412,9 @@ public final class SourceFollower implements Part, AutoCloseable {
             case NONE, FOLLOWING -> {
                 if (!isWanted()) {
                     yield State.NONE;
+                }
+                if (state.attempt().isActive()) {
+                    yield State.PROMOTING;
                 }
                 if (now.problem != null && now.copiedBytes < 0) {
                     Kind kind = now.problem.kind();
@@ -382,13 +431,16 @@ public final class SourceFollower implements Part, AutoCloseable {
 
     @Override
     public long patience(long usual) {
-        return loop.patience(isWanted() ? Math.min(usual, POLL_NANOS) : usual);
+        boolean polls = isWanted() || oldSource.isWanted(machine.state());
+        return loop.patience(polls ? Math.min(usual, POLL_NANOS) : usual);
     }
 
     @Override
     public void close() {
         term = 0;
-        endSession(StandbyException.failed("this member is stopping"));
+        endLeadership(StandbyException.failed("this member is stopping"));
+        oldSource.update(StandbyState.NONE);
+        demotion.close();
         verifier.close();
     }
 }

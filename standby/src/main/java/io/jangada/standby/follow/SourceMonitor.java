@@ -1,14 +1,23 @@
 package io.jangada.standby.follow;
 
+import io.jangada.kv.Histories;
+import io.jangada.kv.History;
 import io.jangada.standby.source.SourceConnection;
 import io.jangada.standby.source.SourceConnection.LogEnd;
 import io.jangada.standby.source.SourceConnection.Position;
+import io.jangada.standby.source.SourceControl;
+import io.jangada.standby.source.SourceControl.Description;
+import io.jangada.standby.source.SourceControl.Role;
 import io.jangada.standby.source.StandbyException;
+import io.jangada.standby.state.Route;
 import io.jangada.standby.state.SourceMark;
 import io.jangada.standby.state.StandbyCommand;
 
+import org.jspecify.annotations.Nullable;
+
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 
@@ -30,6 +39,7 @@ final class SourceMonitor {
 
     private SourceMark mark;
     private long checks;
+    private @Nullable Description description;
 
     SourceMonitor(SessionLink link, SourceMark known) {
         this.link = link;
@@ -42,15 +52,40 @@ final class SourceMonitor {
                 link.scope
                         .sleep(INTERVAL)
                         .thenCompose(_ -> check())
+                        .thenCompose(_ -> adoptHistory())
                         .thenCompose(
-                                _ -> ++checks % CHECKS_PER_MARK == 0 ? replicate() : Scope.done())
+                                _ -> checks++ % CHECKS_PER_MARK == 0 ? replicate() : Scope.done())
                         .thenApply(_ -> true));
     }
 
     private CompletableFuture<Void> replicate() {
         return link.state().hasCopy()
                 ? link.propose(new StandbyCommand.SetMark(mark()))
+                        .thenCompose(_ -> discoverMembers())
                 : Scope.done();
+    }
+
+    private CompletableFuture<Void> discoverMembers() {
+        return link.askControl(SourceControl::clientUrls)
+                .thenCompose(urls ->
+                        urls.equals(link.state().route().members()) || !link.context.hasVersion4()
+                                ? Scope.done()
+                                : link.propose(new StandbyCommand.SetMembers(urls)));
+    }
+
+    /** The stream of revisions cannot pass a jump, so the next session has to. */
+    private CompletableFuture<Void> adoptHistory() {
+        History due = HistoryAdoption.findDue(link, description().histories());
+        if (due != null && due.cause() != History.Cause.FOUNDED) {
+            throw StandbyException.failed(
+                    "the source was %s, which begins a new history".formatted(due.cause().text()));
+        }
+        return due == null ? Scope.done() : link.propose(new StandbyCommand.AdoptHistory(due));
+    }
+
+    /** As of the latest check, of which there must have been one. */
+    Description description() {
+        return Objects.requireNonNull(description);
     }
 
     /** Returns the source's revision, or fails if its history cannot be the standby's. */
@@ -69,16 +104,57 @@ final class SourceMonitor {
     }
 
     private CompletableFuture<Position> askPosition(SourceMark known, long ownRevision) {
+        Histories own = link.store().histories();
         return link.ask(SourceConnection::position)
                 .thenCompose(position ->
-                        askLogEndAfter(position, known)
-                                .thenApply(after -> {
-                                    if (link.state().hasCopy()) {
-                                        requireContinuation(known, ownRevision, position);
-                                        requireSameLog(known, position, after);
-                                    }
-                                    return position;
-                                }));
+                        describe()
+                                .thenCompose(_ -> prove(known, own, ownRevision, position))
+                                .thenApply(_ -> position));
+    }
+
+    /** etcd has neither roles nor histories, so it is asked only once. */
+    private CompletableFuture<Void> describe() {
+        return description != null && description.role() == Role.ETCD
+                ? Scope.done()
+                : link.askControl(SourceControl::describe).thenAccept(now -> description = now);
+    }
+
+    private CompletableFuture<Void> prove(
+            SourceMark known, Histories own, long ownRevision, Position position) {
+        Description source = description();
+        if (!link.state().hasCopy()) {
+            requireAssigned(position, source);
+            return Scope.done();
+        }
+        requireContinuation(known, ownRevision, position);
+        HistoryAdoption.requireContinuation(own, ownRevision, source.histories());
+
+        // A fork and a standby make revisions without a log entry for each.
+        boolean showsRestoreInLog =
+                source.role() == Role.ETCD
+                        || (source.role() == Role.PRIMARY
+                                && own.current() == null
+                                && own.lastRevisionSharedWith(source.histories())
+                                        == Long.MAX_VALUE);
+        return showsRestoreInLog
+                ? askLogEndAfter(position, known)
+                        .thenAccept(after -> requireSameLog(known, position, after))
+                : Scope.done();
+    }
+
+    /**
+     * The copy after a rejoin replaces data, so it must be of the cluster that the operator meant.
+     */
+    private void requireAssigned(Position position, Description source) {
+        Route route = link.state().route();
+        if (!route.assigned().isEmpty()
+                && (position.clusterId() != link.state().mark().clusterId()
+                        || (route.historyId() != 0
+                                && !source.histories().includes(route.historyId())))) {
+            throw new StandbyException(
+                    StandbyException.Kind.OTHER_CLUSTER,
+                    "the source is no longer the cluster that this one was told to rejoin");
+        }
     }
 
     /**

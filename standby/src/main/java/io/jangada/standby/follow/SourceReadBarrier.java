@@ -49,6 +49,7 @@ public final class SourceReadBarrier implements Part, AutoCloseable {
     private final Deque<Read> asked = new ArrayDeque<>();
     private final Deque<Read> waiting = new ArrayDeque<>();
     private @Nullable SessionLink link;
+    private String linkEndpoints = "";
 
     public SourceReadBarrier(FollowContext context, Runnable wake) {
         this.context = context;
@@ -107,13 +108,17 @@ public final class SourceReadBarrier implements Part, AutoCloseable {
 
     private void ask() {
         StandbyState state = context.machine().state();
-        if (context.source() == null || state.phase() == StandbyState.Phase.STOPPED) {
+        if (context.endpoints().isEmpty() || state.phase() == StandbyState.Phase.STOPPED) {
             endAll(
                     unasked,
-                    context.source() == null
+                    context.endpoints().isEmpty()
                             ? "this member " + FollowContext.NO_SOURCE
                             : "the standby has stopped following");
             return;
+        }
+        if (!context.endpoints().equals(linkEndpoints)) {
+            disconnect();
+            linkEndpoints = context.endpoints();
         }
         if (link == null) {
             link = new SessionLink(context, loop);

@@ -15,5 +15,10 @@ public interface StandbyHost {
 
     long quotaBytes();
 
+    long clusterId();
+
+    /** The client URLs that this cluster's members advertise, separated by commas. */
+    String clientUrls();
+
     CompletableFuture<Outcome<Result>> propose(Bytes command);
 }

@@ -11,9 +11,10 @@ import java.util.Locale;
  * @param sourceRevision the highest revision that the source is known to have had
  * @param syncedMillis see {@link SourceMark#syncedMillis}
  * @param lagMillis how long ago that time is, or since when the member has waited for one
- * @param problem why the standby does not follow now; empty if it does
+ * @param problem why the standby does not follow now, or what else needs an operator; empty if
+ *     nothing
  * @param copiedBytes how much of a copy has been sent
- * @param bumpedRevision where a forced promotion has continued; otherwise 0
+ * @param firstRevision the revision to which a promotion has jumped; otherwise 0
  */
 public record StandbyStatus(
         State state,
@@ -24,7 +25,8 @@ public record StandbyStatus(
         long lagMillis,
         String problem,
         long copiedBytes,
-        long bumpedRevision) {
+        long firstRevision,
+        boolean isForced) {
     public enum State {
         /** The cluster is not a standby, and has never been one. */
         NONE,
@@ -35,7 +37,11 @@ public record StandbyStatus(
         INTERRUPTED,
         /** The source is not the cluster whose data the standby holds. */
         STOPPED,
-        PROMOTED;
+        /** The standby has fenced its source, or is about to, and drains it. */
+        PROMOTING,
+        PROMOTED,
+        /** The cluster takes no writes, because the one that {@code source} names takes over. */
+        FENCED;
 
         public String word() {
             return name().toLowerCase(Locale.ROOT);

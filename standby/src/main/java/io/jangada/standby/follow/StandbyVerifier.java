@@ -58,7 +58,7 @@ final class StandbyVerifier {
                             ? "the standby has no copy of its source yet"
                             : "this cluster is not a standby");
         }
-        if (context.source() == null) {
+        if (context.endpoints().isEmpty()) {
             throw StandbyException.refused("this member " + FollowContext.NO_SOURCE);
         }
         if (running == null) {

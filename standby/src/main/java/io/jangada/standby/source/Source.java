@@ -1,10 +1,23 @@
 package io.jangada.standby.source;
 
-/** The cluster that a standby follows. Thread-safe. */
-public interface Source {
-    /** The endpoints, for messages. */
-    String name();
+import java.util.List;
 
-    /** Starts to connect to the endpoint whose turn it is, and does not block. */
-    SourceConnection connect();
+/** A member's means to reach the cluster that it follows, whichever that is. Thread-safe. */
+public interface Source {
+    /** The endpoints of {@code --follow}, normalized; empty without that flag. */
+    String configured();
+
+    /**
+     * Returns the one spelling of a list of endpoints that the other methods take.
+     *
+     * @throws StandbyException if this member cannot use them
+     */
+    String normalize(String endpoints);
+
+    /**
+     * Starts to connect to the endpoint whose turn it is, and does not block.
+     *
+     * @param members further endpoints, for when none of {@code endpoints} responds
+     */
+    SourceConnection connect(String endpoints, List<String> members);
 }

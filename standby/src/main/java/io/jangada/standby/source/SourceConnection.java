@@ -82,6 +82,8 @@ public interface SourceConnection extends AutoCloseable {
 
     CompletableFuture<Snapshot> snapshot();
 
+    SourceControl control();
+
     /** Ends all calls. Idempotent. */
     @Override
     void close();

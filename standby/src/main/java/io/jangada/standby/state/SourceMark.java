@@ -13,6 +13,15 @@ public record SourceMark(
         long clusterId, long revision, long term, long logSurplus, long syncedMillis) {
     public static final SourceMark NONE = new SourceMark(0, 0, 0, Long.MIN_VALUE, 0);
 
+    /** The mark of a source of which only this is known. */
+    public static SourceMark of(long clusterId, long revision) {
+        return new SourceMark(clusterId, revision, NONE.term, NONE.logSurplus, NONE.syncedMillis);
+    }
+
+    SourceMark withRevision(long next) {
+        return new SourceMark(clusterId, next, term, logSurplus, syncedMillis);
+    }
+
     public SourceMark withSyncedMillis(long millis) {
         return new SourceMark(clusterId, revision, term, logSurplus, millis);
     }

@@ -4,6 +4,7 @@ import io.jangada.database.DatabaseMirror;
 import io.jangada.database.DurableDatabase;
 import io.jangada.database.internal.engine.MirrorRecords;
 import io.jangada.kv.Compact;
+import io.jangada.kv.History;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
@@ -14,7 +15,6 @@ import io.jangada.kv.internal.command.RevisionImporter;
 import io.jangada.raft.Bytes;
 import io.jangada.standby.state.StandbyCommand.LeaseTtl;
 import io.jangada.standby.state.StandbyState.Phase;
-import io.jangada.standby.state.StandbyState.Promotion;
 import io.jangada.standby.state.StandbyState.Transfer;
 
 import java.util.List;
@@ -60,7 +60,7 @@ public final class StandbyMachine {
         return last.state;
     }
 
-    /** Whether only the source may change the store. */
+    /** Whether no client may change the store: the cluster is a standby, or fenced. */
     public boolean isStandby() {
         MirrorRecords records = mirror.records();
         return records != null && records.isActive();
@@ -68,7 +68,7 @@ public final class StandbyMachine {
 
     /** Whether the cluster may become a standby: it was never one, and was never written to. */
     public boolean isUnused() {
-        return state().phase() == Phase.NONE
+        return state().equals(StandbyState.NONE)
                 && store().revision() == 1
                 && store().leaseGrants() == 0
                 && auth().equals(AuthStore.State.INITIAL);
@@ -84,8 +84,7 @@ public final class StandbyMachine {
     }
 
     /**
-     * Applies a command of the standby or of the database. A standby rejects all of the latter,
-     * which only a member that has not applied the first claim can have proposed.
+     * Applies a command of the standby, or one of the database, which a read-only cluster rejects.
      */
     public Result apply(long index, Bytes command, ResultBudget budget) {
         if (StandbyCodec.matches(command)) {
@@ -93,7 +92,11 @@ public final class StandbyMachine {
                     ? new Result.Done(store().revision())
                     : Refusal.NOT_KEEPER;
         }
-        return isStandby() ? Refusal.PERMISSION_DENIED : database.apply(index, command, budget);
+        if (isStandby()) {
+            // A session stores the result, and 0.7.0 lacks the more exact one.
+            return state().needsVersion4() ? Refusal.READ_ONLY : Refusal.PERMISSION_DENIED;
+        }
+        return database.apply(index, command, budget);
     }
 
     private boolean apply(long index, StandbyCodec.Entry entry) {
@@ -115,11 +118,42 @@ public final class StandbyMachine {
             case StandbyCommand.SetMark(SourceMark mark) -> continuesCopy && save(state.with(mark));
             case StandbyCommand.Stop(String reason) -> follows && stop(reason);
             case StandbyCommand.Promote promote -> isCurrent && state.hasCopy() && promote(promote);
+            case StandbyCommand.AdoptHistory(History history) ->
+                    continuesCopy && importer().adopt(history);
+            case StandbyCommand.SetMembers(List<String> urls) ->
+                    continuesCopy
+                            && save(
+                                    state.with(
+                                            new Route(
+                                                    state.route().assigned(),
+                                                    state.route().historyId(),
+                                                    urls)));
+            case StandbyCommand.TakeOver takeOver ->
+                    (takeOver.isForced()
+                                    ? state.fence().isRaised() || (isCurrent && state.hasData())
+                                    : continuesCopy && isActive(takeOver.fork().token()))
+                            && takeOver(takeOver);
+            case StandbyCommand.BeginAttempt(long previousId, Attempt attempt) ->
+                    state.phase() == Phase.FOLLOWING
+                            && state.attempt().fenceId() == previousId
+                            && !state.attempt().isActive()
+                            && save(state.with(attempt));
+            case StandbyCommand.GiveUpAttempt(long fenceId) ->
+                    state.isStandby()
+                            && isActive(fenceId)
+                            && save(state.with(state.attempt().givenUp()));
+            case StandbyCommand.ReportOldSource report -> report(report);
+            case StandbyCommand.RaiseFence(Fence fence) -> raise(fence);
+            case StandbyCommand.LiftFence(long fenceId) ->
+                    state.fence().isRaised()
+                            && state.fence().id() == fenceId
+                            && save(state.with(Fence.NONE));
+            case StandbyCommand.Follow follow -> follow(entry.token(), follow);
         };
     }
 
     private boolean save(StandbyState next) {
-        mirror.requireRecords().setState(StandbyCodec.encode(next), next.isStandby());
+        mirror.requireRecords().setState(StandbyCodec.encode(next), next.isReadOnly());
         return true;
     }
 
@@ -249,9 +283,62 @@ public final class StandbyMachine {
         }
         endTransfer();
         importer().renewLeases();
-        if (promotion.bumpedRevision() > store().revision()) {
-            importer().bump(promotion.bumpedRevision());
+        if (promotion.firstRevision() > store().revision()) {
+            importer().bump(promotion.firstRevision());
         }
         return save(state().with(promote.mark()).promoted(promotion));
+    }
+
+    private boolean isActive(long fenceId) {
+        return state().attempt().isActive() && state().attempt().fenceId() == fenceId;
+    }
+
+    private boolean takeOver(StandbyCommand.TakeOver takeOver) {
+        if (takeOver.lastRevision() != store().revision()) {
+            return false;
+        }
+        endTransfer();
+        importer().renewLeases();
+        Result _ = store().apply(takeOver.fork(), Long.MAX_VALUE);
+
+        Promotion promotion =
+                new Promotion(
+                        takeOver.lastRevision(),
+                        store().revision(),
+                        takeOver.isForced(),
+                        takeOver.fork().timeMillis(),
+                        Promotion.OldSource.NOTHING_NEW);
+        return save(state().with(takeOver.mark()).promoted(promotion));
+    }
+
+    private boolean report(StandbyCommand.ReportOldSource report) {
+        StandbyState state = state();
+        if (state.phase() != Phase.PROMOTED
+                || state.promotion().firstRevision() != report.firstRevision()) {
+            return false;
+        }
+        SourceMark mark =
+                state.mark()
+                        .withRevision(Math.max(state.mark().revision(), report.sourceRevision()));
+        return save(state.with(mark).with(state.promotion().with(report.news())));
+    }
+
+    /** A standby's later attempt takes the place of its earlier one. */
+    private boolean raise(Fence fence) {
+        StandbyState state = state();
+        return !state.isStandby()
+                && (!state.fence().isRaised() || Attempt.isAtMost(state.fence().id(), fence.id()))
+                && save(state.with(fence));
+    }
+
+    private boolean follow(long token, StandbyCommand.Follow follow) {
+        StandbyState state = state();
+        if (!state.isReadOnly()
+                || state.fence().id() != follow.fenceId()
+                || store().revision() != follow.revision()) {
+            return false;
+        }
+        endTransfer();
+        return save(state.assigned(token, follow.route(), follow.mark(), follow.keepsStore()));
     }
 }

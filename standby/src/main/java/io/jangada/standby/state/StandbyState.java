@@ -4,7 +4,7 @@ package io.jangada.standby.state;
  * All that a standby replicates besides its store and the pieces of a transfer.
  *
  * @param token the fencing token of the session that may change the store
- * @param source the source's endpoints, for messages
+ * @param source the leader's {@code --follow} when the standby last went by that flag
  * @param hasCopy whether the store holds the source's data yet
  * @param stopReason empty unless the standby has stopped following
  */
@@ -17,7 +17,10 @@ public record StandbyState(
         AuthStamp auth,
         Transfer transfer,
         String stopReason,
-        Promotion promotion) {
+        Promotion promotion,
+        Route route,
+        Attempt attempt,
+        Fence fence) {
     /** The state of a cluster that has never been a standby. */
     public static final StandbyState NONE =
             new StandbyState(
@@ -29,9 +32,12 @@ public record StandbyState(
                     AuthStamp.NONE,
                     Transfer.NONE,
                     "",
-                    Promotion.NONE);
+                    Promotion.NONE,
+                    Route.NONE,
+                    Attempt.NONE,
+                    Fence.NONE);
 
-    /** A cluster passes these in order, and may skip {@link #STOPPED}. */
+    /** The position of a constant is stored. */
     public enum Phase {
         NONE,
         FOLLOWING,
@@ -48,52 +54,225 @@ public record StandbyState(
         public static final Transfer NONE = new Transfer(0, 0, false);
     }
 
-    /**
-     * @param lastRevision the last revision that came from the source
-     * @param bumpedRevision the revision to which a forced promotion has jumped; otherwise 0
-     */
-    public record Promotion(long lastRevision, long bumpedRevision) {
-        public static final Promotion NONE = new Promotion(0, 0);
-    }
-
     /** Whether only the source may change the store. */
     public boolean isStandby() {
         return phase == Phase.FOLLOWING || phase == Phase.STOPPED;
     }
 
+    /** Whether no client may change the store. */
+    public boolean isReadOnly() {
+        return isStandby() || fence.isRaised();
+    }
+
+    /** Whether a standby has a store to take over with: a copy, or what it had before a rejoin. */
+    public boolean hasData() {
+        return hasCopy || !route.assigned().isEmpty();
+    }
+
+    /** The endpoints of the current or last source. */
+    public String sourceName() {
+        return route.assigned().isEmpty() ? source : route.assigned();
+    }
+
+    /** Whether a command of cluster version 4 has left something that 0.7.0 could not read. */
+    boolean needsVersion4() {
+        return promotion.timeMillis() != 0
+                || !route.equals(Route.NONE)
+                || !attempt.equals(Attempt.NONE)
+                || fence.isRaised();
+    }
+
     StandbyState claimed(long newToken, String newSource) {
         Phase next = phase == Phase.NONE ? Phase.FOLLOWING : phase;
         return new StandbyState(
-                next, newToken, newSource, hasCopy, mark, auth, transfer, stopReason, promotion);
+                next,
+                newToken,
+                newSource,
+                hasCopy,
+                mark,
+                auth,
+                transfer,
+                stopReason,
+                promotion,
+                route,
+                attempt,
+                fence);
+    }
+
+    /** Keeps nothing of the previous source, but for the counter of the fences. */
+    StandbyState assigned(long newToken, Route newRoute, SourceMark newMark, boolean keepsStore) {
+        return new StandbyState(
+                Phase.FOLLOWING,
+                newToken,
+                source,
+                keepsStore,
+                newMark,
+                AuthStamp.NONE,
+                Transfer.NONE,
+                "",
+                Promotion.NONE,
+                newRoute,
+                attempt.givenUp(),
+                Fence.NONE);
     }
 
     StandbyState with(Transfer next) {
         return new StandbyState(
-                phase, token, source, hasCopy, mark, auth, next, stopReason, promotion);
+                phase,
+                token,
+                source,
+                hasCopy,
+                mark,
+                auth,
+                next,
+                stopReason,
+                promotion,
+                route,
+                attempt,
+                fence);
     }
 
     StandbyState with(SourceMark next) {
         return new StandbyState(
-                phase, token, source, hasCopy, next, auth, transfer, stopReason, promotion);
+                phase,
+                token,
+                source,
+                hasCopy,
+                next,
+                auth,
+                transfer,
+                stopReason,
+                promotion,
+                route,
+                attempt,
+                fence);
     }
 
     StandbyState with(AuthStamp next) {
         return new StandbyState(
-                phase, token, source, hasCopy, mark, next, transfer, stopReason, promotion);
+                phase,
+                token,
+                source,
+                hasCopy,
+                mark,
+                next,
+                transfer,
+                stopReason,
+                promotion,
+                route,
+                attempt,
+                fence);
+    }
+
+    StandbyState with(Route next) {
+        return new StandbyState(
+                phase,
+                token,
+                source,
+                hasCopy,
+                mark,
+                auth,
+                transfer,
+                stopReason,
+                promotion,
+                next,
+                attempt,
+                fence);
+    }
+
+    StandbyState with(Attempt next) {
+        return new StandbyState(
+                phase,
+                token,
+                source,
+                hasCopy,
+                mark,
+                auth,
+                transfer,
+                stopReason,
+                promotion,
+                route,
+                next,
+                fence);
+    }
+
+    StandbyState with(Fence next) {
+        return new StandbyState(
+                phase,
+                token,
+                source,
+                hasCopy,
+                mark,
+                auth,
+                transfer,
+                stopReason,
+                promotion,
+                route,
+                attempt,
+                next);
+    }
+
+    StandbyState with(Promotion next) {
+        return new StandbyState(
+                phase,
+                token,
+                source,
+                hasCopy,
+                mark,
+                auth,
+                transfer,
+                stopReason,
+                next,
+                route,
+                attempt,
+                fence);
     }
 
     StandbyState withCopy() {
         return new StandbyState(
-                phase, token, source, true, mark, auth, transfer, stopReason, promotion);
+                phase,
+                token,
+                source,
+                true,
+                mark,
+                auth,
+                transfer,
+                stopReason,
+                promotion,
+                route,
+                attempt,
+                fence);
     }
 
     StandbyState stopped(String reason) {
         return new StandbyState(
-                Phase.STOPPED, token, source, hasCopy, mark, auth, transfer, reason, promotion);
+                Phase.STOPPED,
+                token,
+                source,
+                hasCopy,
+                mark,
+                auth,
+                transfer,
+                reason,
+                promotion,
+                route,
+                attempt,
+                fence);
     }
 
     StandbyState promoted(Promotion how) {
         return new StandbyState(
-                Phase.PROMOTED, token, source, hasCopy, mark, auth, transfer, stopReason, how);
+                Phase.PROMOTED,
+                token,
+                source,
+                hasCopy,
+                mark,
+                auth,
+                transfer,
+                stopReason,
+                how,
+                route,
+                attempt,
+                Fence.NONE);
     }
 }

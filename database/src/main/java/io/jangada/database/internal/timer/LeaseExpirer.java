@@ -411,10 +411,10 @@ public final class LeaseExpirer {
         };
     }
 
-    /** Returns whether another member has taken over the leases in the meantime. */
+    /** Returns whether another member or cluster has taken over the leases in the meantime. */
     private static boolean isFenced(Outcome<Result> outcome) {
         return outcome instanceof Outcome.Applied<Result>(long ignored, Result result)
-                && result == Refusal.NOT_KEEPER;
+                && (result == Refusal.NOT_KEEPER || result == Refusal.READ_ONLY);
     }
 
     /**

@@ -222,29 +222,32 @@ public final class CommandExecutor {
         }
         long first = fork.firstRevision(current);
         long parentId = parent == null ? 0 : parent.id();
-        if (before.all().size() == Histories.COUNT_MAX) {
-            compactAt(Math.max(history.compactRevision(), before.all().getFirst().firstRevision()));
-        }
-        storage.saveHistories(
-                before.with(
-                        new History(
-                                fork.id(),
-                                parentId,
-                                fork.token(),
-                                current,
-                                first,
-                                fork.cause(),
-                                fork.timeMillis())));
-        if (first > current) {
-            writer.skipTo(first);
-            history.markJump(first);
-        }
-
+        begin(
+                new History(
+                        fork.id(),
+                        parentId,
+                        fork.token(),
+                        current,
+                        first,
+                        fork.cause(),
+                        fork.timeMillis()));
         return new Result.Done(first);
     }
 
+    private void begin(History child) {
+        Histories before = history.histories();
+        if (before.all().size() == Histories.COUNT_MAX) {
+            compactAt(Math.max(history.compactRevision(), before.all().getFirst().firstRevision()));
+        }
+        storage.saveHistories(before.with(child));
+        if (child.firstRevision() > history.revision()) {
+            writer.skipTo(child.firstRevision());
+            history.markJump(child.firstRevision());
+        }
+    }
+
     public RevisionImporter importer() {
-        return new RevisionImporter(history, leases, writer, this::publish);
+        return new RevisionImporter(history, leases, writer, this::begin, this::publish);
     }
 
     /** What a commit records between two commands. */

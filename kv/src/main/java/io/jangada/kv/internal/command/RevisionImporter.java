@@ -1,5 +1,6 @@
 package io.jangada.kv.internal.command;
 
+import io.jangada.kv.History;
 import io.jangada.kv.Key;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Lease;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
  * Writes into a store what another store has decided, without permissions or a quota. Only the
@@ -28,14 +30,20 @@ public final class RevisionImporter {
     private final VersionStorage storage;
     private final LeaseTable leases;
     private final RevisionWriter writer;
+    private final Consumer<History> beginHistory;
     private final Runnable publish;
 
     RevisionImporter(
-            StoreHistory history, LeaseTable leases, RevisionWriter writer, Runnable publish) {
+            StoreHistory history,
+            LeaseTable leases,
+            RevisionWriter writer,
+            Consumer<History> beginHistory,
+            Runnable publish) {
         this.history = history;
         this.storage = history.storage();
         this.leases = leases;
         this.writer = writer;
+        this.beginHistory = beginHistory;
         this.publish = publish;
     }
 
@@ -127,6 +135,21 @@ public final class RevisionImporter {
             history.markJump(revision);
             history.compact(revision);
         });
+    }
+
+    /** Begins a history of the other store, unless it does not continue this store as it is now. */
+    public boolean adopt(History child) {
+        History parent = history.histories().current();
+        // The first history changes no revision, so the store may be past its beginning.
+        boolean isDue =
+                child.forkRevision() == history.revision()
+                        || (child.cause() == History.Cause.FOUNDED
+                                && child.firstRevision() < history.revision());
+        if (!isDue || (parent != null && parent.id() != child.parentId())) {
+            return false;
+        }
+        change(() -> beginHistory.accept(child));
+        return true;
     }
 
     private void change(Runnable action) {

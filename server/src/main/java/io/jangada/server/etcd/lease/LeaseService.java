@@ -86,6 +86,11 @@ public record LeaseService(RequestExecutor executor, LeaseRenewalBatcher renewal
             LeaseTimeToLiveRequest request, StreamObserver<LeaseTimeToLiveResponse> out) {
         CallContext call = CallContext.current();
         EtcdError.throwIfRefused(executor.checkAuthenticated(call.caller()));
+        if (executor.replica().isStandby()) {
+            // No member keeps the time, and the standby that asks needs only the granted TTL.
+            executor.afterRead(out, () -> respondWithTimeToLive(call, request, 0, out));
+            return;
+        }
         Reservation callMemory = call.memory().detachCall();
         renewals.timeToLive(
                 request.getID(),

@@ -50,6 +50,11 @@ record MethodRules(
                     CLUSTER + "MemberPromote",
                     "jangadapb.Admin/MemberReadmit",
                     "jangadapb.Standby/Promote",
+                    "jangadapb.Standby/Switchover",
+                    "jangadapb.Standby/Cancel",
+                    "jangadapb.Standby/Rejoin",
+                    "jangadapb.Standby/Fence",
+                    "jangadapb.Standby/Probe",
                     MAINTENANCE + "MoveLeader",
                     MAINTENANCE + "Downgrade");
     private static final Set<String> ROOT_MAINTENANCE =

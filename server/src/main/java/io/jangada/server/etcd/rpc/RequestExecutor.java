@@ -404,7 +404,7 @@ public final class RequestExecutor {
      * Returns what follows a linearizable read of keys. In a standby it first waits for the source.
      */
     public Runnable withSource(CallContext call, StreamObserver<?> out, Runnable ready) {
-        return replica.isStandby()
+        return replica.standby().hasSource()
                 ? afterSource(call, failure -> out.onError(StandbyGate.refuseRead(failure)), ready)
                 : ready;
     }
@@ -417,7 +417,7 @@ public final class RequestExecutor {
                     call.execute(() -> call.runInContext(next));
                 };
         return () -> {
-            if (replica.isStandby()) {
+            if (replica.standby().hasSource()) {
                 replica.standby().barrier().await(resume);
             } else {
                 ready.run(); // The read has shown the promotion.

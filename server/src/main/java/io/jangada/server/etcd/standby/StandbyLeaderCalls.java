@@ -3,10 +3,13 @@ package io.jangada.server.etcd.standby;
 import com.google.protobuf.InvalidProtocolBufferException;
 
 import io.jangada.api.jangadapb.StandbyStatusResponse;
+import io.jangada.database.ForkRequest;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
 import io.jangada.server.etcd.lease.LeaseRenewalBatcher.PeerRpc;
 import io.jangada.server.etcd.state.Replica;
+import io.jangada.standby.follow.PromotionMode;
+import io.jangada.standby.follow.SourceFollower;
 import io.jangada.standby.follow.StandbyStatus;
 import io.jangada.standby.source.StandbyException;
 import io.jangada.standby.state.StandbyMachine;
@@ -17,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -28,8 +34,17 @@ import java.util.function.Consumer;
  */
 public record StandbyLeaderCalls(Replica replica, PeerRpc peers) {
     private static final Bytes STATUS = Bytes.utf8("SS");
-    private static final Bytes PROMOTE = Bytes.utf8("SP");
-    private static final Bytes FORCE = Bytes.utf8("SF");
+
+    private static final Bytes CANCEL = Bytes.utf8("SC");
+    private static final Map<PromotionMode, Bytes> PROMOTIONS =
+            new EnumMap<>(
+                    Map.of(
+                            PromotionMode.PLANNED,
+                            Bytes.utf8("SP"),
+                            PromotionMode.SWITCHOVER,
+                            Bytes.utf8("SW"),
+                            PromotionMode.FORCED,
+                            Bytes.utf8("SF")));
 
     private static final byte OK = 0;
     private static final byte REFUSED = 1;
@@ -43,16 +58,17 @@ public record StandbyLeaderCalls(Replica replica, PeerRpc peers) {
         return askLeader(STATUS, STATUS_TIMEOUT).exceptionally(_ -> ownStatus());
     }
 
-    CompletableFuture<StandbyStatusResponse> promote(boolean force) {
-        return askLeader(force ? FORCE : PROMOTE, PROMOTION_TIMEOUT);
+    CompletableFuture<StandbyStatusResponse> promote(PromotionMode mode) {
+        return askLeader(Objects.requireNonNull(PROMOTIONS.get(mode)), PROMOTION_TIMEOUT);
+    }
+
+    CompletableFuture<StandbyStatusResponse> cancel() {
+        return askLeader(CANCEL, PROMOTION_TIMEOUT);
     }
 
     private CompletableFuture<StandbyStatusResponse> askLeader(Bytes request, Duration timeout) {
         ServerId leader = replica.leader();
-        if (leader == null
-                || leader.equals(replica.self())
-                || !replica.isStandby()
-                || replica.clusterVersion() < StandbyMachine.CLUSTER_VERSION) {
+        if (leader == null || leader.equals(replica.self()) || !needsLeader(request)) {
             return serve(request);
         }
         CompletableFuture<@Nullable Bytes> response = new CompletableFuture<>();
@@ -60,13 +76,24 @@ public record StandbyLeaderCalls(Replica replica, PeerRpc peers) {
         return response.thenApply(StandbyLeaderCalls::decode);
     }
 
-    private CompletableFuture<StandbyStatusResponse> serve(Bytes request) {
+    /** Below the cluster version that a request needs, the leader may be of an older release. */
+    private boolean needsLeader(Bytes request) {
         return request.equals(STATUS)
-                ? CompletableFuture.completedFuture(ownStatus())
-                : replica.standby()
-                        .follower()
-                        .promote(request.equals(FORCE))
-                        .thenApply(_ -> ownStatus());
+                ? replica.standby().hasSource()
+                        && replica.clusterVersion() >= StandbyMachine.CLUSTER_VERSION
+                : replica.clusterVersion() >= ForkRequest.CLUSTER_VERSION;
+    }
+
+    private CompletableFuture<StandbyStatusResponse> serve(Bytes request) {
+        SourceFollower follower = replica.standby().follower();
+        for (Map.Entry<PromotionMode, Bytes> promotion : PROMOTIONS.entrySet()) {
+            if (request.equals(promotion.getValue())) {
+                return follower.promote(promotion.getKey()).thenApply(_ -> ownStatus());
+            }
+        }
+        return request.equals(CANCEL)
+                ? follower.cancelPromotion().thenApply(_ -> ownStatus())
+                : CompletableFuture.completedFuture(ownStatus());
     }
 
     private StandbyStatusResponse ownStatus() {
@@ -81,7 +108,8 @@ public record StandbyLeaderCalls(Replica replica, PeerRpc peers) {
                     .setLagMillis(status.lagMillis())
                     .setProblem(status.problem())
                     .setCopiedBytes(status.copiedBytes())
-                    .setBumpedRevision(status.bumpedRevision());
+                    .setFirstRevision(status.firstRevision())
+                    .setBumpedRevision(status.isForced() ? status.firstRevision() : 0);
         }
         return response.build();
     }
@@ -89,7 +117,9 @@ public record StandbyLeaderCalls(Replica replica, PeerRpc peers) {
     /** Returns a handler that responds to these requests, and passes on all others. */
     public Answerer answerBefore(Answerer others) {
         return (ServerId from, Bytes request, Consumer<@Nullable Bytes> callback) -> {
-            if (request.equals(STATUS) || request.equals(PROMOTE) || request.equals(FORCE)) {
+            if (request.equals(STATUS)
+                    || request.equals(CANCEL)
+                    || PROMOTIONS.containsValue(request)) {
                 CompletableFuture<?> _ =
                         serve(request)
                                 .thenApply(status -> encode(OK, status.toByteArray()))

@@ -4,24 +4,41 @@ import com.google.protobuf.Message;
 
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import io.jangada.api.jangadapb.StandbyCancelRequest;
+import io.jangada.api.jangadapb.StandbyFenceRequest;
+import io.jangada.api.jangadapb.StandbyFenceResponse;
 import io.jangada.api.jangadapb.StandbyGrpc;
+import io.jangada.api.jangadapb.StandbyProbeRequest;
+import io.jangada.api.jangadapb.StandbyProbeResponse;
 import io.jangada.api.jangadapb.StandbyPromoteRequest;
+import io.jangada.api.jangadapb.StandbyRejoinRequest;
+import io.jangada.api.jangadapb.StandbyRejoinResponse;
 import io.jangada.api.jangadapb.StandbyStatusRequest;
 import io.jangada.api.jangadapb.StandbyStatusResponse;
+import io.jangada.api.jangadapb.StandbySwitchoverRequest;
 import io.jangada.api.jangadapb.StandbyVerifyRequest;
 import io.jangada.api.jangadapb.StandbyVerifyResponse;
 import io.jangada.frontend.call.CallContext;
 import io.jangada.server.etcd.rpc.RequestExecutor;
-import io.jangada.standby.follow.Verification;
+import io.jangada.standby.follow.Demotion;
+import io.jangada.standby.follow.PromotionMode;
+import io.jangada.standby.follow.RejoinRequest;
+import io.jangada.standby.follow.SourceFollower;
 import io.jangada.standby.source.StandbyException;
+import io.jangada.standby.state.Fence;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
 
-/** Serves {@code standby status}, {@code verify} and {@code promote}. */
+/** Serves the {@code standby} commands, and the calls of a standby to its source. */
 public record StandbyService(RequestExecutor executor, StandbyLeaderCalls leader)
         implements StandbyGrpc.AsyncService {
-    /** Each attempt goes to the source's next endpoint, at the standby's newest revision. */
-    private static final int VERIFY_ATTEMPTS = 3;
+    /** Each attempt goes to the other cluster's next endpoint. */
+    private static final int SOURCE_ATTEMPTS = 3;
+
+    /** It appears in logs and errors. */
+    private static final Pattern SUCCESSOR = Pattern.compile("\\p{Graph}{0,10000}");
 
     @Override
     public void status(StandbyStatusRequest request, StreamObserver<StandbyStatusResponse> out) {
@@ -31,7 +48,7 @@ public record StandbyService(RequestExecutor executor, StandbyLeaderCalls leader
     @Override
     public void verify(StandbyVerifyRequest request, StreamObserver<StandbyVerifyResponse> out) {
         CompletableFuture<StandbyVerifyResponse> verified =
-                verify(VERIFY_ATTEMPTS)
+                attempt(SOURCE_ATTEMPTS, () -> follower().verify())
                         .thenApply(result ->
                                 StandbyVerifyResponse.newBuilder()
                                         .setRevision(result.revision())
@@ -42,27 +59,138 @@ public record StandbyService(RequestExecutor executor, StandbyLeaderCalls leader
     }
 
     /** Ends with FAILED_PRECONDITION, because the client retries UNAVAILABLE until its timeout. */
-    private CompletableFuture<Verification> verify(int attempts) {
-        return executor.replica()
-                .standby()
-                .follower()
-                .verify()
-                .exceptionallyCompose(thrown ->
-                        attempts > 1
-                                ? verify(attempts - 1)
-                                : CompletableFuture.failedFuture(
-                                        StandbyException.refused(
-                                                StandbyException.of(thrown).reason())));
+    private static <T> CompletableFuture<T> attempt(
+            int attempts, Supplier<CompletableFuture<T>> work) {
+        return work.get()
+                .exceptionallyCompose(thrown -> {
+                    StandbyException failure = StandbyException.of(thrown);
+                    return attempts > 1 && failure.kind() != StandbyException.Kind.REFUSED
+                            ? attempt(attempts - 1, work)
+                            : CompletableFuture.failedFuture(
+                                    StandbyException.refused(failure.reason()));
+                });
+    }
+
+    private SourceFollower follower() {
+        return executor.replica().standby().follower();
     }
 
     @Override
     public void promote(StandbyPromoteRequest request, StreamObserver<StandbyStatusResponse> out) {
+        takeOver(
+                request.getForce() ? PromotionMode.FORCED : PromotionMode.PLANNED,
+                out,
+                "cannot promote");
+    }
+
+    @Override
+    public void switchover(
+            StandbySwitchoverRequest request, StreamObserver<StandbyStatusResponse> out) {
+        takeOver(PromotionMode.SWITCHOVER, out, "cannot switch over");
+    }
+
+    private void takeOver(
+            PromotionMode mode, StreamObserver<StandbyStatusResponse> out, String what) {
         // This member's clients may write as soon as the call returns.
         CompletableFuture<StandbyStatusResponse> promoted =
-                leader.promote(request.getForce())
+                leader.promote(mode)
                         .thenCompose(
                                 status -> executor.replica().node().read().thenApply(_ -> status));
-        respond(promoted, out, "cannot promote", "; the promotion may have happened, so repeat it");
+        respond(
+                promoted,
+                out,
+                what,
+                "; the promotion may still happen, so repeat it, or run \"jangada standby promote"
+                        + " --cancel\"");
+    }
+
+    @Override
+    public void cancel(StandbyCancelRequest request, StreamObserver<StandbyStatusResponse> out) {
+        respond(leader.cancel(), out, "cannot cancel the promotion", "; repeat the command");
+    }
+
+    @Override
+    public void rejoin(StandbyRejoinRequest request, StreamObserver<StandbyRejoinResponse> out) {
+        RejoinRequest rejoin =
+                new RejoinRequest(
+                        request.getEndpoints(),
+                        request.getSavedRevision(),
+                        request.getForce(),
+                        request.getFenceId());
+        executor.afterRead(
+                out,
+                () ->
+                        respond(
+                                attempt(SOURCE_ATTEMPTS, () -> follower().demotion().rejoin(rejoin))
+                                        .thenApply(result ->
+                                                StandbyRejoinResponse.newBuilder()
+                                                        .setFollows(result.follows())
+                                                        .setSharedRevision(result.sharedRevision())
+                                                        .setRevision(result.revision())
+                                                        .setNeedsCopy(result.needsCopy())
+                                                        .build()),
+                                out,
+                                "cannot rejoin",
+                                ""));
+    }
+
+    @Override
+    public void probe(StandbyProbeRequest request, StreamObserver<StandbyProbeResponse> out) {
+        respond(
+                attempt(
+                                SOURCE_ATTEMPTS,
+                                () ->
+                                        follower()
+                                                .demotion()
+                                                .checkReaches(
+                                                        request.getEndpoints(),
+                                                        request.getClusterId()))
+                        .thenApply(_ -> StandbyProbeResponse.getDefaultInstance()),
+                out,
+                "cannot reach the standby",
+                "");
+    }
+
+    @Override
+    public void fence(StandbyFenceRequest request, StreamObserver<StandbyFenceResponse> out) {
+        executor.afterRead(
+                out,
+                () ->
+                        respond(
+                                changeFence(request)
+                                        .thenApply(_ ->
+                                                StandbyFenceResponse.newBuilder()
+                                                        .setId(
+                                                                executor.replica()
+                                                                        .standby()
+                                                                        .fence()
+                                                                        .id())
+                                                        .build()),
+                                out,
+                                "cannot be fenced",
+                                ""));
+    }
+
+    private CompletableFuture<Void> changeFence(StandbyFenceRequest request) {
+        Demotion demotion = follower().demotion();
+        return switch (request.getAction()) {
+            case GET -> CompletableFuture.completedFuture(null);
+            case LIFT -> demotion.liftFence(request.getId());
+            case RAISE -> {
+                if (request.getId() == 0 || !SUCCESSOR.matcher(request.getSuccessor()).matches()) {
+                    throw Status.INVALID_ARGUMENT
+                            .withDescription(
+                                    "jangada: a fence needs an ID, and its successor may have"
+                                            + " 10,000 printable ASCII characters")
+                            .asRuntimeException();
+                }
+                yield demotion.raiseFence(new Fence(request.getId(), request.getSuccessor()));
+            }
+            case UNRECOGNIZED ->
+                    throw Status.INVALID_ARGUMENT
+                            .withDescription("jangada: unknown action of a fence")
+                            .asRuntimeException();
+        };
     }
 
     private <T extends Message> void respond(

@@ -93,6 +93,8 @@ public enum EtcdError {
     NO_LEADER(Status.Code.UNAVAILABLE, "no leader"),
     /** Not in etcd. Clients repeat even a write after it, so the call must have had no effect. */
     BEHIND(Status.UNAVAILABLE.withDescription(RequestErrors.BEHIND_TEXT).asRuntimeException()),
+    /** Not in etcd. */
+    READ_ONLY(Status.Code.UNAVAILABLE, "this cluster has handed its writes over to another one"),
     NOT_LEADER(Status.Code.FAILED_PRECONDITION, "not leader"),
     BAD_TRANSFEREE(Status.Code.FAILED_PRECONDITION, "bad leader transferee"),
     /** etcd also uses the code {@code UNKNOWN} here. */

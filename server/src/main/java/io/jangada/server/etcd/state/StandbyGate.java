@@ -2,21 +2,34 @@ package io.jangada.server.etcd.state;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.jangada.frontend.call.ClientKind;
 import io.jangada.standby.follow.SourceFollower;
 import io.jangada.standby.follow.SourceReadBarrier;
+import io.jangada.standby.state.Fence;
 import io.jangada.standby.state.StandbyMachine;
+import io.jangada.standby.state.StandbyState;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 
 /** Decides what a member of a standby serves. Thread-safe. */
 public final class StandbyGate {
     /** Only the source's leader knows how long a lease has left. */
-    private static final Set<String> LEASE_TIMER_CALLS =
-            Set.of("etcdserverpb.Lease/LeaseKeepAlive", "etcdserverpb.Lease/LeaseTimeToLive");
+    private static final String TIME_TO_LIVE = "etcdserverpb.Lease/LeaseTimeToLive";
+
+    private static final String KEEP_ALIVE = "etcdserverpb.Lease/LeaseKeepAlive";
+
+    /** A fenced cluster's data is about to be stale, so it serves no read either. */
+    private static final List<String> CLIENT_SERVICES =
+            List.of(
+                    "etcdserverpb.KV/",
+                    "etcdserverpb.Watch/",
+                    "etcdserverpb.Lease/",
+                    "v3lockpb.Lock/",
+                    "v3electionpb.Election/",
+                    "jangadapb.Keys/");
 
     private static final List<String> STORE_CALLS =
             List.of(
@@ -55,34 +68,64 @@ public final class StandbyGate {
         return Objects.requireNonNull(barrier);
     }
 
-    /** Whether the cluster is a standby, or is about to become one. */
+    /** Whether the cluster takes no writes: it is a standby, about to become one, or fenced. */
     public boolean isActive() {
         // In this order, so that the first claim cannot fall between the two.
         return (configuredSource != null && machine.isUnused()) || machine.isStandby();
     }
 
+    /** Whether another cluster takes over from this one. */
+    public boolean isFenced() {
+        return machine.isStandby() && fence().isRaised();
+    }
+
+    public Fence fence() {
+        return machine.state().fence();
+    }
+
+    /** Whether only a source can tell that the store is current. */
+    public boolean hasSource() {
+        return isActive() && !isFenced();
+    }
+
     /** Throws the status of a call that a standby does not serve, whatever its request. */
-    public void check(String method) {
+    public void check(String method, ClientKind client) {
         if (!isActive()) {
             return;
         }
-        if (LEASE_TIMER_CALLS.contains(method)) {
+        if (isFenced()
+                && client != ClientKind.STANDBY
+                && CLIENT_SERVICES.stream().anyMatch(method::startsWith)) {
             throw refuseWrite();
         }
-        String missing = missingCopy();
+        if (method.equals(KEEP_ALIVE)
+                || (method.equals(TIME_TO_LIVE) && client != ClientKind.STANDBY)) {
+            throw refuseWrite();
+        }
+        String missing = isFenced() ? null : missingCopy();
         if (missing != null && STORE_CALLS.stream().anyMatch(method::startsWith)) {
             throw Status.UNAVAILABLE.withDescription("jangada: " + missing).asRuntimeException();
         }
     }
 
-    /** Says why a standby cannot serve reads yet; null for any other cluster. */
+    /**
+     * Says why the cluster serves no reads: it is fenced, or a standby without a copy; else null.
+     */
     public @Nullable String missingCopy() {
+        if (isFenced()) {
+            return "this cluster is fenced, because " + fence().successor() + " takes over";
+        }
         return isActive() && !machine.state().hasCopy()
                 ? "this standby has no copy of " + source() + " yet"
                 : null;
     }
 
     public StatusRuntimeException refuseWrite() {
+        if (isFenced()) {
+            return Status.UNAVAILABLE
+                    .withDescription("jangada: " + missingCopy())
+                    .asRuntimeException();
+        }
         return Status.FAILED_PRECONDITION
                 .withDescription(
                         "jangada: this cluster is a read-only standby of "
@@ -101,6 +144,9 @@ public final class StandbyGate {
     }
 
     private String source() {
-        return Objects.requireNonNullElse(configuredSource, machine.state().source());
+        StandbyState state = machine.state();
+        return configuredSource != null && state.route().assigned().isEmpty()
+                ? configuredSource
+                : state.sourceName();
     }
 }

@@ -2,6 +2,7 @@ package io.jangada.server.etcd.standby;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
 
 import com.google.protobuf.ByteString;
 
@@ -31,9 +32,11 @@ import io.jangada.api.jangadapb.StandbyVerifyRequest;
 import io.jangada.api.jangadapb.StandbyVerifyResponse;
 import io.jangada.api.mvccpb.Event;
 import io.jangada.client.Client;
+import io.jangada.kv.History;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.support.RealEtcd;
 import io.jangada.server.support.TestMember;
+import io.jangada.standby.follow.PromotionMode;
 import io.jangada.standby.follow.StandbyStatus;
 import io.jangada.testing.Await;
 import io.jangada.testing.EtcdProcess;
@@ -223,7 +226,9 @@ final class StandbyTest {
                         .extracting(lease -> lease.id() + "/" + lease.remaining())
                         .containsExactly("7/600", "8/700", "9/800");
                 assertThat(standby.replica().store().compactRevision()).isEqualTo(4);
-                assertThat(put(standby.channel(), "k", 9)).isEqualTo(last + 1);
+                assertThat(put(standby.channel(), "k", 9))
+                        .isEqualTo(status(standby).firstRevision() + 1)
+                        .isGreaterThan(1L << 47);
                 assertThat(watch.read().getEventsCount()).isOne();
             }
         }
@@ -273,7 +278,7 @@ final class StandbyTest {
     }
 
     @Test
-    void wipedSourceStopsItAndForcedPromotionBumpsTheRevision() throws Exception {
+    void wipedSourceStopsItAndForcedPromotionForks() throws Exception {
         int port = FreePorts.free();
         int peerPort = FreePorts.free();
         ManagedChannel source =
@@ -300,12 +305,13 @@ final class StandbyTest {
                     .hasMessageStartingWith("FAILED_PRECONDITION")
                     .hasMessageContaining("Connection refused");
             assertThatThrownBy(() -> promote(standby, false)).hasMessageContaining("use --force");
-            var watch = watch(standby.channel(), 3);
-
             long bumped = promote(standby, true).getBumpedRevision();
 
-            assertThat(bumped).isEqualTo(1_000_000_002);
-            assertThat(watch.read().getCompactRevision()).isEqualTo(bumped);
+            assertThat(standby.replica().store().histories().all())
+                    .extracting(History::cause, History::forkRevision, History::firstRevision)
+                    .containsExactly(tuple(History.Cause.PROMOTED, 2L, bumped));
+            // This client has seen a revision of the source that the standby lacks.
+            assertThat(watch(standby.channel(), 4).read().getCompactRevision()).isEqualTo(bumped);
             assertThat(put(standby.channel(), "next", 0)).isEqualTo(bumped + 1);
             assertThat(all(standby.channel(), false).getCount()).isEqualTo(2);
         } finally {
@@ -338,10 +344,11 @@ final class StandbyTest {
                         .hasMessageContaining("user name is empty");
                 root.users().changePassword("app", "new");
 
-                standby.replica().standby().follower().promote(false).join();
+                standby.replica().standby().follower().promote(PromotionMode.PLANNED).join();
 
                 try (Client app = standby.client().user("app", "new").build()) {
-                    assertThat(app.put("k", "v").header().revision()).isEqualTo(2);
+                    assertThat(app.put("k", "v").header().revision())
+                            .isEqualTo(status(standby).firstRevision() + 1);
                 }
             }
         }
@@ -381,7 +388,8 @@ final class StandbyTest {
                             .orElseThrow();
 
             assertThat(promote(follower, false).getState()).isEqualTo("promoted");
-            assertThat(put(follower.channel(), "c", 0)).isEqualTo(last + 1);
+            assertThat(put(follower.channel(), "c", 0))
+                    .isEqualTo(status(follower).firstRevision() + 1);
         } finally {
             members.forEach(TestMember::close);
         }

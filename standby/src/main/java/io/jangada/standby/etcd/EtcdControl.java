@@ -1,0 +1,273 @@
+package io.jangada.standby.etcd;
+
+import com.google.protobuf.ByteString;
+
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.grpc.StatusException;
+import io.jangada.api.etcdserverpb.AlarmMember;
+import io.jangada.api.etcdserverpb.AlarmRequest;
+import io.jangada.api.etcdserverpb.AlarmType;
+import io.jangada.api.etcdserverpb.ClusterGrpc;
+import io.jangada.api.etcdserverpb.DeleteRangeRequest;
+import io.jangada.api.etcdserverpb.KVGrpc;
+import io.jangada.api.etcdserverpb.MaintenanceGrpc;
+import io.jangada.api.etcdserverpb.MemberListRequest;
+import io.jangada.api.etcdserverpb.StatusRequest;
+import io.jangada.api.etcdserverpb.StatusResponse;
+import io.jangada.api.internal.StatusHistory;
+import io.jangada.api.internal.StatusVersions;
+import io.jangada.api.jangadapb.StandbyFenceRequest;
+import io.jangada.api.jangadapb.StandbyGrpc;
+import io.jangada.api.jangadapb.StandbyProbeRequest;
+import io.jangada.api.jangadapb.StandbyRejoinRequest;
+import io.jangada.api.jangadapb.StandbyStatusRequest;
+import io.jangada.database.ForkRequest;
+import io.jangada.kv.Histories;
+import io.jangada.standby.source.SourceControl;
+import io.jangada.standby.source.StandbyException;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+/**
+ * Fences Jangada by its own call, and etcd by the CORRUPT alarm. Unlike NOSPACE, that alarm also
+ * stops deletes, compactions and the expiry of leases. It is raised for the fence's ID in place of
+ * a member's, so that lifting it clears no real alarm.
+ */
+final class EtcdControl implements SourceControl {
+    private final EtcdConnection connection;
+    private final SourceChannel channel;
+    private volatile @Nullable StatusVersions versions;
+
+    EtcdControl(EtcdConnection connection, SourceChannel channel) {
+        this.connection = connection;
+        this.channel = channel;
+    }
+
+    private StatusResponse status() throws StatusException {
+        StatusResponse status =
+                channel.call(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
+        versions = StatusVersions.of(status);
+        return status;
+    }
+
+    private StatusVersions versions() throws StatusException {
+        StatusVersions known = versions;
+        return known == null ? StatusVersions.of(status()) : known;
+    }
+
+    private boolean isEtcd() throws StatusException {
+        return versions().release().isEmpty();
+    }
+
+    private boolean hasFenceCall() throws StatusException {
+        return versions().clusterVersion() >= ForkRequest.CLUSTER_VERSION;
+    }
+
+    @Override
+    public CompletableFuture<Description> describe() {
+        return connection.start(() -> {
+            StatusResponse status = status();
+            Histories histories =
+                    Histories.decode(StatusHistory.of(status).ancestry().asReadOnlyByteBuffer());
+            return new Description(
+                    isEtcd() ? Role.ETCD : role(), histories, status.getDbSizeInUse());
+        });
+    }
+
+    private Role role() throws StatusException {
+        try {
+            return switch (channel.call(
+                            StandbyGrpc.getStatusMethod(),
+                            StandbyStatusRequest.getDefaultInstance())
+                    .getState()) {
+                case "none" -> Role.PRIMARY;
+                case "promoted" -> Role.PROMOTED;
+                case "fenced" -> Role.FENCED;
+                default -> Role.STANDBY;
+            };
+        } catch (StatusException failure) {
+            if (failure.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
+                return Role.PRIMARY;
+            }
+            throw failure;
+        }
+    }
+
+    @Override
+    public CompletableFuture<List<String>> clientUrls() {
+        return connection.start(() ->
+                channel
+                        .call(
+                                ClusterGrpc.getMemberListMethod(),
+                                MemberListRequest.getDefaultInstance())
+                        .getMembersList()
+                        .stream()
+                        .filter(member -> !member.getIsLearner())
+                        .flatMap(member -> member.getClientURLsList().stream())
+                        .flatMap(EtcdControl::normalizeIfTcp)
+                        .distinct()
+                        .sorted()
+                        .limit(SourceSettings.ENDPOINTS_MAX)
+                        .toList());
+    }
+
+    private static Stream<String> normalizeIfTcp(String url) {
+        try {
+            return Stream.of(SourceSettings.Endpoint.parse(url, false).toString());
+        } catch (IllegalArgumentException _) {
+            return Stream.empty();
+        }
+    }
+
+    @Override
+    public CompletableFuture<List<Long>> fences() {
+        return connection.start(() -> {
+            if (isEtcd()) {
+                return alarm(AlarmRequest.AlarmAction.GET, 0).stream()
+                        .filter(alarm -> alarm.getAlarm() == AlarmType.CORRUPT)
+                        .map(AlarmMember::getMemberID)
+                        .sorted()
+                        .toList();
+            }
+            long id = hasFenceCall() ? fence(StandbyFenceRequest.Action.GET, 0, "") : 0;
+            return id == 0 ? List.of() : List.of(id);
+        });
+    }
+
+    @Override
+    public CompletableFuture<Void> raiseFence(long id, String successor) {
+        return run(() -> {
+            if (isEtcd()) {
+                List<AlarmMember> _ = alarm(AlarmRequest.AlarmAction.ACTIVATE, id);
+                requireRefusesWrites();
+            } else if (hasFenceCall()) {
+                long _ = fence(StandbyFenceRequest.Action.RAISE, id, successor);
+            } else {
+                throw StandbyException.refused(
+                        "the source cannot be fenced below cluster version 4; upgrade it first, or"
+                                + " stop it and use --force");
+            }
+        });
+    }
+
+    /** Deletes a range that ends before it begins, which changes nothing even without the fence. */
+    private void requireRefusesWrites() throws StatusException {
+        try {
+            channel.call(
+                    KVGrpc.getDeleteRangeMethod(),
+                    DeleteRangeRequest.newBuilder()
+                            .setKey(ByteString.copyFromUtf8("b"))
+                            .setRangeEnd(ByteString.copyFromUtf8("a"))
+                            .build());
+        } catch (StatusException refused) {
+            if (refused.getStatus().getCode() == Status.Code.DATA_LOSS) {
+                return;
+            }
+            throw refused;
+        }
+        throw StandbyException.refused("the source takes writes in spite of its alarm");
+    }
+
+    @Override
+    public CompletableFuture<Void> liftFence(long id) {
+        return run(() -> {
+            if (isEtcd()) {
+                List<AlarmMember> _ = alarm(AlarmRequest.AlarmAction.DEACTIVATE, id);
+            } else {
+                long _ = fence(StandbyFenceRequest.Action.LIFT, id, "");
+            }
+        });
+    }
+
+    private List<AlarmMember> alarm(AlarmRequest.AlarmAction action, long id)
+            throws StatusException {
+        return channel.call(
+                        MaintenanceGrpc.getAlarmMethod(),
+                        AlarmRequest.newBuilder()
+                                .setAction(action)
+                                .setMemberID(id)
+                                .setAlarm(AlarmType.CORRUPT)
+                                .build())
+                .getAlarmsList();
+    }
+
+    private long fence(StandbyFenceRequest.Action action, long id, String successor)
+            throws StatusException {
+        return callJangada(
+                        StandbyGrpc.getFenceMethod(),
+                        StandbyFenceRequest.newBuilder()
+                                .setAction(action)
+                                .setId(id)
+                                .setSuccessor(successor)
+                                .build())
+                .getId();
+    }
+
+    @Override
+    public CompletableFuture<Void> checkReaches(String endpoints, long clusterId) {
+        return run(() -> {
+            if (!hasFenceCall()) {
+                throw StandbyException.refused(
+                        "the source cannot follow below cluster version 4; upgrade it first");
+            }
+            callJangada(
+                    StandbyGrpc.getProbeMethod(),
+                    StandbyProbeRequest.newBuilder()
+                            .setEndpoints(endpoints)
+                            .setClusterId(clusterId)
+                            .build());
+        });
+    }
+
+    @Override
+    public CompletableFuture<Void> follow(String endpoints, long fenceId) {
+        return run(() -> {
+            if (isEtcd()) {
+                throw StandbyException.refused("it is etcd");
+            }
+            if (!callJangada(
+                            StandbyGrpc.getRejoinMethod(),
+                            StandbyRejoinRequest.newBuilder()
+                                    .setEndpoints(endpoints)
+                                    .setFenceId(fenceId)
+                                    .build())
+                    .getFollows()) {
+                throw StandbyException.refused("it has changes of its own");
+            }
+        });
+    }
+
+    /** Passes the source's refusal on as one. */
+    private <Q, R> R callJangada(MethodDescriptor<Q, R> method, Q request) throws StatusException {
+        try {
+            return channel.call(method, request);
+        } catch (StatusException failure) {
+            if (failure.getStatus().getCode() == Status.Code.FAILED_PRECONDITION) {
+                throw StandbyException.refused(
+                        "the source "
+                                + channel.explain(failure)
+                                        .reason()
+                                        .replaceFirst(": jangada: ", " "));
+            }
+            throw failure;
+        }
+    }
+
+    private interface Action {
+        void run() throws StatusException;
+    }
+
+    private CompletableFuture<Void> run(Action action) {
+        return connection
+                .start(() -> {
+                    action.run();
+                    return true;
+                })
+                .thenApply(_ -> null);
+    }
+}

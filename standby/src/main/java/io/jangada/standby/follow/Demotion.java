@@ -1,0 +1,114 @@
+package io.jangada.standby.follow;
+
+import io.jangada.standby.source.SourceConnection;
+import io.jangada.standby.source.SourceControl;
+import io.jangada.standby.source.SourceControl.Role;
+import io.jangada.standby.source.StandbyException;
+import io.jangada.standby.state.Fence;
+import io.jangada.standby.state.StandbyCommand;
+import io.jangada.standby.state.StandbyState;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * The requests with which a cluster gives up its writes. Any member serves them, after a
+ * linearizable read, and any thread may call the methods.
+ */
+public final class Demotion {
+    private static final int REQUESTS_MAX = 16;
+
+    private final FollowContext context;
+    private final TaskLoop loop;
+
+    /** Owned by the loop's thread. */
+    private final Map<SessionLink, CompletableFuture<?>> running = new LinkedHashMap<>();
+
+    Demotion(FollowContext context, TaskLoop loop) {
+        this.context = context;
+        this.loop = loop;
+    }
+
+    /** Once it completes, no command changes the store until the fence is lifted. */
+    public CompletableFuture<Void> raiseFence(Fence fence) {
+        return run(link ->
+                link.tryPropose(new StandbyCommand.RaiseFence(fence))
+                        .thenAccept(hadEffect -> {
+                            if (!hadEffect) {
+                                StandbyState state = link.state();
+                                throw StandbyException.refused(
+                                        state.isStandby()
+                                                ? "it is a standby"
+                                                : "it is already fenced for "
+                                                        + state.fence().successor());
+                            }
+                        }));
+    }
+
+    /** Has no effect on another fence. */
+    public CompletableFuture<Void> liftFence(long id) {
+        return run(link -> link.tryPropose(new StandbyCommand.LiftFence(id)).thenApply(_ -> null));
+    }
+
+    /** Fails unless this member can log in to the standby with that ID, as it must to follow it. */
+    public CompletableFuture<Void> checkReaches(String endpoints, long clusterId) {
+        return run(link -> {
+            link.connectTo(context.source().normalize(endpoints));
+            return link.askControl(SourceControl::describe)
+                    .thenCompose(found ->
+                            link.ask(SourceConnection::position)
+                                    .thenAccept(position -> {
+                                        if (found.role() != Role.STANDBY
+                                                || position.clusterId() != clusterId) {
+                                            throw StandbyException.failed(
+                                                    "those endpoints lead to another cluster; give"
+                                                        + " the standby an --advertise-client-urls"
+                                                        + " that the source reaches");
+                                        }
+                                    }));
+        });
+    }
+
+    /** See {@link Rejoin}. A repetition does no harm. */
+    public CompletableFuture<RejoinResult> rejoin(RejoinRequest request) {
+        return run(link -> new Rejoin(link, request).run());
+    }
+
+    private <T> CompletableFuture<T> run(Function<SessionLink, CompletableFuture<T>> work) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        loop.execute(() -> {
+            SessionLink link = new SessionLink(context, loop);
+            running.put(link, result);
+            CompletableFuture<?> _ =
+                    Scope.done()
+                            .thenCompose(_ -> {
+                                context.requireVersion4();
+                                if (running.size() > REQUESTS_MAX) {
+                                    throw StandbyException.failed(
+                                            "too many such requests are in progress");
+                                }
+                                return work.apply(link);
+                            })
+                            .whenComplete((value, thrown) -> {
+                                running.remove(link);
+                                link.close();
+                                boolean _ =
+                                        thrown == null
+                                                ? result.complete(value)
+                                                : result.completeExceptionally(
+                                                        StandbyException.of(thrown));
+                            });
+        });
+        return result;
+    }
+
+    void close() {
+        running.forEach((link, result) -> {
+            link.close();
+            result.completeExceptionally(StandbyException.failed("this member is stopping"));
+        });
+        running.clear();
+    }
+}

@@ -1,0 +1,85 @@
+package io.jangada.standby.follow;
+
+import io.jangada.standby.source.SourceControl;
+import io.jangada.standby.state.Attempt;
+import io.jangada.standby.state.StandbyState;
+
+import org.jspecify.annotations.Nullable;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Lifts the fences of the attempts that this standby has given up. It keeps looking, because the
+ * request that raises one may arrive at the source at any later time.
+ */
+final class FenceLifter {
+    private static final System.Logger LOG = System.getLogger(FenceLifter.class.getName());
+    private static final Duration INTERVAL = Duration.ofSeconds(2);
+
+    /** Each try goes to the source's next endpoint. */
+    private static final int FAILURES_TO_REPORT = 3;
+
+    private final PeriodicCall call;
+    private Attempt attempt = Attempt.NONE;
+    private boolean isLifted;
+    private int failures;
+    private String failure = "";
+
+    FenceLifter(FollowContext context, TaskLoop loop) {
+        call =
+                new PeriodicCall(
+                        context,
+                        loop,
+                        INTERVAL,
+                        this::lift,
+                        thrown -> {
+                            failures++;
+                            failure = thrown.reason();
+                        });
+    }
+
+    /**
+     * @param state null unless this member leads a standby and knows its source
+     */
+    void update(@Nullable StandbyState state) {
+        Attempt now = state == null ? Attempt.NONE : state.attempt();
+        if (!now.equals(attempt)) {
+            attempt = now;
+            isLifted = false;
+            failures = 0;
+            call.setRunning(false);
+            call.setRunning(now.hasGivenUp(now.fenceId()) && now.fenceId() != 0);
+        }
+    }
+
+    private CompletableFuture<Void> lift(SessionLink link) {
+        return link.askControl(SourceControl::fences)
+                .thenCompose(fences -> {
+                    CompletableFuture<Void> lifted = Scope.done();
+                    for (long id : fences.stream().filter(attempt::hasGivenUp).toList()) {
+                        lifted =
+                                lifted.thenCompose(_ ->
+                                                link.askControl(source -> source.liftFence(id)))
+                                        .thenRun(() ->
+                                                LOG.log(
+                                                        System.Logger.Level.INFO,
+                                                        "the standby has lifted its fence, and the"
+                                                                + " source takes writes again"));
+                    }
+                    return lifted.thenRun(() -> isLifted = true);
+                });
+    }
+
+    /** Whether it is too early to say anything of the latest attempt's fence. */
+    boolean isPending() {
+        return attempt.fenceId() != 0 && !isLifted && failures < FAILURES_TO_REPORT;
+    }
+
+    /** Says why the latest attempt's fence may still stand; empty if it is lifted. */
+    String problem() {
+        return attempt.fenceId() == 0 || isLifted
+                ? ""
+                : "the source may still be fenced, until the standby reaches it: " + failure;
+    }
+}

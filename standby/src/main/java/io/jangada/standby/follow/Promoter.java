@@ -1,0 +1,264 @@
+package io.jangada.standby.follow;
+
+import io.jangada.standby.source.StandbyException;
+import io.jangada.standby.state.Attempt;
+import io.jangada.standby.state.StandbyCommand;
+import io.jangada.standby.state.StandbyState;
+import io.jangada.standby.state.StandbyState.Phase;
+
+import org.jspecify.annotations.Nullable;
+
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/**
+ * Takes a planned promotion to one of its two ends, the fork or the lifted fence, whichever leader
+ * has begun it. One object serves one term of a standby's leader, on the follower's thread.
+ */
+final class Promoter {
+    private static final System.Logger LOG = System.getLogger(Promoter.class.getName());
+
+    /** How long a request waits for a session, as after a change of the leader. */
+    private static final Duration SESSION_WAIT = Duration.ofSeconds(5);
+
+    /** How long one leader keeps the source fenced without promoting. */
+    private static final Duration FENCE_TIMEOUT = Duration.ofSeconds(10);
+
+    private final FollowContext context;
+    private final SessionLink log;
+    private final FenceLifter lifter;
+    private final Supplier<StandbyException> explainNoSession;
+    private final List<CompletableFuture<Void>> promotions = new ArrayList<>();
+    private final List<CompletableFuture<Void>> cancellations = new ArrayList<>();
+
+    /** The request that has no attempt yet; null if there is none. */
+    private @Nullable PromotionMode unprepared;
+
+    private long sessionDeadlineNanos;
+
+    /** The session that prepares the request, or finishes the attempt. */
+    private @Nullable FollowSession workingSession;
+
+    private long fenceId;
+    private long fenceDeadlineNanos;
+    private boolean isProposing;
+
+    /** Whether an attempt in the log has to be given up, even one that is not applied yet. */
+    private boolean mustGiveUp;
+
+    private String giveUpReason = "";
+
+    Promoter(FollowContext context, TaskLoop loop, Supplier<StandbyException> explainNoSession) {
+        this.context = context;
+        this.log = new SessionLink(context, loop);
+        this.lifter = new FenceLifter(context, loop);
+        this.explainNoSession = explainNoSession;
+    }
+
+    /**
+     * A request joins the one in progress. It fails as {@code REFUSED} only if it has no effect.
+     */
+    CompletableFuture<Void> promote(PromotionMode mode) {
+        if (mustGiveUp || !cancellations.isEmpty()) {
+            throw StandbyException.refused("another promotion is being undone; try again");
+        }
+        if (promotions.isEmpty() && !log.state().attempt().isActive()) {
+            unprepared = mode;
+            workingSession = null;
+            sessionDeadlineNanos = context.clock().now() + SESSION_WAIT.toNanos();
+        }
+        promotions.add(new CompletableFuture<>());
+        return promotions.getLast();
+    }
+
+    /** Completes when no promotion is in progress, and the source is not fenced by this standby. */
+    CompletableFuture<Void> cancel() {
+        unprepared = null;
+        giveUp("the promotion was cancelled");
+        cancellations.add(new CompletableFuture<>());
+        return cancellations.getLast();
+    }
+
+    private void giveUp(String reason) {
+        mustGiveUp = true;
+        giveUpReason = reason;
+    }
+
+    /**
+     * @param session null unless one streams revisions
+     */
+    void turn(@Nullable FollowSession session) {
+        StandbyState state = log.state();
+        Attempt attempt = state.attempt();
+        lifter.update(state.isStandby() && !context.endpoints().isEmpty() ? state : null);
+        if (isProposing || !state.isStandby()) {
+            return;
+        }
+
+        if (mustGiveUp) {
+            proposeGivingUp(attempt);
+        } else if (attempt.isActive()) {
+            unprepared = null;
+            finish(attempt, session);
+        } else if (unprepared != null) {
+            prepare(unprepared, session);
+        } else if (!lifter.isPending()) {
+            String problem = lifter.problem();
+            end(
+                    promotions,
+                    StandbyException.refused(
+                            giveUpReason
+                                    + "; "
+                                    + (problem.isEmpty()
+                                            ? "the source is not fenced by this standby"
+                                            : problem)));
+            end(
+                    cancellations,
+                    problem.isEmpty()
+                            ? null
+                            : StandbyException.refused(
+                                    "no promotion is in progress, but " + problem));
+        }
+    }
+
+    /** Also without an active attempt, since an earlier leader's may precede this in the log. */
+    private void proposeGivingUp(Attempt attempt) {
+        propose(
+                new StandbyCommand.GiveUpAttempt(attempt.fenceId()),
+                () -> {
+                    mustGiveUp = log.state().attempt().isActive();
+                    if (attempt.isActive() && !mustGiveUp) {
+                        LOG.log(
+                                Level.WARNING,
+                                "the standby has given up its promotion: " + giveUpReason);
+                    }
+                });
+    }
+
+    /**
+     * After a failure the command may still take effect, so the requests are left without a
+     * verdict.
+     */
+    private void propose(StandbyCommand command, Runnable onApplied) {
+        isProposing = true;
+        CompletableFuture<?> _ =
+                log.tryPropose(command)
+                        .whenComplete((_, thrown) -> {
+                            isProposing = false;
+                            if (thrown == null) {
+                                onApplied.run();
+                            } else {
+                                end(promotions, StandbyException.of(thrown));
+                                end(cancellations, StandbyException.of(thrown));
+                            }
+                        });
+    }
+
+    private void prepare(PromotionMode mode, @Nullable FollowSession session) {
+        if (session == null) {
+            if (log.state().phase() == Phase.STOPPED
+                    || context.clock().now() - sessionDeadlineNanos >= 0) {
+                refuse(explainNoSession.get());
+            }
+        } else if (!session.equals(workingSession)) {
+            workingSession = session;
+            CompletableFuture<Void> request = promotions.getFirst();
+            CompletableFuture<?> _ =
+                    session.promotion()
+                            .prepare(mode == PromotionMode.SWITCHOVER)
+                            .whenComplete((_, thrown) -> {
+                                if (unprepared == null || request.isDone()) {
+                                    return;
+                                }
+                                if (thrown == null) {
+                                    begin(mode);
+                                } else if (StandbyException.of(thrown).kind()
+                                        == StandbyException.Kind.REFUSED) {
+                                    refuse(StandbyException.of(thrown));
+                                }
+                            });
+        }
+    }
+
+    private void refuse(StandbyException why) {
+        unprepared = null;
+        end(promotions, why);
+    }
+
+    private void begin(PromotionMode mode) {
+        Attempt previous = log.state().attempt();
+        unprepared = null;
+        giveUpReason = "another promotion came first";
+        propose(
+                new StandbyCommand.BeginAttempt(
+                        previous.fenceId(),
+                        previous.next(
+                                context.random().getAsLong(), mode == PromotionMode.SWITCHOVER)),
+                () -> {});
+    }
+
+    private void finish(Attempt attempt, @Nullable FollowSession session) {
+        long now = context.clock().now();
+        if (attempt.fenceId() != fenceId) {
+            fenceId = attempt.fenceId();
+            fenceDeadlineNanos = now + FENCE_TIMEOUT.toNanos();
+            workingSession = null;
+            LOG.log(Level.INFO, "the standby fences its source for a promotion");
+        }
+
+        if (now - fenceDeadlineNanos >= 0 || log.state().phase() == Phase.STOPPED) {
+            giveUp(
+                    session == null
+                            ? explainNoSession.get().reason()
+                            : "the standby has not drained the fenced source within "
+                                    + FENCE_TIMEOUT.toSeconds()
+                                    + " s");
+        } else if (session != null && !session.equals(workingSession)) {
+            workingSession = session;
+            CompletableFuture<?> _ =
+                    session.promotion()
+                            .finish(fenceId)
+                            .exceptionally(thrown -> {
+                                StandbyException failure = StandbyException.of(thrown);
+                                if (failure.kind() == StandbyException.Kind.REFUSED
+                                        && log.state().attempt().equals(attempt)) {
+                                    giveUp(failure.reason());
+                                }
+                                return null;
+                            });
+        }
+    }
+
+    private static void end(
+            List<CompletableFuture<Void>> requests, @Nullable StandbyException failure) {
+        List<CompletableFuture<Void>> ended = List.copyOf(requests);
+        requests.clear();
+        for (CompletableFuture<Void> request : ended) {
+            boolean _ =
+                    failure == null
+                            ? request.complete(null)
+                            : request.completeExceptionally(failure);
+        }
+    }
+
+    static StandbyException tooLateToCancel() {
+        return StandbyException.refused(
+                "the cluster is promoted; to go back, run \"jangada standby rejoin --force\" with"
+                        + " the old source's endpoints");
+    }
+
+    /**
+     * @param why what the requests fail with, unless the standby has been promoted
+     */
+    void close(StandbyException why) {
+        boolean isPromoted = log.state().phase() == Phase.PROMOTED && !log.state().isReadOnly();
+        log.close();
+        lifter.update(null);
+        end(promotions, isPromoted ? null : why);
+        end(cancellations, isPromoted ? tooLateToCancel() : why);
+    }
+}

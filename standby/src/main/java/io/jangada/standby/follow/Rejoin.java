@@ -1,0 +1,170 @@
+package io.jangada.standby.follow;
+
+import io.jangada.kv.Histories;
+import io.jangada.kv.History;
+import io.jangada.standby.source.SourceConnection;
+import io.jangada.standby.source.SourceConnection.Position;
+import io.jangada.standby.source.SourceControl;
+import io.jangada.standby.source.SourceControl.Description;
+import io.jangada.standby.source.SourceControl.Role;
+import io.jangada.standby.source.StandbyException;
+import io.jangada.standby.state.Attempt;
+import io.jangada.standby.state.Fence;
+import io.jangada.standby.state.Route;
+import io.jangada.standby.state.SourceMark;
+import io.jangada.standby.state.StandbyCommand;
+import io.jangada.standby.state.StandbyState;
+import io.jangada.standby.state.StandbyState.Phase;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Makes a cluster a standby of one with which it has a past. Whatever only this cluster may have is
+ * given up only once it is read-only, and the operator has a backup of exactly that state.
+ */
+final class Rejoin {
+    private record Target(Position position, Description description, List<Long> fences) {
+        Histories histories() {
+            return description.histories();
+        }
+    }
+
+    private final SessionLink link;
+    private final RejoinRequest request;
+    private final String endpoints;
+
+    Rejoin(SessionLink link, RejoinRequest request) {
+        this.link = link;
+        this.request = request;
+        this.endpoints = link.context.source().normalize(request.endpoints());
+    }
+
+    CompletableFuture<RejoinResult> run() {
+        link.connectTo(endpoints);
+        return link.askControl(SourceControl::describe)
+                .thenAccept(this::requireNoStandby)
+                .thenCompose(_ -> link.ask(SourceConnection::position))
+                .thenCompose(position ->
+                        link.askControl(SourceControl::describe)
+                                .thenCompose(description ->
+                                        link.askControl(SourceControl::fences)
+                                                .thenApply(fences ->
+                                                        new Target(position, description, fences))))
+                .thenCompose(target -> {
+                    check(target);
+                    return stopWrites().thenCompose(_ -> follow(target));
+                });
+    }
+
+    private void requireNoStandby(Description source) {
+        if (source.role() == Role.STANDBY) {
+            throw StandbyException.refused(
+                    endpoints + " is a standby; name the cluster that takes writes");
+        }
+    }
+
+    private void check(Target target) {
+        StandbyState state = link.state();
+        Histories own = link.store().histories();
+        requireNoStandby(target.description);
+        if (target.fences.stream()
+                .anyMatch(id -> !Attempt.isAtMost(id, state.attempt().fenceId()))) {
+            throw StandbyException.refused(
+                    endpoints + " is fenced; name the cluster that takes writes");
+        }
+        if (!isRelated(target)) {
+            throw StandbyException.refused(
+                    endpoints
+                            + " has no history in common with this cluster, which is left as it"
+                            + " is");
+        }
+        if (!state.isStandby() && own.relationTo(target.histories()) == Histories.Relation.SAME) {
+            throw StandbyException.refused(
+                    endpoints
+                            + " has the same history as this cluster: it is this cluster, or a copy"
+                            + " of its disks");
+        }
+        if (request.fenceId() != 0 && !state.isStandby() && !isHandedOver(target)) {
+            throw StandbyException.refused("it is no longer fenced by that promotion");
+        }
+        if (!request.force()
+                && lastForkMillis(own.beyond(target.histories()))
+                        > lastForkMillis(target.histories().beyond(own))) {
+            throw StandbyException.refused(
+                    "this cluster was %s after it parted from %s, so it may be the one to keep; to give up its changes all the same, add --force"
+                            .formatted(own.all().getLast().cause().text(), endpoints));
+        }
+    }
+
+    private static long lastForkMillis(List<History> forks) {
+        return forks.isEmpty() ? Long.MIN_VALUE : forks.getLast().timeMillis();
+    }
+
+    /** etcd has no histories, so what it and its standbys have in common is told by other means. */
+    private boolean isRelated(Target target) {
+        StandbyState state = link.state();
+        Histories own = link.store().histories();
+        boolean hasCommonHistory = own.beyond(target.histories()).size() < own.all().size();
+        boolean wasSource =
+                state.phase() != Phase.NONE
+                        && target.position.clusterId() == state.mark().clusterId();
+        return hasCommonHistory
+                || wasSource
+                || (state.isStandby()
+                        && (!state.hasCopy()
+                                || (own.current() == null
+                                        && target.description.role() == Role.PROMOTED)));
+    }
+
+    /** Whether the target has drained this cluster behind the fence that still stands. */
+    private boolean isHandedOver(Target target) {
+        Fence fence = link.state().fence();
+        return fence.isRaised() && target.histories().hasToken(fence.id());
+    }
+
+    private CompletableFuture<?> stopWrites() {
+        return link.state().isReadOnly()
+                ? Scope.done()
+                : link.tryPropose(
+                        new StandbyCommand.RaiseFence(
+                                new Fence(
+                                        Attempt.firstFenceId(link.context.random().getAsLong()),
+                                        endpoints)));
+    }
+
+    private CompletableFuture<RejoinResult> follow(Target target) {
+        StandbyState state = link.state();
+        Histories own = link.store().histories();
+        long revision = link.store().revision();
+        long forked = own.lastRevisionSharedWith(target.histories());
+        // Without a fork, nothing tells where a stopped standby and its source have parted.
+        long shared =
+                state.phase() == Phase.STOPPED && forked >= revision
+                        ? 0
+                        : Math.min(forked, revision);
+        boolean awaitsCopy = state.isStandby() && !state.hasCopy();
+        boolean keepsStore =
+                shared == revision && own.beyond(target.histories()).isEmpty() && !awaitsCopy;
+        // A cluster that took writes may have changed users or leases at the same revision.
+        boolean losesNothing =
+                awaitsCopy || (keepsStore && (state.isStandby() || isHandedOver(target)));
+        if (!losesNothing && request.savedRevision() != revision) {
+            return CompletableFuture.completedFuture(
+                    new RejoinResult(false, shared, revision, !keepsStore));
+        }
+
+        History current = target.histories().current();
+        Route route = new Route(endpoints, current == null ? 0 : current.id(), List.of());
+        SourceMark mark = SourceMark.of(target.position.clusterId(), target.position.revision());
+        return link.tryPropose(
+                        new StandbyCommand.Follow(
+                                revision, state.fence().id(), route, mark, keepsStore))
+                .thenApply(hadEffect -> {
+                    if (!hadEffect) {
+                        throw StandbyException.failed("this cluster has changed meanwhile");
+                    }
+                    return new RejoinResult(true, shared, revision, !keepsStore);
+                });
+    }
+}

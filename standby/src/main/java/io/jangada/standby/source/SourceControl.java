@@ -1,0 +1,50 @@
+package io.jangada.standby.source;
+
+import io.jangada.kv.Histories;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** The calls of a {@link SourceConnection} that concern the source's role, and not its data. */
+public interface SourceControl {
+    /** What kind of cluster the source is. */
+    enum Role {
+        ETCD,
+        /** Jangada that takes writes, and has never been a standby. */
+        PRIMARY,
+        PROMOTED,
+        FENCED,
+        STANDBY
+    }
+
+    /**
+     * @param histories at least as new as the connection's latest position
+     * @param bytes the size of its data as it counts it
+     */
+    record Description(Role role, Histories histories, long bytes) {}
+
+    CompletableFuture<Description> describe();
+
+    /** The client URLs that its members advertise. */
+    CompletableFuture<List<String>> clientUrls();
+
+    /** The IDs of all that stops its writes, whoever has raised it. */
+    CompletableFuture<List<Long>> fences();
+
+    /**
+     * Completes once the source refuses all changes of keys and leases. It fails as {@code REFUSED}
+     * if the source cannot be fenced.
+     *
+     * @param successor the standby's endpoints, for the source's messages
+     */
+    CompletableFuture<Void> raiseFence(long id, String successor);
+
+    /** Has no effect unless the source has this fence. */
+    CompletableFuture<Void> liftFence(long id);
+
+    /** Fails as {@code REFUSED} unless the source reaches this standby at these endpoints. */
+    CompletableFuture<Void> checkReaches(String endpoints, long clusterId);
+
+    /** Makes the source a standby of the cluster that has taken over behind this fence. */
+    CompletableFuture<Void> follow(String endpoints, long fenceId);
+}
