@@ -106,6 +106,17 @@ serviceAccount:
   # With false, an administrator has to create the Role and the RoleBinding of templates/membership.yaml.
   createRole: true
 
+# Makes a new cluster a read-only standby of an etcd or a Jangada. A primary needs only the Secrets, to follow its standby after a switchover.
+standby:
+  # The client URLs of the source's members (--follow), such as [https://etcd-0.example.com:2379].
+  endpoints: []
+  # Secret with ca.crt, which verifies the source (--follow-cacert). The default is the JDK's authorities.
+  caSecretName: ""
+  # Secret with tls.crt and tls.key of a client of the source (--follow-cert, --follow-key).
+  clientSecretName: ""
+  # Secret with the keys username and password, of a user of the source with the role root (--follow-user).
+  passwordSecretName: ""
+
 # A full backup and the changes since, from which any moment can be restored.
 continuousBackup:
   # s3://BUCKET/PREFIX, or /backups or a directory in it (--backup-to). Empty turns it off.

@@ -34,6 +34,21 @@
 {{- fail "set either restore.toTime or restore.toRevision, not both" -}}
 {{- end -}}
 
+{{- $standby := .Values.standby | default dict -}}
+{{- if and $standby.endpoints (or $restore.enabled $restore.from) -}}
+{{- fail "a standby starts empty and copies its source; remove either standby.endpoints or the values of restore" -}}
+{{- end -}}
+
+{{- if and $standby.endpoints .Values.maxClusterVersion (lt (int .Values.maxClusterVersion) 3) -}}
+{{- fail "standby.endpoints needs cluster version 3; remove maxClusterVersion" -}}
+{{- end -}}
+
+{{- range $standby.endpoints -}}
+{{- if and (hasPrefix "http://" .) (or $standby.caSecretName $standby.clientSecretName) -}}
+{{- fail (printf "standby.caSecretName and standby.clientSecretName have no effect on %s; use https" .) -}}
+{{- end -}}
+{{- end -}}
+
 {{- with .Values.serviceAccount -}}
 {{- if and .existingName .annotations -}}
 {{- fail "serviceAccount.annotations has no effect with serviceAccount.existingName; annotate that account yourself" -}}

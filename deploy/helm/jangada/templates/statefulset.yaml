@@ -2,6 +2,8 @@
 {{- $scheme := include "jangada.scheme" . -}}
 {{- /* "helm upgrade --reuse-values" lacks the values that an earlier chart did not have. */ -}}
 {{- $continuous := .Values.continuousBackup | default dict -}}
+{{- $standby := .Values.standby | default dict -}}
+{{- $hasSourceSecrets := or $standby.caSecretName $standby.clientSecretName $standby.passwordSecretName -}}
 {{- $restore := .Values.restore -}}
 {{- $restores := or $restore.enabled $restore.from -}}
 {{- $writesClaim := hasPrefix "/" ($continuous.to | default "") -}}
@@ -154,6 +156,19 @@ spec:
             - --backup-full-interval={{ . }}
             {{- end }}
             {{- end }}
+            {{- with $standby.endpoints }}
+            - {{ join "," . | printf "--follow=%s" | quote }}
+            {{- end }}
+            {{- if $standby.caSecretName }}
+            - --follow-cacert=/etc/jangada/source/ca.crt
+            {{- end }}
+            {{- if $standby.clientSecretName }}
+            - --follow-cert=/etc/jangada/source/tls.crt
+            - --follow-key=/etc/jangada/source/tls.key
+            {{- end }}
+            {{- if $standby.passwordSecretName }}
+            - --follow-password-file=/etc/jangada/source/password
+            {{- end }}
             - --auto-compaction-retention={{ .Values.autoCompactionRetention }}
             {{- with .Values.maxClusterVersion }}
             - --max-cluster-version={{ int . }}
@@ -196,6 +211,13 @@ spec:
             # A replaced pod has a new address, and by default the JVM remembers the old one for 30 seconds.
             - name: JANGADA_JAVA_OPTS
               value: {{ printf "-Dsun.net.inetaddr.ttl=2 %s" .Values.javaOptions | trim | quote }}
+            {{- with $standby.passwordSecretName }}
+            - name: ETCD_FOLLOW_USER
+              valueFrom:
+                secretKeyRef:
+                  name: {{ quote . }}
+                  key: username
+            {{- end }}
             - name: ETCDCTL_ENDPOINTS
               value: {{ include "jangada.ownUrl" . }}:2379
             {{- if .Values.tls.clientSecretName }}
@@ -239,6 +261,11 @@ spec:
             - name: kubernetes
               mountPath: /etc/jangada/kubernetes
               readOnly: true
+            {{- if $hasSourceSecrets }}
+            - name: source
+              mountPath: /etc/jangada/source
+              readOnly: true
+            {{- end }}
             {{- if $writesClaim }}
             - name: continuous-backup
               mountPath: /backups
@@ -263,6 +290,23 @@ spec:
                   expirationSeconds: 86400
               - configMap:
                   name: kube-root-ca.crt
+        {{- if $hasSourceSecrets }}
+        - name: source
+          projected:
+            defaultMode: 0440
+            sources:
+              {{- range $value, $files := dict "caSecretName" (list "ca.crt") "clientSecretName" (list "tls.crt" "tls.key") "passwordSecretName" (list "password") }}
+              {{- with get $standby $value }}
+              - secret:
+                  name: {{ quote . }}
+                  items:
+                    {{- range $files }}
+                    - key: {{ . }}
+                      path: {{ . }}
+                    {{- end }}
+              {{- end }}
+              {{- end }}
+        {{- end }}
         {{- if or $writesClaim $readsClaim }}
         - name: continuous-backup
           persistentVolumeClaim:

@@ -63,6 +63,11 @@ final class HelmValuesIT {
                     extraVolumeMounts[0].name=a          | mountPath
                     podLabels.helm\\.sh/chart=a          | sets the label helm.sh/chart
                     podAnnotations.jangada\\.io/force-new-cluster=t | annotate one pod instead
+                    standby.endpoints[0]=etcd            | standby/endpoints/0
+                    standby.endpoints[0]=http://u:p@a:1  | standby/endpoints/0
+                    standby.endpoints[0]=http://a:1,standby.caSecretName=a | use https
+                    standby.endpoints[0]=http://a:1,restore.enabled=true   | a standby starts empty
+                    standby.endpoints[0]=http://a:1,maxClusterVersion=2    | needs cluster version 3
                     tls.clientSecretName=root            | set tls.secretName too
                     tls.secretName=a,backup.enabled=true | set tls.clientSecretName
                     """)
@@ -70,6 +75,35 @@ final class HelmValuesIT {
         ExitResult run = template("jangada", values);
         assertThat(run.status()).isOne();
         assertThat(run.out()).contains(message);
+    }
+
+    @Test
+    void passesTheSourceAndItsSecretsToTheMembers() {
+        String secrets =
+                "standby.caSecretName=ca,standby.clientSecretName=client,standby.passwordSecretName=login";
+        String primary = template("jangada", secrets).out();
+
+        assertThat(primary)
+                .contains(
+                        "--follow-cacert=/etc/jangada/source/ca.crt",
+                        "--follow-cert=/etc/jangada/source/tls.crt",
+                        "--follow-key=/etc/jangada/source/tls.key",
+                        "--follow-password-file=/etc/jangada/source/password",
+                        "mountPath: /etc/jangada/source")
+                .containsIgnoringWhitespaces(
+                        "ETCD_FOLLOW_USER valueFrom: secretKeyRef: name: \"login\" key: username")
+                .containsIgnoringWhitespaces("name: \"ca\" items: - key: ca.crt path: ca.crt")
+                .containsIgnoringWhitespaces(
+                        "name: \"client\" items: - key: tls.crt path: tls.crt - key: tls.key")
+                .containsIgnoringWhitespaces("name: \"login\" items: - key: password")
+                .doesNotContain("--follow=");
+        assertThat(template("jangada", "standby.endpoints={http://a:2379,http://[::1]:2379}").out())
+                .contains("\"--follow=http://a:2379,http://[::1]:2379\"")
+                .doesNotContain("--follow-", "/etc/jangada/source");
+        // "helm upgrade --reuse-values" from an earlier chart.
+        assertThat(template("jangada", "standby=null").out())
+                .contains("kind: StatefulSet")
+                .doesNotContain("--follow");
     }
 
     @Test
