@@ -394,6 +394,10 @@ public final class BackupUploader implements Part, AutoCloseable {
     }
 
     private Timeline emptyTimeline() throws IOException {
+        Timeline marked = Timeline.inside(target, spool.lineage().mark().name());
+        if (fence.hasLeft(marked)) {
+            spool.lineage().leave(marked); // A peer that lags has chosen it again.
+        }
         TimelineMark mark = spool.lineage().mark();
         if (mark.isChosenFor(source.clusterId())) {
             failures.report(

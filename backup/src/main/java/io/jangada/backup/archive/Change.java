@@ -13,4 +13,8 @@ record Change(Moment moment, long earliestMillis, Bytes command) {
     boolean isMark() {
         return command.isEmpty();
     }
+
+    boolean endsTimeline() {
+        return Discontinuity.decode(command) == Discontinuity.OTHER_HISTORY;
+    }
 }

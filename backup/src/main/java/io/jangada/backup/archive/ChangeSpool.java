@@ -310,13 +310,30 @@ public final class ChangeSpool implements AutoCloseable {
             return true;
         }
         try (SpoolCursor cursor = readAfter(Math.max(index - 1, covered.afterIndex()))) {
-            return cursor.next() instanceof Change(Moment own, _, _)
-                    && (own.index() == index
-                            ? own.revision() != revision
-                            : own.revision() < revision);
+            Change own = cursor.next();
+            return own != null
+                    && (own.moment().index() == index
+                            ? own.moment().revision() != revision
+                            : own.moment().revision() < revision && !own.endsTimeline());
         } catch (IOException _) {
             return false;
         }
+    }
+
+    /** Whether the spool shows that the store got another history between these entries. */
+    boolean endsTimeline(long afterIndex, long index) {
+        try (SpoolCursor cursor = readAfter(Math.max(afterIndex, coverage.afterIndex()))) {
+            for (Change change = cursor.next();
+                    change != null && change.moment().index() <= index;
+                    change = cursor.next()) {
+                if (change.endsTimeline()) {
+                    return true;
+                }
+            }
+        } catch (IOException _) {
+            // As for a member that has received a snapshot, only a lower revision shows it then.
+        }
+        return false;
     }
 
     /** Reads the changes after that entry, as far as they are committed now. */

@@ -39,9 +39,21 @@ public final class Replay {
      */
     public record Result(Moment moment, StoreImage snapshot, int clusterVersion, int hashes) {}
 
+    /** Repeats recorded commands on the database of the replay. */
+    public interface Applier {
+        /**
+         * @throws MalformedCommand if this release does not know the command
+         */
+        void apply(long index, Bytes command);
+
+        /** If the command writes several revisions, writes those up to {@code revision}. */
+        void applyUpTo(long index, Bytes command, long revision);
+    }
+
     private final Timeline timeline;
     private final RestorePoint point;
     private final DurableDatabase database;
+    private final Applier applier;
     private final Consumer<String> warnings;
     private Moment start = new Moment(0, 0, 0);
     private Moment reached = start;
@@ -65,10 +77,12 @@ public final class Replay {
             Timeline timeline,
             RestorePoint point,
             DurableDatabase database,
+            Applier applier,
             Consumer<String> warnings) {
         this.timeline = timeline;
         this.point = point;
         this.database = database;
+        this.applier = applier;
         this.warnings = warnings;
     }
 
@@ -189,6 +203,10 @@ public final class Replay {
             if (timeCheck != null) {
                 timeCheck.requireEnd(reached, change);
             }
+            if (point instanceof RestorePoint.AtRevision(long revision)
+                    && reached.revision() < revision) {
+                applyPart(change, revision);
+            }
             return false;
         } else if (!change.isMark()) {
             throw stopsShort(
@@ -225,17 +243,31 @@ public final class Replay {
                         .isBefore(time);
     }
 
-    private void apply(Change change) throws IOException {
+    private void applyPart(Change change, long revisionMax) throws IOException {
         Moment moment = change.moment();
+        commit();
+        execute(change, () -> applier.applyUpTo(moment.index(), change.command(), revisionMax));
+        long revision = database.store().revision();
+        if (revision > reached.revision()) {
+            reached = new Moment(moment.index(), revision, moment.timeMillis()).notBefore(start);
+        }
+    }
+
+    private void execute(Change change, Runnable command) throws IOException {
         try {
             if (!change.isMark()) {
-                database.applyWithoutResult(moment.index(), change.command());
+                command.run();
             }
         } catch (MalformedCommand unknown) {
             throw stopsShort(
                     "entry %d is unknown to this version of Jangada (%s)"
-                            .formatted(moment.index(), unknown.getMessage()));
+                            .formatted(change.moment().index(), unknown.getMessage()));
         }
+    }
+
+    private void apply(Change change) throws IOException {
+        Moment moment = change.moment();
+        execute(change, () -> applier.apply(moment.index(), change.command()));
         long revision = database.store().revision();
         if (revision != moment.revision()) {
             throw stopsShort(

@@ -48,6 +48,7 @@ final class TimelineWriter {
         private long largestBytes;
         private boolean endsWithMark;
         private boolean isCutShort;
+        private @Nullable Discontinuity endsAt;
     }
 
     private final Timeline timeline;
@@ -141,6 +142,15 @@ final class TimelineWriter {
         }
         Moment last = extent.last;
         if (last == null) {
+            if (extent.endsAt == Discontinuity.SKIP) {
+                chain = Chain.BROKEN;
+                throw new GapException(
+                        "the standby has taken a new copy or a very large revision after " + after);
+            }
+            // A full backup in progress may be the only copy of the old history.
+            if (extent.endsAt == Discontinuity.OTHER_HISTORY && isComplete()) {
+                throw fence.end(timeline);
+            }
             return Uploaded.NOTHING;
         }
         fence.announce(
@@ -227,6 +237,11 @@ final class TimelineWriter {
                 if (change == null || change.moment().index() > indexMax) {
                     break;
                 }
+                extent.endsAt = Discontinuity.decode(change.command());
+                if (extent.endsAt != null) {
+                    extent.isCutShort = true;
+                    break;
+                }
                 // A file ends on each side of a step back, so that the names show both times.
                 Moment previous = Objects.requireNonNullElse(extent.last, after);
                 boolean stepsBack = ClockStep.between(previous, change.moment()) != null;
@@ -264,6 +279,9 @@ final class TimelineWriter {
     void beginFull(Moment moment) throws IOException {
         uploadUpTo(moment.index());
         if (isBroken()) {
+            if (uploaded != null && spool.endsTimeline(uploaded.index(), moment.index())) {
+                throw fence.end(timeline);
+            }
             fence.announce(timeline, AnnouncedUpload.ofFull(moment, spool));
             chain = Chain.AWAITS_FULL;
             uploaded = moment;

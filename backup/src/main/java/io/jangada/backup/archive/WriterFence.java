@@ -97,7 +97,7 @@ final class WriterFence {
         }
     }
 
-    /** Whether this process has left the timeline to another writer. */
+    /** Whether this process has ended the timeline, or left it to another writer. */
     boolean hasLeft(Timeline timeline) {
         return timeline.equals(left);
     }
@@ -306,6 +306,19 @@ final class WriterFence {
         left = timeline;
         claimed = null;
         own = own.withState(State.CLOSED);
+        return new FencedException(timeline);
+    }
+
+    /** Leaves a timeline whose history the store no longer has. */
+    FencedException end(Timeline timeline) throws IOException {
+        close();
+        spool.lineage().leave(timeline);
+        left = timeline;
+        claimed = null;
+        LOG.log(
+                Level.INFO,
+                "the timeline %s ends, because a copy of another history has replaced the store"
+                        .formatted(timeline));
         return new FencedException(timeline);
     }
 

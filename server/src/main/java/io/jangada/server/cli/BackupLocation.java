@@ -20,6 +20,7 @@ import io.jangada.rocksdb.RocksDbDirectory;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.ScratchDirectory;
 import io.jangada.server.etcd.state.ReportedVersions;
+import io.jangada.standby.backup.StandbyReplayer;
 import io.jangada.transport.internal.text.ExceptionMessages;
 
 import java.io.IOException;
@@ -109,7 +110,12 @@ final class BackupLocation implements AutoCloseable {
             try (ProgressLine progress = ProgressLine.onStderr()) {
                 Consumer<String> warnings = warning -> warnInPlaceOf(progress, warning);
                 result =
-                        new Replay(timeline, point, database, warnings)
+                        new Replay(
+                                        timeline,
+                                        point,
+                                        database,
+                                        new StandbyReplayer(database),
+                                        warnings)
                                 .run(
                                         Downloads.parallel(
                                                 scratch.resolve("full.db"), progress::update));

@@ -34,6 +34,7 @@ import io.jangada.server.etcd.state.StoreEventLog;
 import io.jangada.server.etcd.state.TimeoutClassifier;
 import io.jangada.server.etcd.state.WriteBudgets;
 import io.jangada.server.etcd.watch.WatchDispatcher;
+import io.jangada.standby.backup.StandbyRecorder;
 
 import org.jspecify.annotations.Nullable;
 
@@ -41,7 +42,6 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.function.BiPredicate;
-import java.util.function.BooleanSupplier;
 
 /** The state machine of a member and everything that it feeds. It exists before the node starts. */
 final class MemberState {
@@ -81,26 +81,29 @@ final class MemberState {
         }
     }
 
-    private record RecordingListener(ChangeRecorder recorder, BooleanSupplier isStandby)
+    private record RecordingListener(ChangeRecorder recorder, StandbyRecorder standby)
             implements ServerStateMachine.ApplyListener {
         @Override
         public void commandApplied(long index, Bytes command, Result result) {
             recorder.commandApplied(index, command);
         }
 
-        /** A backup cannot replay these commands, so it begins anew after the promotion. */
         @Override
-        public void sourceFollowed() {
-            recorder.storeRestored();
+        public void applyingToStandby() {
+            standby.beforeCommand();
+        }
+
+        @Override
+        public void appliedToStandby(long index, Bytes command, Result result) {
+            Bytes recorded = standby.afterCommand(command, result);
+            if (recorded != null) {
+                recorder.commandApplied(index, recorded);
+            }
         }
 
         @Override
         public void committing(long index) {
-            if (isStandby.getAsBoolean()) {
-                recorder.storeRestored();
-            } else {
-                recorder.committing(index);
-            }
+            recorder.committing(index);
         }
 
         @Override
@@ -166,15 +169,11 @@ final class MemberState {
                                         events,
                                         new RecordingListener(
                                                 new ChangeRecorder(database, spool),
-                                                this::isStandby)));
+                                                new StandbyRecorder(database))));
 
         timeline = new ClusterEventHistory(self, InstantSource.system());
         machine.setSnapshotListener(timeline);
         machine.readWatchPinFrom(watches::pinnedRevision);
-    }
-
-    private boolean isStandby() {
-        return machine.standby().isStandby();
     }
 
     private @Nullable ChangeSpool openSpool(ServerConfig config, DurableDatabase database) {

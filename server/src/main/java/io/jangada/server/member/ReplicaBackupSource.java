@@ -128,14 +128,11 @@ final class ReplicaBackupSource implements BackupSource {
         return LineageRpc.askAll(replica, host.transport());
     }
 
-    /**
-     * The first leader of a cluster moves its store to disk before it is ready. A standby uploads
-     * nothing.
-     */
+    /** The first leader of a cluster moves its store to disk before it is ready. */
     @Override
     public boolean isLeader() {
         return hasBeenReady.getAsBoolean()
-                && !replica.isStandby()
+                && replica.backupObstacle() == null
                 && replica.self().equals(replica.leader());
     }
 
@@ -152,7 +149,8 @@ final class ReplicaBackupSource implements BackupSource {
 
     @Override
     public boolean leaderWritesClaims() {
-        return replica.clusterVersion() >= ForkRequest.CLUSTER_VERSION && !replica.isStandby();
+        return replica.clusterVersion() >= ForkRequest.CLUSTER_VERSION
+                && replica.backupObstacle() == null;
     }
 
     @Override

@@ -56,6 +56,7 @@ public final class BackupSimulation {
 
     public static void play(SimRun run, Path scratchFile) throws IOException {
         new BackupSimulation(run, scratchFile).operate();
+        new CopyExperiment(run.seed(), run.choice("copies"), scratchFile).run();
     }
 
     private void operate() throws IOException {

@@ -1,6 +1,8 @@
 package io.jangada.simtools.backup;
 
+import io.jangada.backup.archive.Discontinuity;
 import io.jangada.database.Database;
+import io.jangada.node.Loader;
 import io.jangada.raft.Bytes;
 
 import java.time.Instant;
@@ -31,6 +33,15 @@ final class CommittedLog extends RecordedHistory {
 
     void append(Bytes command, Instant time) {
         apply(command);
+        record(lastIndex() + 1, database.snapshot(), time);
+    }
+
+    /** Replaces the store, as the copy of a standby does. */
+    void install(StoreBytes copy, Discontinuity kind, Instant time) {
+        Loader restorer = database.restorer();
+        restorer.take(copy.bytes());
+        restorer.end();
+        commands.add(kind.encode());
         record(lastIndex() + 1, database.snapshot(), time);
     }
 

@@ -8,6 +8,7 @@ import io.jangada.backup.archive.Timeline;
 import io.jangada.database.DurableDatabase;
 import io.jangada.database.StoreImage;
 import io.jangada.kv.engine.MemoryEngineDirectory;
+import io.jangada.standby.backup.StandbyReplayer;
 
 import java.io.IOException;
 import java.util.function.Consumer;
@@ -19,7 +20,9 @@ record RestoredStore(Moment moment, StoreBytes contents, int matchedHashes) {
             throws IOException {
         try (DurableDatabase restored = new DurableDatabase(new MemoryEngineDirectory(), 1 << 20)) {
             restored.open();
-            Replay.Result result = new Replay(timeline, point, restored, warnings).run(downloads);
+            Replay.Result result =
+                    new Replay(timeline, point, restored, new StandbyReplayer(restored), warnings)
+                            .run(downloads);
             try (StoreImage store = result.snapshot()) {
                 return new RestoredStore(result.moment(), StoreBytes.of(store), result.hashes());
             }

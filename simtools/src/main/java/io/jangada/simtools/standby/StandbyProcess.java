@@ -42,6 +42,7 @@ final class StandbyProcess implements EngineDatabase.Checker, StandbyHost {
     final StandbyMachine machine;
     private final StandbyLoad load;
     private final DurableDatabase database;
+    private final BackupShadow backup;
     private @Nullable Parts parts;
     private long checkedRevision;
 
@@ -75,6 +76,7 @@ final class StandbyProcess implements EngineDatabase.Checker, StandbyHost {
         this.load = load;
         this.database = database;
         this.machine = new StandbyMachine(database);
+        this.backup = new BackupShadow(database);
     }
 
     private static long turn(Part part) {
@@ -117,7 +119,12 @@ final class StandbyProcess implements EngineDatabase.Checker, StandbyHost {
         StandbyState before = machine.state();
         long revisionBefore = machine.store().revision();
         OpenWatch watch = load.hasForced && before.isStandby() ? new OpenWatch() : null;
-        Result result = machine.apply(index, command, ResultBudget.unlimited());
+        Result result =
+                backup.apply(
+                        oracle,
+                        index,
+                        command,
+                        () -> machine.apply(index, command, ResultBudget.unlimited()));
         boolean isCancelled = watch != null && watch.end();
         StandbyState after = machine.state();
         if (before.phase() == Phase.PROMOTED) {
@@ -171,6 +178,7 @@ final class StandbyProcess implements EngineDatabase.Checker, StandbyHost {
 
     @Override
     public void onRestoreEnded() {
+        backup.discard();
         checkedRevision = 0;
         applied(0);
     }

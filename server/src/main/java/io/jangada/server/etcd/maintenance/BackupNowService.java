@@ -43,8 +43,9 @@ public record BackupNowService(
         if (uploader == null) {
             throw refusal("this member has no --backup-to");
         }
-        if (executor.replica().isStandby()) {
-            throw refusal("a standby uploads nothing until it is promoted");
+        String obstacle = executor.replica().backupObstacle();
+        if (obstacle != null) {
+            throw refusal(obstacle);
         }
         CallContext call = CallContext.current();
         long timeoutMillis = given == 0 ? TIMEOUT_MILLIS_DEFAULT : given;

@@ -209,6 +209,17 @@ public final class Replica implements TimerHost {
         return standby.isActive();
     }
 
+    /** Says why a standby uploads no continuous backup yet; null for any other cluster. */
+    public @Nullable String backupObstacle() {
+        if (!isStandby()) {
+            return null;
+        }
+        if (clusterVersion() < ForkRequest.CLUSTER_VERSION) {
+            return "a standby needs cluster version 4 for it, and has " + clusterVersion();
+        }
+        return standby().isEmpty() ? "this standby has no copy of its source yet" : null;
+    }
+
     public HistoryAlarms historyAlarms() {
         return historyAlarms;
     }

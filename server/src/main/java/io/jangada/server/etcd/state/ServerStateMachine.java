@@ -60,8 +60,10 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
     public interface ApplyListener {
         default void commandApplied(long index, Bytes command, Result result) {}
 
-        /** A command of a standby has changed the store, or may have. */
-        default void sourceFollowed() {}
+        /** The {@link StandbyMachine} is about to apply a command. */
+        default void applyingToStandby() {}
+
+        default void appliedToStandby(long index, Bytes command, Result result) {}
 
         /** The store is about to commit the entries up to {@code index}. */
         default void committing(long index) {}
@@ -298,9 +300,10 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
         } else if (RejectedRequest.matches(command)) {
             return RejectedRequest.decode(command);
         } else if (StandbyCodec.matches(command) || standby.isStandby()) {
+            listeners.forEach(ApplyListener::applyingToStandby);
             Result result = standby.apply(index, command, budget);
             tokens.dropInvalidated();
-            listeners.forEach(ApplyListener::sourceFollowed);
+            listeners.forEach(listener -> listener.appliedToStandby(index, command, result));
             return result;
         } else {
             Result result = database.apply(index, command, budget);

@@ -3,6 +3,7 @@ package io.jangada.server.etcd.state;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.jangada.frontend.call.ClientKind;
+import io.jangada.standby.backup.StandbyRecorder;
 import io.jangada.standby.follow.SourceFollower;
 import io.jangada.standby.follow.SourceReadBarrier;
 import io.jangada.standby.state.Fence;
@@ -106,6 +107,10 @@ public final class StandbyGate {
         if (missing != null && STORE_CALLS.stream().anyMatch(method::startsWith)) {
             throw Status.UNAVAILABLE.withDescription("jangada: " + missing).asRuntimeException();
         }
+    }
+
+    boolean isEmpty() {
+        return StandbyRecorder.isEmpty(machine);
     }
 
     /**

@@ -48,7 +48,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -392,33 +391,6 @@ final class StandbyTest {
                     .isEqualTo(status(follower).firstRevision() + 1);
         } finally {
             members.forEach(TestMember::close);
-        }
-    }
-
-    @Test
-    void continuousBackupBeginsAtThePromotion() throws Exception {
-        Path target = folder.resolve("backup");
-        try (TestMember source = TestMember.start(folder.resolve("source"));
-                TestMember standby =
-                        follow(
-                                "127.0.0.1:" + source.address().getPort(),
-                                "--backup-to=" + target)) {
-            awaitRevision(standby, put(source.channel(), "a", 0));
-            assertThat(standby.body("/metrics")).contains("jangada_backup_uploading 0");
-
-            long bumped = promote(standby, true).getBumpedRevision();
-
-            Await.until("a full backup", () -> hasFile(target, "-r" + bumped + "-"));
-            put(standby.channel(), "b", 0);
-            Await.until("a file of changes", () -> hasFile(target, "-r" + (bumped + 1) + "-"));
-        }
-    }
-
-    private static boolean hasFile(Path folder, String part) {
-        try (Stream<Path> files = Files.walk(folder)) {
-            return files.anyMatch(file -> file.toString().contains(part));
-        } catch (IOException | UncheckedIOException _) {
-            return false;
         }
     }
 
