@@ -1,0 +1,428 @@
+package io.jangada.server.etcd.standby;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+
+import io.grpc.Channel;
+import io.grpc.StatusRuntimeException;
+import io.jangada.api.etcdserverpb.AlarmMember;
+import io.jangada.api.etcdserverpb.AlarmRequest;
+import io.jangada.api.etcdserverpb.AlarmType;
+import io.jangada.api.etcdserverpb.DeleteRangeRequest;
+import io.jangada.api.etcdserverpb.KVGrpc;
+import io.jangada.api.etcdserverpb.MaintenanceGrpc;
+import io.jangada.api.etcdserverpb.PutRequest;
+import io.jangada.api.etcdserverpb.RangeRequest;
+import io.jangada.api.jangadapb.StandbyCancelRequest;
+import io.jangada.api.jangadapb.StandbyGrpc;
+import io.jangada.api.jangadapb.StandbyPromoteRequest;
+import io.jangada.api.jangadapb.StandbyRejoinRequest;
+import io.jangada.api.jangadapb.StandbyRejoinResponse;
+import io.jangada.api.jangadapb.StandbyStatusResponse;
+import io.jangada.api.jangadapb.StandbySwitchoverRequest;
+import io.jangada.kv.History;
+import io.jangada.server.config.StartupException;
+import io.jangada.server.support.RealEtcd;
+import io.jangada.server.support.TestMember;
+import io.jangada.standby.follow.PromotionMode;
+import io.jangada.standby.follow.StandbyStatus;
+import io.jangada.standby.follow.StandbyStatus.State;
+import io.jangada.testing.Await;
+import io.jangada.testing.FreePorts;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Promotions, switchovers and rejoins, between members and from a real etcd. */
+final class HandoverTest {
+    private static final ByteString ALL = ByteString.copyFrom(new byte[1]);
+
+    @TempDir Path folder;
+
+    private final List<Site> sites = new ArrayList<>();
+
+    /** A cluster of one member, which keeps its ports across restarts. */
+    private final class Site {
+        final String url = "http://127.0.0.1:" + FreePorts.free();
+        final int peerPort = FreePorts.free();
+        final Path directory = folder.resolve("site" + sites.size());
+        TestMember member;
+
+        Site(String... flags) throws StartupException {
+            member = launch(flags);
+            sites.add(this);
+        }
+
+        private TestMember launch(String... flags) throws StartupException {
+            List<String> arguments = new ArrayList<>(TestMember.arguments(directory, peerPort));
+            arguments.addAll(
+                    List.of("--listen-client-urls=" + url, "--advertise-client-urls=" + url));
+            arguments.addAll(List.of(flags));
+            TestMember started = TestMember.launch(arguments);
+            started.awaitReady();
+            started.awaitLatestClusterVersion();
+            return started;
+        }
+
+        void start(String... flags) throws StartupException {
+            member = launch(flags);
+        }
+
+        StandbyGrpc.StandbyBlockingStub standby() {
+            return StandbyGrpc.newBlockingStub(member.channel());
+        }
+
+        StandbyStatus status() {
+            return member.replica().standby().follower().status();
+        }
+
+        long put(String key) {
+            return HandoverTest.put(member.channel(), key);
+        }
+
+        List<String> keys() {
+            return HandoverTest.keys(member.channel());
+        }
+
+        void await(long revision) {
+            Await.until(
+                    "revision " + revision,
+                    () -> status().state() == State.FOLLOWING && status().revision() == revision);
+        }
+
+        StandbyStatusResponse promote(boolean force) {
+            return standby().promote(StandbyPromoteRequest.newBuilder().setForce(force).build());
+        }
+
+        StandbyStatusResponse switchOver() {
+            return standby().switchover(StandbySwitchoverRequest.getDefaultInstance());
+        }
+
+        StandbyRejoinResponse rejoin(String source, long saved, boolean force) {
+            return standby()
+                    .rejoin(
+                            StandbyRejoinRequest.newBuilder()
+                                    .setEndpoints(source)
+                                    .setSavedRevision(saved)
+                                    .setForce(force)
+                                    .build());
+        }
+    }
+
+    @AfterEach
+    void stopAll() {
+        sites.forEach(site -> site.member.close());
+    }
+
+    private Site standbyOf(Site source, String... flags) throws StartupException {
+        List<String> all = new ArrayList<>(List.of(flags));
+        all.add("--follow=" + source.url);
+        Site standby = new Site(all.toArray(String[]::new));
+        standby.await(source.member.replica().store().revision());
+        return standby;
+    }
+
+    private RealEtcd startEtcd() throws Exception {
+        return RealEtcd.start(Files.createDirectory(folder.resolve("etcd")));
+    }
+
+    private static long put(Channel to, String key) {
+        return KVGrpc.newBlockingStub(to)
+                .put(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build())
+                .getHeader()
+                .getRevision();
+    }
+
+    private static List<String> keys(Channel of) {
+        return KVGrpc.newBlockingStub(of)
+                .range(RangeRequest.newBuilder().setKey(ALL).setRangeEnd(ALL).build())
+                .getKvsList()
+                .stream()
+                .map(pair -> pair.getKey().toStringUtf8())
+                .toList();
+    }
+
+    /** Writes until the first refusal, and yields the keys that were acknowledged. */
+    private static CompletableFuture<List<String>> writeUntilRefused(Channel to) {
+        List<String> acknowledged = new ArrayList<>(List.of("busy/first"));
+        put(to, "busy/first");
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    try {
+                        while (true) {
+                            String key = "busy/" + acknowledged.size();
+                            put(to, key);
+                            acknowledged.add(key);
+                        }
+                    } catch (StatusRuntimeException _) {
+                        return acknowledged;
+                    }
+                },
+                task -> Thread.ofVirtual().start(task));
+    }
+
+    private static void alarm(Channel at, AlarmRequest.AlarmAction action, long id) {
+        MaintenanceGrpc.newBlockingStub(at)
+                .alarm(
+                        AlarmRequest.newBuilder()
+                                .setAction(action)
+                                .setAlarm(AlarmType.CORRUPT)
+                                .setMemberID(id)
+                                .build());
+    }
+
+    private static List<Long> alarms(Channel of) {
+        return MaintenanceGrpc.newBlockingStub(of)
+                .alarm(AlarmRequest.getDefaultInstance())
+                .getAlarmsList()
+                .stream()
+                .map(AlarmMember::getMemberID)
+                .toList();
+    }
+
+    @Test
+    void promotionFencesABusyEtcdAndReportsAWriteThatGetsThrough() throws Exception {
+        try (RealEtcd etcd = startEtcd()) {
+            Site standby = new Site("--follow=" + etcd.endpoint());
+            standby.await(1);
+            var acknowledged = writeUntilRefused(etcd.channel());
+
+            long last = standby.promote(false).getRevision();
+
+            assertThat(standby.keys()).containsExactlyInAnyOrderElementsOf(acknowledged.join());
+            assertThatThrownBy(() ->
+                            KVGrpc.newBlockingStub(etcd.channel())
+                                    .deleteRange(
+                                            DeleteRangeRequest.newBuilder()
+                                                    .setKey(ALL)
+                                                    .setRangeEnd(ALL)
+                                                    .build()))
+                    .hasMessageStartingWith("DATA_LOSS");
+            assertThat(standby.status().problem()).isEmpty();
+
+            alarm(
+                    etcd.channel(),
+                    AlarmRequest.AlarmAction.DEACTIVATE,
+                    alarms(etcd.channel()).getFirst());
+            put(etcd.channel(), "late");
+            Await.until("the report", () -> !standby.status().problem().isEmpty());
+            assertThat(standby.status().problem())
+                    .endsWith("revisions %d to %d".formatted(last + 1, last + 1));
+        }
+    }
+
+    @Test
+    void promotedClusterGoesBackToEtcdOnceItsWritesAreSaved() throws Exception {
+        try (RealEtcd etcd = startEtcd()) {
+            Site standby = new Site("--follow=" + etcd.endpoint());
+            standby.await(put(etcd.channel(), "old"));
+            standby.promote(false);
+            long own = standby.put("own");
+
+            assertThatThrownBy(() -> standby.rejoin(etcd.endpoint(), 0, false))
+                    .hasMessageContaining("add --force");
+            assertThat(standby.rejoin(etcd.endpoint(), 0, true).getFollows()).isFalse();
+            assertThat(alarms(etcd.channel())).hasSize(1);
+            assertThat(standby.rejoin(etcd.endpoint(), own, true).getFollows()).isTrue();
+
+            Await.until("the fence to be lifted", () -> alarms(etcd.channel()).isEmpty());
+            standby.await(put(etcd.channel(), "again"));
+            assertThat(standby.keys()).containsExactly("again", "old");
+            standby.promote(false);
+            assertThat(standby.put("second")).isGreaterThan(own);
+        }
+    }
+
+    @Test
+    void promotionLeavesAnEtcdWithAnotherAlarmAsItIs() throws Exception {
+        try (RealEtcd etcd = startEtcd()) {
+            Site standby = new Site("--follow=" + etcd.endpoint());
+            standby.await(1);
+            alarm(etcd.channel(), AlarmRequest.AlarmAction.ACTIVATE, 77);
+
+            assertThatThrownBy(() -> standby.promote(false))
+                    .hasMessageContaining("CORRUPT alarm for member ID 77");
+            assertThatThrownBy(standby::switchOver).hasMessageContaining("the source is etcd");
+            standby.standby().cancel(StandbyCancelRequest.getDefaultInstance());
+            assertThat(alarms(etcd.channel())).containsExactly(77L);
+        }
+    }
+
+    @Test
+    void switchoverAndBackLoseNoWriteAndTakeNoCopy() throws Exception {
+        Site first = new Site("--backup-to=" + folder.resolve("backup"));
+        Site second = standbyOf(first);
+        Site third = standbyOf(second);
+        var store = first.member.replica().store();
+        var acknowledged = writeUntilRefused(first.member.channel());
+
+        assertThatThrownBy(() -> third.promote(false)).hasMessageContaining("itself a standby");
+        second.switchOver();
+        assertThat(second.switchOver().getState()).isEqualTo("promoted");
+        long revision = second.put("at second");
+        first.await(revision);
+        third.await(revision);
+        assertThatThrownBy(() -> first.put("refused"))
+                .hasMessageContaining("standby of " + second.url);
+
+        first.switchOver();
+        revision = first.put("at first");
+        second.await(revision);
+        third.await(revision);
+
+        assertThat(third.keys())
+                .containsAll(acknowledged.join())
+                .contains("at first", "at second")
+                .isEqualTo(first.keys());
+        assertThat(first.member.replica().store()).isSameAs(store);
+        assertThat(third.member.replica().store().histories()).isEqualTo(store.histories());
+        assertThat(store.histories().all())
+                .extracting(History::cause)
+                .containsExactly(
+                        History.Cause.FOUNDED, History.Cause.PROMOTED, History.Cause.PROMOTED);
+
+        second.member.close();
+        second.start("--follow=" + first.url);
+        second.await(first.put("after a restart"));
+    }
+
+    @Test
+    void fenceOutlastsARestartAndASecondStandbyCannotTakeOver() throws Exception {
+        Site source = new Site();
+        source.put("key");
+        Site winner = standbyOf(source);
+        Site loser = standbyOf(source);
+        winner.promote(false);
+        source.member.close();
+        source.start();
+
+        assertThat(source.status().state()).isEqualTo(State.FENCED);
+        assertThatThrownBy(() -> source.put("late")).hasMessageContaining("fenced");
+        assertThatThrownBy(() -> loser.promote(false))
+                .hasMessageContaining("another cluster takes over");
+
+        assertThat(loser.rejoin(winner.url, 0, false).getFollows()).isTrue();
+        assertThat(source.rejoin(winner.url, 0, false).getFollows()).isTrue();
+        long revision = winner.put("new");
+        loser.await(revision);
+        source.await(revision);
+    }
+
+    @Test
+    void oldPrimaryRejoinsOnlyWithABackupOfItsLastRevision() throws Exception {
+        Site old = new Site();
+        long shared = old.put("shared");
+        Site promoted = standbyOf(old);
+        promoted.promote(true);
+        long stale = old.put("lost");
+        long last = old.put("lost too");
+        long revision = promoted.put("new");
+
+        assertThatThrownBy(() -> promoted.rejoin(old.url, revision, false))
+                .hasMessageContaining("add --force");
+        assertThatThrownBy(() -> old.rejoin(old.url, last, true))
+                .hasMessageContaining("the same history");
+        assertThatThrownBy(() -> old.rejoin(new Site().url, last, true))
+                .hasMessageContaining("no history in common");
+        assertThat(old.status().state()).isEqualTo(State.NONE);
+
+        StandbyRejoinResponse waiting = old.rejoin(promoted.url, stale, false);
+        assertThat(
+                        List.of(
+                                waiting.getFollows(),
+                                waiting.getSharedRevision(),
+                                waiting.getRevision()))
+                .isEqualTo(List.of(false, shared, last));
+        assertThatThrownBy(() -> old.put("later")).hasMessageContaining("fenced");
+
+        assertThat(old.rejoin(promoted.url, last, false).getFollows()).isTrue();
+        old.await(revision);
+        assertThat(old.keys()).containsExactly("new", "shared");
+        Await.until("the report to end", () -> promoted.status().problem().isEmpty());
+
+        old.member.close();
+        assertThatThrownBy(() -> old.start("--follow=127.0.0.1:1"))
+                .hasMessageContaining("was told to follow " + promoted.url);
+        old.start("--follow=" + promoted.url);
+        old.await(promoted.put("after a restart"));
+    }
+
+    @Test
+    void promotedDirectoryStartsOnlyWithItsOldSourceOrNone() throws Exception {
+        Site source = new Site();
+        Site promoted = standbyOf(source);
+        promoted.promote(false);
+        promoted.member.close();
+
+        assertThatThrownBy(() -> promoted.start("--follow=127.0.0.1:1"))
+                .hasMessageContaining("jangada standby rejoin http://127.0.0.1:1");
+        promoted.start("--follow=" + source.url);
+        assertThat(promoted.put("key")).isPositive();
+    }
+
+    @Test
+    void switchoverIsRefusedBeforeTheFenceIfTheSourceCannotFollow() throws Exception {
+        Site source = new Site("--follow-user=root:wrong");
+        source.member.enableAuth();
+        Site standby = standbyOf(source, "--follow-user=root:secret");
+
+        assertThatThrownBy(() ->
+                        standby.member
+                                .replica()
+                                .standby()
+                                .follower()
+                                .promote(PromotionMode.SWITCHOVER)
+                                .join())
+                .hasMessageContaining("cannot reach the standby")
+                .hasMessageContaining("authentication failed");
+        assertThat(source.status().state()).isEqualTo(State.NONE);
+    }
+
+    @Test
+    void saysAtTheStartThatItsQuotaIsTooSmall() throws Exception {
+        Site source = new Site();
+        KVGrpc.newBlockingStub(source.member.channel())
+                .put(
+                        PutRequest.newBuilder()
+                                .setKey(ALL)
+                                .setValue(ByteString.copyFrom(new byte[1_200_000]))
+                                .build());
+        Site standby = standbyOf(source, "--quota-backend-bytes=1100000");
+
+        Await.until(
+                "the problem",
+                () -> standby.status().problem().contains("raise --quota-backend-bytes"));
+        assertThatThrownBy(() -> standby.promote(false)).hasMessageContaining("quota of 1100000");
+        assertThat(source.put("key")).isPositive();
+    }
+
+    @Test
+    void findsTheSourceAtItsAdvertisedUrlWhenTheGivenOneIsGone() throws Exception {
+        Site source = new Site();
+        String given = "http://127.0.0.1:" + FreePorts.free();
+        source.member.close();
+        source.start("--listen-client-urls=" + source.url + "," + given);
+        Site standby = new Site("--follow=" + given);
+        standby.await(1);
+        long followedMillis = System.currentTimeMillis();
+        // The session asks for the members with every fifth check, one a second.
+        Await.until(
+                "a round of checks", () -> standby.status().syncedMillis() > followedMillis + 6500);
+        standby.member.close();
+        source.member.close();
+
+        source.start();
+        standby.start("--follow=" + given);
+
+        standby.await(source.put("key"));
+    }
+}
