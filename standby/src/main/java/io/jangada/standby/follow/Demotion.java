@@ -85,6 +85,13 @@ public final class Demotion {
                     Scope.done()
                             .thenCompose(_ -> {
                                 context.requireVersion4();
+                                // It has no users yet, so any caller could have its password sent
+                                // anywhere.
+                                if (isNewStandby()) {
+                                    throw StandbyException.refused(
+                                            "this standby has no copy of its source yet; to change"
+                                                + " the source, correct --follow");
+                                }
                                 if (running.size() > REQUESTS_MAX) {
                                     throw StandbyException.failed(
                                             "too many such requests are in progress");
@@ -102,6 +109,13 @@ public final class Demotion {
                             });
         });
         return result;
+    }
+
+    private boolean isNewStandby() {
+        StandbyState state = context.machine().state();
+        return state.isStandby()
+                ? !state.hasData()
+                : !context.source().configured().isEmpty() && context.machine().isUnused();
     }
 
     void close() {

@@ -112,9 +112,8 @@ final class Rejoin {
         return hasCommonHistory
                 || wasSource
                 || (state.isStandby()
-                        && (!state.hasCopy()
-                                || (own.current() == null
-                                        && target.description.role() == Role.PROMOTED)));
+                        && own.current() == null
+                        && target.description.role() == Role.PROMOTED);
     }
 
     /** Whether the target has drained this cluster behind the fence that still stands. */

@@ -17,6 +17,7 @@ import io.jangada.api.etcdserverpb.PutRequest;
 import io.jangada.api.etcdserverpb.RangeRequest;
 import io.jangada.api.jangadapb.StandbyCancelRequest;
 import io.jangada.api.jangadapb.StandbyGrpc;
+import io.jangada.api.jangadapb.StandbyProbeRequest;
 import io.jangada.api.jangadapb.StandbyPromoteRequest;
 import io.jangada.api.jangadapb.StandbyRejoinRequest;
 import io.jangada.api.jangadapb.StandbyRejoinResponse;
@@ -385,6 +386,23 @@ final class HandoverTest {
                 .hasMessageContaining("cannot reach the standby")
                 .hasMessageContaining("authentication failed");
         assertThat(source.status().state()).isEqualTo(State.NONE);
+    }
+
+    @Test
+    void standbyWithoutUsersSendsItsPasswordToNoOtherSource() throws Exception {
+        Site other = new Site();
+        Site empty =
+                new Site("--follow=127.0.0.1:" + FreePorts.free(), "--follow-user=root:secret");
+
+        assertThatThrownBy(() -> empty.rejoin(other.url, 0, true))
+                .hasMessageContaining("no copy of its source yet");
+        assertThatThrownBy(() ->
+                        empty.standby()
+                                .probe(
+                                        StandbyProbeRequest.newBuilder()
+                                                .setEndpoints(other.url)
+                                                .build()))
+                .hasMessageContaining("no copy of its source yet");
     }
 
     @Test
