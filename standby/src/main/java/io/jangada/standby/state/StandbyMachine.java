@@ -217,7 +217,7 @@ public final class StandbyMachine {
         setLeases(revisions.leases());
         RevisionImporter importer = importer();
         while (events.hasRevision()) {
-            KeyValue mismatch = importer.findMismatch(events.fork().nextRevision());
+            KeyValue mismatch = importer.findMismatch(() -> events.fork().nextRevision());
             if (mismatch != null) {
                 stop(
                         "the source's change of key %s in revision %d does not follow from revision %d of the standby"

@@ -47,20 +47,28 @@ public final class RevisionImporter {
         this.publish = publish;
     }
 
-    /** Returns the first of the events that cannot be a part of the next revision, or null. */
-    public @Nullable KeyValue findMismatch(Iterator<KeyValue> events) {
+    /**
+     * Returns the first of the events that cannot be a part of the next revision, or null. It reads
+     * them twice, and remembers only the keys that they put, which one request has held.
+     */
+    public @Nullable KeyValue findMismatch(Iterable<KeyValue> events) {
+        // A transaction may put and delete a key in any order, and more than once.
+        Map<Key, @Nullable KeyVersion> putKeys = new TreeMap<>();
+        for (KeyValue event : events) {
+            if (!event.isTombstone()) {
+                putKeys.put(event.key(), writer.liveVersion(event.key()));
+            }
+        }
         long revision = history.revision() + 1;
-        // Nested transactions let etcd write a key again in the revision that has put it.
-        Map<Key, KeyVersion> put = new TreeMap<>();
-        while (events.hasNext()) {
-            KeyValue event = events.next();
-            KeyVersion earlier = put.get(event.key());
-            KeyVersion old = earlier == null ? writer.liveVersion(event.key()) : earlier;
+        for (KeyValue event : events) {
+            Key key = event.key();
+            boolean isPutKey = putKeys.containsKey(key);
+            KeyVersion old = isPutKey ? putKeys.get(key) : writer.liveVersion(key);
             if (event.modRevision() != revision || !follows(old, event)) {
                 return event;
             }
-            if (earlier != null || !event.isTombstone()) {
-                put.put(event.key(), withoutValue(event));
+            if (isPutKey) {
+                putKeys.put(key, withoutValue(event));
             }
         }
         return null;
