@@ -121,16 +121,18 @@ final class SimConnection implements SourceConnection {
         return call(() -> data.metadata.getLast().leaseTtls().getOrDefault(id, 0L));
     }
 
-    /** etcd 3.4 has no auth revision to ask for, so only the names tell of a change. */
+    /** etcd 3.4 has no auth revision to ask for. */
     @Override
     public CompletableFuture<AuthVersion> authVersion(boolean wasEnabled) {
-        return call(() -> {
-            AuthStore.State auth = data.auth.state();
-            return source.hasExactAuthVersion
-                    ? new AuthVersion(Long.toString(auth.revision()), true)
-                    : new AuthVersion(
-                            auth.users().keySet() + " " + auth.permissions().keySet(), false);
-        });
+        return call(() ->
+                source.hasExactAuthVersion
+                        ? new AuthVersion(Long.toString(data.auth.revision()), true)
+                        : AuthVersion.digestOf(data.auth.state()));
+    }
+
+    @Override
+    public CompletableFuture<Boolean> isAuthEnabled() {
+        return call(data.auth::isEnabled);
     }
 
     @Override

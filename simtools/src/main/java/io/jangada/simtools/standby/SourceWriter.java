@@ -12,6 +12,7 @@ import io.jangada.kv.Span;
 import io.jangada.kv.Txn;
 import io.jangada.kv.Value;
 import io.jangada.kv.auth.AuthCommand;
+import io.jangada.kv.auth.AuthStore;
 import io.jangada.kv.auth.Permission;
 import io.jangada.sim.chance.Choice;
 
@@ -31,16 +32,20 @@ record SourceWriter(SourceStore source, Choice choice, String prefix) {
     void writePermanentKey() {
         source.apply(Put.of(Key.of(prefix + "permanent"), Value.of(prefix)));
         source.apply(new AuthCommand.AddUser(prefix + "admin", "hash"));
+        source.apply(new AuthCommand.AddUser(AuthStore.ROOT, "hash"));
+        source.apply(new AuthCommand.GrantRole(AuthStore.ROOT, AuthStore.ROOT));
     }
 
     void write() {
-        switch (choice.below(20)) {
-            case 0, 1, 2 -> source.apply(transaction());
+        switch (choice.below(24)) {
+            case 0, 1 -> source.apply(transaction());
+            case 2, 10 -> source.apply(overlappingTransaction(2));
+            case 11 -> grantAgain();
             case 3 -> source.apply(new DeleteRange(Span.of(key(choice.below(KEYS))), false));
             case 4 -> writeInBulk();
             case 5, 6 -> source.apply(new LeaseGrant(source.index, choice.between(4, 600)));
             case 7, 8 -> source.apply(new LeaseRevoke(lease(), 0));
-            case 9 -> source.apply(authChange());
+            case 9, 12, 13 -> source.apply(authChange());
             default -> source.apply(put(key(choice.below(KEYS))));
         }
     }
@@ -64,6 +69,30 @@ record SourceWriter(SourceStore source, Choice choice, String prefix) {
             operations.add(choice.happens(0.4) ? new DeleteRange(Span.of(key), false) : put(key));
         }
         return new Txn(List.of(), operations, List.of());
+    }
+
+    /** Nested transactions and open ranges may put and delete a key several times. */
+    private Txn overlappingTransaction(int depth) {
+        List<Operation> operations = new ArrayList<>();
+        for (int left = 1 + choice.below(3); left > 0; left--) {
+            Key key = key(choice.below(3));
+            operations.add(
+                    switch (choice.below(depth > 0 ? 6 : 4)) {
+                        case 0 -> new DeleteRange(Span.prefix(Key.of(prefix + "key/")), false);
+                        case 1 -> new DeleteRange(Span.of(key), false);
+                        case 2, 3 -> put(key);
+                        default -> overlappingTransaction(depth - 1);
+                    });
+        }
+        return new Txn(List.of(), operations, List.of());
+    }
+
+    private void grantAgain() {
+        long id = lease();
+        if (id != 0) {
+            source.apply(new LeaseRevoke(id, 0));
+            source.apply(new LeaseGrant(id, choice.between(4, 600)));
+        }
     }
 
     private void writeInBulk() {
@@ -95,12 +124,16 @@ record SourceWriter(SourceStore source, Choice choice, String prefix) {
     private AuthCommand authChange() {
         String user = prefix + "user" + choice.below(2);
         String role = prefix + "role";
-        return switch (choice.below(7)) {
+        return switch (choice.below(14)) {
             case 0, 1 -> new AuthCommand.AddUser(user, "hash" + source.index);
             case 2 -> new AuthCommand.DeleteUser(user);
             case 3 -> new AuthCommand.AddRole(role);
-            case 4 -> new AuthCommand.GrantRole(user, role);
-            case 5 ->
+            case 4, 6 -> new AuthCommand.GrantRole(user, role);
+            case 7 -> new AuthCommand.RevokeRole(user, role);
+            case 8 -> new AuthCommand.RevokePermission(role, Span.of(key(choice.below(3))));
+            case 9, 10 -> new AuthCommand.Enable();
+            case 11 -> new AuthCommand.Disable();
+            case 5, 12 ->
                     new AuthCommand.GrantPermission(
                             role,
                             new Permission(

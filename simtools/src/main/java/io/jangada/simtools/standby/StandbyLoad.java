@@ -6,6 +6,7 @@ import io.jangada.kv.Put;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
 import io.jangada.kv.Value;
+import io.jangada.kv.auth.Caller;
 import io.jangada.node.Outcome;
 import io.jangada.node.StateMachine;
 import io.jangada.raft.Bytes;
@@ -183,7 +184,9 @@ public final class StandbyLoad implements Workload<Result>, Source {
 
     /** Until the promotion, the members must refuse this put. */
     void write() {
-        Bytes put = Commands.encode(Put.of(Key.of("own"), Value.of("value")), Long.MAX_VALUE);
+        Bytes put =
+                Commands.encode(
+                        Caller.MEMBER, Put.of(Key.of("own"), Value.of("value")), Long.MAX_VALUE);
         cluster()
                 .propose(
                         choice.below(cluster().members()),

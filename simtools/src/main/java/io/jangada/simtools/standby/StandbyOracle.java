@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
-/** Compares the members of the standby with the original source: SB1, SB2, SB4 and SB7. */
+/** Compares the members of the standby with the original source: SB1, SB2, SB4, SB7 and SB8. */
 final class StandbyOracle {
     private final Cluster<?> cluster;
     private final SimSource source;
@@ -80,7 +80,53 @@ final class StandbyOracle {
                     "SB2",
                     "the original source never had these users",
                     auth);
+            if (state.isStandby()) {
+                checkPermissions(store.revision(), auth);
+            }
         }
+    }
+
+    /** The source has allowed all that the standby allows, at its revision or later. */
+    private void checkPermissions(long revision, AuthStore.State auth) {
+        require(
+                original.metadata.reversed().stream()
+                        .takeWhile(past -> past.revision() >= revision)
+                        .anyMatch(past -> allowsAllOf(past.auth(), auth)),
+                "SB8",
+                "the standby shows a revision under older permissions than the source had for it",
+                revision,
+                auth);
+    }
+
+    /** Checks a member that has just turned authentication off, other than by a copy. */
+    void checkOpened(StandbyMachine machine) {
+        Metadata held = Metadata.of(machine.store(), machine.auth());
+        require(
+                original.metadata.stream()
+                        .anyMatch(past ->
+                                past.revision() <= held.revision()
+                                        && past.auth().equals(held.auth())),
+                "SB8",
+                "the standby has turned authentication off at an earlier revision than the source",
+                held);
+    }
+
+    private static boolean allowsAllOf(AuthStore.State wider, AuthStore.State auth) {
+        return !wider.enabled() || (auth.enabled() && grantsOf(wider).containsAll(grantsOf(auth)));
+    }
+
+    private static List<String> grantsOf(AuthStore.State auth) {
+        List<String> grants = new ArrayList<>();
+        auth.users()
+                .forEach((name, user) -> {
+                    grants.add(name);
+                    for (String role : user.roles()) {
+                        auth.permissions()
+                                .getOrDefault(role, List.of())
+                                .forEach(permission -> grants.add(name + " " + permission));
+                    }
+                });
+        return grants;
     }
 
     /** Checks the keys, and the events after {@code checkedRevision}. */

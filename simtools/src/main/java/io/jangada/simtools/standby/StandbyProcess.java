@@ -7,6 +7,7 @@ import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
 import io.jangada.kv.ResultBudget;
 import io.jangada.kv.Span;
+import io.jangada.kv.Store;
 import io.jangada.kv.Watcher;
 import io.jangada.kv.Watches;
 import io.jangada.node.Outcome;
@@ -45,6 +46,9 @@ final class StandbyProcess implements EngineDatabase.Checker, StandbyHost {
     private final BackupShadow backup;
     private @Nullable Parts parts;
     private long checkedRevision;
+
+    /** The store at the last check, if authentication was on. */
+    private @Nullable Store restrictedStore;
 
     /** What runs beside the member. */
     private final class Parts {
@@ -162,6 +166,10 @@ final class StandbyProcess implements EngineDatabase.Checker, StandbyHost {
 
     private void check() {
         load.oracle().checkState(machine);
+        if (machine.store().equals(restrictedStore) && !machine.auth().enabled()) {
+            load.oracle().checkOpened(machine);
+        }
+        restrictedStore = machine.auth().enabled() ? machine.store() : null;
         if (machine.state().hasCopy() && machine.store().revision() != checkedRevision) {
             load.oracle().checkHistory(machine.store(), checkedRevision);
             checkedRevision = machine.store().revision();

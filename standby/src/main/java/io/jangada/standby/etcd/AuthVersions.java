@@ -1,9 +1,9 @@
 package io.jangada.standby.etcd;
 
-import com.google.common.hash.Hasher;
-import com.google.common.hash.Hashing;
-import com.google.protobuf.MessageLite;
+import com.google.common.collect.Lists;
+import com.google.protobuf.ByteString;
 
+import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusException;
 import io.jangada.api.etcdserverpb.AuthGrpc;
@@ -13,31 +13,60 @@ import io.jangada.api.etcdserverpb.AuthStatusRequest;
 import io.jangada.api.etcdserverpb.AuthStatusResponse;
 import io.jangada.api.etcdserverpb.AuthUserGetRequest;
 import io.jangada.api.etcdserverpb.AuthUserListRequest;
+import io.jangada.api.etcdserverpb.MaintenanceGrpc;
+import io.jangada.api.etcdserverpb.StatusRequest;
+import io.jangada.api.etcdserverpb.StatusResponse;
+import io.jangada.kv.Key;
+import io.jangada.kv.Span;
 import io.jangada.kv.auth.AuthStore;
+import io.jangada.kv.auth.Permission;
 import io.jangada.standby.source.SourceConnection.AuthVersion;
 
+import org.jspecify.annotations.Nullable;
+
+import java.time.Duration;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 
 /**
  * Tells whether the source's users or roles have changed. etcd 3.4 has no auth revision, so there
- * it hashes their lists, which do not show a new password.
+ * it hashes their lists. etcd writes each of these calls to its Raft log, so their rate is limited.
+ * Thread-safe.
  */
 final class AuthVersions {
+    private static final long STATUS_INTERVAL_NANOS = Duration.ofMillis(20).toNanos();
+    private static final long NANOS_PER_LIST_CALL = Duration.ofMillis(5).toNanos();
+
+    private static final int IN_FLIGHT_MAX = 32;
+
     private final SourceChannel channel;
-    private volatile boolean hasAuthStatus = true;
+    private boolean hasAuthStatus = true;
+    private long notBeforeNanos = System.nanoTime();
+    private @Nullable AuthVersion listed;
+    private boolean listedAsEnabled;
+
+    /**
+     * At most the number of the source's log entries that changed no key, if none has come since
+     * {@link #listed} was read. Each change of a user or role is such an entry.
+     */
+    private final AtomicLong listedSurplus = new AtomicLong();
 
     AuthVersions(SourceChannel channel) {
         this.channel = channel;
     }
 
-    AuthVersion read(boolean wasEnabled) throws StatusException {
+    synchronized AuthVersion read(boolean wasEnabled) throws StatusException, InterruptedException {
         if (hasAuthStatus) {
             try {
-                AuthStatusResponse status =
-                        channel.call(
-                                AuthGrpc.getAuthStatusMethod(),
-                                AuthStatusRequest.getDefaultInstance());
-                return new AuthVersion(status.getAuthRevision() + " " + status.getEnabled(), true);
+                return readStatus();
             } catch (StatusException failure) {
                 if (failure.getStatus().getCode() != Status.Code.UNIMPLEMENTED) {
                     throw failure;
@@ -45,43 +74,127 @@ final class AuthVersions {
                 hasAuthStatus = false;
             }
         }
-        return hashLists(wasEnabled);
+        if (listed == null
+                || wasEnabled != listedAsEnabled
+                || surplusAtMost() > listedSurplus.get()) {
+            listed = null;
+            listedAsEnabled = wasEnabled;
+            listed = AuthVersion.digestOf(list(wasEnabled));
+        }
+        return listed;
     }
 
-    private AuthVersion hashLists(boolean wasEnabled) throws StatusException {
-        Hasher hash = Hashing.sha256().newHasher();
-        List<String> users =
-                channel.call(AuthGrpc.getUserListMethod(), AuthUserListRequest.getDefaultInstance())
+    private void awaitTurn() throws InterruptedException {
+        TimeUnit.NANOSECONDS.sleep(notBeforeNanos - System.nanoTime());
+        notBeforeNanos = System.nanoTime();
+    }
+
+    private AuthVersion readStatus() throws StatusException, InterruptedException {
+        awaitTurn();
+        notBeforeNanos += STATUS_INTERVAL_NANOS;
+        AuthStatusResponse status =
+                channel.call(
+                        AuthGrpc.getAuthStatusMethod(), AuthStatusRequest.getDefaultInstance());
+        return new AuthVersion(status.getAuthRevision() + " " + status.getEnabled(), true);
+    }
+
+    /** An entry raises the revision by one at most, so the order of the calls gives the bound. */
+    private long surplusAtMost() throws StatusException {
+        long revision = channel.localRevision();
+        return status().getRaftIndex() - revision;
+    }
+
+    private long surplusAtLeast() throws StatusException {
+        long index = status().getRaftAppliedIndex();
+        return index - channel.localRevision();
+    }
+
+    private StatusResponse status() throws StatusException {
+        return channel.call(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
+    }
+
+    private AuthStore.State list(boolean wasEnabled) throws StatusException, InterruptedException {
+        awaitTurn();
+        listedSurplus.set(surplusAtLeast());
+        List<String> userNames =
+                callLogged(AuthGrpc.getUserListMethod(), AuthUserListRequest.getDefaultInstance())
                         .getUsersList();
-        for (String user : users) {
-            AuthUserGetRequest request = AuthUserGetRequest.newBuilder().setName(user).build();
-            add(
-                    request,
-                    channel.call(AuthGrpc.getUserGetMethod(), request).toBuilder()
-                            .clearHeader()
-                            .build(),
-                    hash);
-        }
-        hash.putInt(users.size());
-        for (String role :
-                channel.call(AuthGrpc.getRoleListMethod(), AuthRoleListRequest.getDefaultInstance())
-                        .getRolesList()) {
-            AuthRoleGetRequest request = AuthRoleGetRequest.newBuilder().setRole(role).build();
-            add(
-                    request,
-                    channel.call(AuthGrpc.getRoleGetMethod(), request).toBuilder()
-                            .clearHeader()
-                            .build(),
-                    hash);
-        }
-        // Only one change cannot wait: the standby must not stay open when the source is closed.
-        hash.putBoolean(users.contains(AuthStore.ROOT) && (wasEnabled || channel.isAuthEnabled()));
-        return new AuthVersion(hash.hash().toString(), users.isEmpty());
+        SortedMap<String, AuthStore.User> users = new TreeMap<>();
+        getAll(
+                        AuthGrpc.getUserGetMethod(),
+                        userNames,
+                        name -> AuthUserGetRequest.newBuilder().setName(name).build())
+                .forEach((name, user) ->
+                        users.put(
+                                name, new AuthStore.User("", new TreeSet<>(user.getRolesList()))));
+        List<String> roleNames =
+                callLogged(AuthGrpc.getRoleListMethod(), AuthRoleListRequest.getDefaultInstance())
+                        .getRolesList();
+        SortedMap<String, List<Permission>> roles = new TreeMap<>();
+        getAll(
+                        AuthGrpc.getRoleGetMethod(),
+                        roleNames,
+                        name -> AuthRoleGetRequest.newBuilder().setRole(name).build())
+                .forEach((name, role) ->
+                        roles.put(
+                                name,
+                                role.getPermList().stream().map(AuthVersions::convert).toList()));
+        notBeforeNanos += NANOS_PER_LIST_CALL * (2 + userNames.size() + roleNames.size());
+        // A login for each list would cost the source a password hash, or a warning in its log.
+        boolean isEnabled =
+                users.containsKey(AuthStore.ROOT)
+                        && ((wasEnabled && !channel.canCallAnonymously())
+                                || channel.isAuthEnabled());
+        return new AuthStore.State(isEnabled, 0, users, roles);
     }
 
-    private static void add(MessageLite name, MessageLite contents, Hasher hash) {
-        for (MessageLite part : List.of(name, contents)) {
-            hash.putInt(part.getSerializedSize()).putBytes(part.toByteArray());
+    /** Calls that overlap share an fsync at the source. Leaves out what was deleted meanwhile. */
+    private <Q, R> SortedMap<String, R> getAll(
+            MethodDescriptor<Q, R> method, List<String> names, Function<String, Q> request)
+            throws StatusException, InterruptedException {
+        SortedMap<String, R> found = new TreeMap<>();
+        for (List<String> part : Lists.partition(names, IN_FLIGHT_MAX)) {
+            SortedMap<String, Future<R>> calls = new TreeMap<>();
+            for (String name : part) {
+                FutureTask<R> call =
+                        new FutureTask<>(() -> callLogged(method, request.apply(name)));
+                calls.put(name, call);
+                Thread.ofVirtual().name("jangada-source").start(call);
+            }
+            for (var call : calls.entrySet()) {
+                try {
+                    found.put(call.getKey(), call.getValue().get());
+                } catch (ExecutionException failure) {
+                    StatusException refused =
+                            Status.fromThrowable(failure.getCause()).asException();
+                    if (!String.valueOf(refused.getStatus().getDescription())
+                            .endsWith("name not found")) {
+                        throw refused;
+                    }
+                }
+            }
         }
+        return found;
+    }
+
+    /** Makes a call that adds an entry to the source's log. */
+    private <Q, R> R callLogged(MethodDescriptor<Q, R> method, Q request) throws StatusException {
+        R response = channel.call(method, request);
+        listedSurplus.incrementAndGet();
+        return response;
+    }
+
+    private static Permission convert(io.jangada.api.authpb.Permission granted) {
+        return new Permission(
+                new Span(keyOf(granted.getKey()), keyOf(granted.getRangeEnd())),
+                switch (granted.getPermType()) {
+                    case READ -> Permission.Type.READ;
+                    case WRITE -> Permission.Type.WRITE;
+                    case READWRITE, UNRECOGNIZED -> Permission.Type.READWRITE;
+                });
+    }
+
+    private static Key keyOf(ByteString bytes) {
+        return Key.copyOf(bytes.asReadOnlyByteBuffer());
     }
 }

@@ -184,6 +184,11 @@ final class EtcdConnection implements SourceConnection {
     }
 
     @Override
+    public CompletableFuture<Boolean> isAuthEnabled() {
+        return start(channel::isAuthEnabled);
+    }
+
+    @Override
     public CompletableFuture<AuthStore.State> readAuth() {
         return start(() -> {
             try (SnapshotDownload download = new SnapshotDownload(scratchDirectory)) {

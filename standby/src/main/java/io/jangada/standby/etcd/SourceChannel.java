@@ -1,5 +1,7 @@
 package io.jangada.standby.etcd;
 
+import com.google.protobuf.ByteString;
+
 import io.grpc.Attributes;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -17,6 +19,9 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.jangada.api.etcdserverpb.AuthGrpc;
 import io.jangada.api.etcdserverpb.AuthenticateRequest;
+import io.jangada.api.etcdserverpb.KVGrpc;
+import io.jangada.api.etcdserverpb.RangeRequest;
+import io.jangada.api.etcdserverpb.RangeResponse;
 import io.jangada.api.internal.BackupMetadata;
 import io.jangada.standby.source.StandbyException;
 import io.jangada.standby.source.StandbyException.Kind;
@@ -38,6 +43,12 @@ final class SourceChannel implements AutoCloseable {
     private static final Metadata.Key<String> REQUIRE_LEADER =
             Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
     private static final int FOREIGN_TEXT_MAX = 400;
+    private static final RangeRequest LOCAL_READ =
+            RangeRequest.newBuilder()
+                    .setKey(ByteString.copyFrom(new byte[1]))
+                    .setCountOnly(true)
+                    .setSerializable(true)
+                    .build();
 
     // The fixed texts of etcd.
     private static final String COMPACTED =
@@ -159,16 +170,34 @@ final class SourceChannel implements AutoCloseable {
         }
     }
 
-    /** etcd 3.4 tells this only in response to a login, and logs one that fails. */
+    /** Whether {@link #isAuthEnabled} costs no login while authentication is on. */
+    boolean canCallAnonymously() {
+        return settings.certificate() == null;
+    }
+
+    /**
+     * Tries a read without a user. A certificate always names one, so then it tries a login, which
+     * etcd refuses without hashing or logging anything while authentication is off.
+     */
     boolean isAuthEnabled() throws StatusException {
         try {
+            if (canCallAnonymously()) {
+                RangeResponse _ = call(KVGrpc.getRangeMethod(), LOCAL_READ, "");
+                return false;
+            }
             return !logIn(settings.user(), settings.password()).isEmpty();
         } catch (StatusException refused) {
-            if (refused.getStatus().getCode() == Status.Code.INVALID_ARGUMENT) {
+            if (refused.getStatus().getCode() == Status.Code.INVALID_ARGUMENT
+                    || textOf(refused).equals(PERMISSION_DENIED)) {
                 return true;
             }
             throw refused;
         }
+    }
+
+    /** The revision that the member has applied. */
+    long localRevision() throws StatusException {
+        return call(KVGrpc.getRangeMethod(), LOCAL_READ).getHeader().getRevision();
     }
 
     private static String textOf(StatusException failure) {

@@ -79,6 +79,7 @@ final class StandbyVerifier {
         private final CompletableFuture<Verification> result = new CompletableFuture<>();
         private final SessionLink link = new SessionLink(context, loop);
         private final Pin pin = link.store().pin();
+        private final MetadataVerifier metadata = new MetadataVerifier(link);
         private Key from = Span.ALL.key();
         private long equalKeys;
         private String difference = "";
@@ -89,7 +90,8 @@ final class StandbyVerifier {
                             .thenCompose(_ -> link.ask(SourceConnection::position))
                             .thenCompose(position -> {
                                 if (position.revision() >= pin.revision()) {
-                                    return Scope.repeat(this::comparePage);
+                                    return Scope.repeat(this::comparePage)
+                                            .thenCompose(_ -> compareMetadata());
                                 }
                                 difference =
                                         "the source is only at revision " + position.revision();
@@ -104,10 +106,16 @@ final class StandbyVerifier {
             link.close();
             pin.close();
             if (thrown == null) {
-                result.complete(new Verification(pin.revision(), equalKeys, difference));
+                result.complete(metadata.result(pin.revision(), equalKeys, difference));
             } else {
                 result.completeExceptionally(thrown);
             }
+        }
+
+        private CompletableFuture<Void> compareMetadata() {
+            return difference.isEmpty()
+                    ? metadata.run().thenAccept(found -> difference = found)
+                    : Scope.done();
         }
 
         private CompletableFuture<Boolean> comparePage() {

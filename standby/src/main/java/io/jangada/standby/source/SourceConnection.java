@@ -22,9 +22,14 @@ public interface SourceConnection extends AutoCloseable {
 
     /**
      * @param text changes with the users and roles
-     * @param isExact false if it may stay the same after a change, such as of a password
+     * @param isExact false if it is a {@linkplain #digestOf digest}
      */
-    record AuthVersion(String text, boolean isExact) {}
+    record AuthVersion(String text, boolean isExact) {
+        /** The version for a source without an auth revision. It leaves out the passwords. */
+        public static AuthVersion digestOf(AuthStore.State auth) {
+            return new AuthVersion(AuthDigest.of(auth), false);
+        }
+    }
 
     /**
      * One response of a watch.
@@ -76,6 +81,9 @@ public interface SourceConnection extends AutoCloseable {
      * @param wasEnabled whether authentication was on when the users were last read
      */
     CompletableFuture<AuthVersion> authVersion(boolean wasEnabled);
+
+    /** Whether authentication is on. While it is off, this costs the source only a read. */
+    CompletableFuture<Boolean> isAuthEnabled();
 
     /** Reads the users with their password hashes, which costs a whole snapshot. */
     CompletableFuture<AuthStore.State> readAuth();

@@ -1,0 +1,123 @@
+package io.jangada.standby.follow;
+
+import io.jangada.kv.Key;
+import io.jangada.kv.Lease;
+import io.jangada.kv.internal.command.RevisionImporter;
+import io.jangada.standby.source.SourceConnection;
+import io.jangada.standby.state.StandbyCommand;
+import io.jangada.standby.state.StandbyCommand.LeaseTtl;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Replicates the source's leases. Their list does not show that one was revoked and granted again
+ * with another TTL. Such a lease has lost its keys, though, so it has none or has got new ones.
+ */
+final class LeaseSync {
+    /** The most leases that a round asks about in turn, of each of the two kinds. */
+    private static final int RECHECKS_MAX = 1000;
+
+    private static final int LEASE_BYTES = 20;
+
+    private final SessionLink link;
+
+    /** The leases of the keys that were put since the last round began. */
+    private final SortedSet<Long> used = new TreeSet<>();
+
+    /** The leases whose puts an earlier session may have written after its last round. */
+    private final SortedSet<Long> inherited = new TreeSet<>();
+
+    /** Where the search for leases without keys continues in the source's list. */
+    private int nextPlace;
+
+    LeaseSync(SessionLink link) {
+        this.link = link;
+        link.store().leases().forEach(lease -> inherited.add(lease.id()));
+    }
+
+    void onPut(long lease) {
+        used.add(lease);
+    }
+
+    /**
+     * Returns the IDs that the source has listed. Rounds must not overlap.
+     *
+     * @param exactly whether to ask for every TTL
+     */
+    CompletableFuture<List<Long>> sync(boolean exactly) {
+        // A lease that arrives with its keys from now on may be too new for the source's list.
+        List<Lease> held = link.store().leases();
+        SortedSet<Long> doubtful = new TreeSet<>(used);
+        used.clear();
+        return link.ask(SourceConnection::position)
+                .thenCompose(_ -> link.ask(SourceConnection::leases))
+                .thenCompose(listed -> {
+                    if (exactly) {
+                        inherited.clear();
+                    } else {
+                        addRechecks(listed, doubtful);
+                    }
+                    List<Long> asked =
+                            listed.stream()
+                                    .filter(id -> exactly || doubtful.contains(id) || lacksTtl(id))
+                                    .toList();
+                    return LeaseLookup.ttlsOf(link, asked)
+                            .thenCompose(found -> propose(changes(held, listed, found)))
+                            .thenApply(_ -> listed);
+                });
+    }
+
+    private void addRechecks(List<Long> listed, SortedSet<Long> doubtful) {
+        for (int count = 0; count < RECHECKS_MAX && !inherited.isEmpty(); count++) {
+            doubtful.add(inherited.removeFirst());
+        }
+        int keyless = 0;
+        for (int seen = 0; seen < listed.size() && keyless < RECHECKS_MAX; seen++) {
+            nextPlace %= listed.size();
+            long id = listed.get(nextPlace++);
+            if (!hasKeys(id)) {
+                doubtful.add(id);
+                keyless++;
+            }
+        }
+    }
+
+    private boolean hasKeys(long id) {
+        return link.store().nextLeasedKey(id, Key.EMPTY) != null;
+    }
+
+    private boolean lacksTtl(long id) {
+        Lease lease = link.store().lease(id);
+        return lease == null || lease.ttl() == RevisionImporter.ENDED_LEASE_TTL;
+    }
+
+    private List<LeaseTtl> changes(List<Lease> held, List<Long> listed, List<LeaseTtl> found) {
+        List<LeaseTtl> changes = new ArrayList<>(found);
+        changes.removeIf(this::isHeld);
+        held.stream()
+                .filter(lease -> Collections.binarySearch(listed, lease.id()) < 0)
+                .forEach(lease -> changes.add(new LeaseTtl(lease.id(), 0)));
+        return changes;
+    }
+
+    private boolean isHeld(LeaseTtl found) {
+        Lease lease = link.store().lease(found.id());
+        return found.ttl() == (lease == null ? 0 : lease.ttl());
+    }
+
+    private CompletableFuture<Void> propose(List<LeaseTtl> changes) {
+        CompletableFuture<Void> proposed = Scope.done();
+        int perCommand = Math.max(1, link.context.pieceBytes() / LEASE_BYTES);
+        for (int from = 0; from < changes.size(); from += perCommand) {
+            List<LeaseTtl> part =
+                    changes.subList(from, Math.min(changes.size(), from + perCommand));
+            proposed = proposed.thenCompose(_ -> link.propose(new StandbyCommand.SetLeases(part)));
+        }
+        return proposed;
+    }
+}
