@@ -37,7 +37,7 @@ enum MethodKind {
         ADMIN.add("etcdserverpb.Auth", "UserGrantRole UserRevokeRole RoleAdd RoleDelete");
         ADMIN.add("etcdserverpb.Auth", "RoleGrantPermission RoleRevokePermission");
         ADMIN.add("jangadapb.Admin", "MemberReadmit BackupNow");
-        ADMIN.add("jangadapb.Standby", "Verify Promote");
+        ADMIN.add("jangadapb.Standby", "Verify Promote Switchover Cancel Rejoin Fence Probe");
         LOGIN.add("etcdserverpb.Auth", "Authenticate");
         READ.add("etcdserverpb.KV", "Range RangeStream");
         READ.add("etcdserverpb.Watch", "Watch");

@@ -202,7 +202,7 @@ final class ReleasedDataTest {
             assertThat(promote(standby).getRevision()).isEqualTo(31);
         }
 
-        assertComplete(data, 32);
+        assertComplete(data, JUMPED);
     }
 
     @ParameterizedTest

@@ -65,7 +65,7 @@ final class AuthSync {
     }
 
     private CompletableFuture<Void> checkFor(long revision) {
-        return revision <= checkedRevision ? Scope.done() : check(false).thenAccept(_ -> {});
+        return revision <= checkedRevision ? Scope.done() : check(false);
     }
 
     /**
@@ -73,25 +73,22 @@ final class AuthSync {
      *
      * @param exactly whether to read even passwords that have probably not changed
      */
-    CompletableFuture<AuthVersion> sync(boolean exactly) {
-        return rounds.run(() ->
-                check(exactly).thenCompose(version -> adoptIfReached().thenApply(_ -> version)));
+    CompletableFuture<Void> sync(boolean exactly) {
+        return rounds.run(() -> check(exactly).thenCompose(_ -> adoptIfReached()));
     }
 
-    CompletableFuture<AuthVersion> version() {
+    private CompletableFuture<AuthVersion> version() {
         return link.ask(source -> source.authVersion(latest().state().enabled()));
     }
 
-    private CompletableFuture<AuthVersion> check(boolean exactly) {
+    private CompletableFuture<Void> check(boolean exactly) {
         return link.ask(SourceConnection::position)
                 .thenCompose(position ->
                         version()
                                 .thenCompose(version ->
                                         downloadIfChanged(version, exactly)
-                                                .thenApply(_ -> {
-                                                    checkedRevision = position.revision();
-                                                    return version;
-                                                })));
+                                                .thenRun(() ->
+                                                        checkedRevision = position.revision())));
     }
 
     private AuthStore.State held() {

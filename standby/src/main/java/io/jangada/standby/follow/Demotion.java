@@ -90,7 +90,7 @@ public final class Demotion {
                                 if (isNewStandby()) {
                                     throw StandbyException.refused(
                                             "this standby has no copy of its source yet; to change"
-                                                + " the source, correct --follow");
+                                                    + " the source, correct --follow");
                                 }
                                 if (running.size() > REQUESTS_MAX) {
                                     throw StandbyException.failed(

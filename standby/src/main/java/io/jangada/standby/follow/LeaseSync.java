@@ -45,11 +45,11 @@ final class LeaseSync {
     }
 
     /**
-     * Returns the IDs that the source has listed. Rounds must not overlap.
+     * Rounds must not overlap.
      *
      * @param exactly whether to ask for every TTL
      */
-    CompletableFuture<List<Long>> sync(boolean exactly) {
+    CompletableFuture<Void> sync(boolean exactly) {
         // A lease that arrives with its keys from now on may be too new for the source's list.
         List<Lease> held = link.store().leases();
         SortedSet<Long> doubtful = new TreeSet<>(used);
@@ -67,8 +67,7 @@ final class LeaseSync {
                                     .filter(id -> exactly || doubtful.contains(id) || lacksTtl(id))
                                     .toList();
                     return LeaseLookup.ttlsOf(link, asked)
-                            .thenCompose(found -> propose(changes(held, listed, found)))
-                            .thenApply(_ -> listed);
+                            .thenCompose(found -> propose(changes(held, listed, found)));
                 });
     }
 

@@ -1,20 +1,14 @@
 package io.jangada.standby.follow;
 
-import io.jangada.standby.source.SourceConnection;
-import io.jangada.standby.source.SourceConnection.AuthVersion;
 import io.jangada.standby.state.StandbyCommand;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /** Polls what a watch does not carry: compactions, leases without keys, users and roles. */
 final class MetadataSync {
     private static final Duration INTERVAL = Duration.ofSeconds(5);
-
-    /** The source's leases and users, as far as it can tell cheaply. */
-    record Fingerprint(List<Long> leases, AuthVersion auth) {}
 
     private final SessionLink link;
 
@@ -50,18 +44,10 @@ final class MetadataSync {
      *
      * @param exactly whether to read even what has probably not changed
      */
-    CompletableFuture<Fingerprint> sync(boolean exactly) {
+    CompletableFuture<Void> sync(boolean exactly) {
         return leases.sync(exactly)
-                .thenCompose(listed ->
-                        auth.sync(exactly).thenApply(version -> new Fingerprint(listed, version)))
-                .thenCompose(synced -> syncCompaction().thenApply(_ -> synced));
-    }
-
-    CompletableFuture<Fingerprint> fingerprint() {
-        return link.ask(SourceConnection::position)
-                .thenCompose(_ -> link.ask(SourceConnection::leases))
-                .thenCompose(listed ->
-                        auth.version().thenApply(version -> new Fingerprint(listed, version)));
+                .thenCompose(_ -> auth.sync(exactly))
+                .thenCompose(_ -> syncCompaction());
     }
 
     private CompletableFuture<Void> syncCompaction() {

@@ -54,6 +54,9 @@ public record StandbyService(RequestExecutor executor, StandbyLeaderCalls leader
                                         .setRevision(result.revision())
                                         .setKeys(result.keys())
                                         .setDifference(result.difference())
+                                        .setLeases(result.leases())
+                                        .setUsers(result.users())
+                                        .setRoles(result.roles())
                                         .build());
         respond(verified, out, "cannot verify", "");
     }
