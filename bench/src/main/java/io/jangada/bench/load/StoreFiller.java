@@ -44,9 +44,13 @@ public final class StoreFiller {
     }
 
     public StoreFiller(BenchCluster cluster, int valueBytes) {
+        this(cluster, valueBytes, TXN_PUTS_MAX);
+    }
+
+    public StoreFiller(BenchCluster cluster, int valueBytes, int txnPutsMax) {
         this.cluster = cluster;
         this.valueBytes = valueBytes;
-        this.putsPerTxn = Math.min(TXN_PUTS_MAX, TXN_BYTES_MAX / valueBytes);
+        this.putsPerTxn = Math.min(txnPutsMax, TXN_BYTES_MAX / valueBytes);
     }
 
     /** Writes until {@code bytes} of values are stored. */

@@ -31,6 +31,7 @@ import io.jangada.bench.report.Figure;
 import io.jangada.bench.report.LoadMeasurement;
 import io.jangada.bench.report.Paired;
 import io.jangada.bench.scenario.CapacityBench;
+import io.jangada.bench.scenario.CatchUpBench;
 import io.jangada.bench.scenario.ClusterBench;
 import io.jangada.bench.scenario.ClusterBenchReport;
 import io.jangada.bench.scenario.FailoverBench;
@@ -283,6 +284,13 @@ final class Scenarios {
                 run.folder.use(data -> StandbyBench.follow(data, warmUpSeconds, seconds)),
                 keys,
                 run.folder.use(data -> StandbyBench.migrate(data, keys)));
+    }
+
+    static List<Figure> catchUp(BenchRun run) throws IOException, InterruptedException {
+        int keys = run.settings.count(KEYS);
+        double seconds = run.settings.seconds(SECONDS);
+        return TargetFigures.catchUp(
+                keys, run.folder.use(data -> CatchUpBench.run(data, keys, seconds)));
     }
 
     static List<Figure> groupRate(BenchRun run) throws IOException, InterruptedException {

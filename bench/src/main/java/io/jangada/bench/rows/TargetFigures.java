@@ -19,6 +19,7 @@ import io.jangada.bench.report.Paired;
 import io.jangada.bench.report.Statistics;
 import io.jangada.bench.report.Target;
 import io.jangada.bench.scenario.CapacityBench;
+import io.jangada.bench.scenario.CatchUpBench;
 import io.jangada.bench.scenario.ClusterBench.WorkloadResult;
 import io.jangada.bench.scenario.FailoverBench.FailoverPauses;
 import io.jangada.bench.scenario.FailoverBench.FailoverResult;
@@ -369,6 +370,23 @@ final class TargetFigures {
                         NOT_GROWING)
                 .restarts(costs, NOT_GROWING)
                 .figures;
+    }
+
+    static List<Figure> catchUp(long keys, CatchUpBench.CatchUp measured) {
+        String workload = BenchOutput.format("A standby catches up on %,d puts", keys);
+        TargetFigures puts =
+                new TargetFigures(workload, "the time before")
+                        .add(
+                                Metric.cost("mean put to etcd", "ms"),
+                                Paired.of(measured.duringMillis(), measured.beforeMillis()),
+                                AT_MOST.ratio(1.5));
+        puts.figures.add(
+                Figure.alone(
+                        workload,
+                        Metric.cost("start and catch-up", "s"),
+                        measured.seconds(),
+                        null));
+        return puts.figures;
     }
 
     /** A standby that keeps up still lacks the puts that are on their way at the end. */
