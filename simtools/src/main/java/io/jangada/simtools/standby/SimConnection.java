@@ -9,6 +9,7 @@ import io.jangada.raft.Snapshot;
 import io.jangada.sim.chance.Choice;
 import io.jangada.standby.source.SourceConnection;
 import io.jangada.standby.source.SourceControl;
+import io.jangada.standby.source.Spool;
 import io.jangada.standby.source.StandbyException;
 import io.jangada.standby.source.StandbyException.Kind;
 
@@ -20,11 +21,16 @@ import java.util.stream.Stream;
 
 /** A connection to one process of a {@link SimSource}, with etcd's peculiarities. */
 final class SimConnection implements SourceConnection {
+    private static final long KEY_BYTES = 100;
+
     private final SimSource source;
     private final SourceStore data;
     private final Choice choice;
     private final long process;
     private boolean isBroken;
+
+    /** The revision of a snapshot that the source had compacted when it was read, or 0. */
+    private long outdatedCopy;
 
     /** The log's end at the latest linearizable read, or 0 before the first. */
     private long indexAtRead;
@@ -79,7 +85,14 @@ final class SimConnection implements SourceConnection {
 
     @Override
     public CompletableFuture<Long> count(Span span, long revision) {
-        return call(() -> range(span, revision).count());
+        return call(() -> {
+            long count = range(span, revision).count();
+            if (outdatedCopy > 0 && span.equals(Span.ALL)) {
+                source.cluster.count("watch continued a compacted copy");
+                outdatedCopy = 0;
+            }
+            return count;
+        });
     }
 
     @Override
@@ -109,6 +122,16 @@ final class SimConnection implements SourceConnection {
     @Override
     public Watch watch(long fromRevision, boolean inFragments) {
         return new SimWatch(fromRevision, inFragments);
+    }
+
+    @Override
+    public CompletableFuture<Costs> costs() {
+        return call(() -> new Costs(source.revisionsPerPass, KEY_BYTES * data.store.keys()));
+    }
+
+    @Override
+    public Spool newSpool() {
+        return new SimSpool(source.cluster, source.spoolBytesMax);
     }
 
     @Override
@@ -142,7 +165,14 @@ final class SimConnection implements SourceConnection {
 
     @Override
     public CompletableFuture<Snapshot> snapshot() {
-        return call(() -> new SimSnapshot(data.snapshot(source.dropsDeletes)));
+        return call(() -> new SimSnapshot(data.snapshot(source.dropsDeletes)))
+                .thenCompose(this::download);
+    }
+
+    private CompletableFuture<Snapshot> download(Snapshot snapshot) {
+        CompletableFuture<Snapshot> downloaded = new CompletableFuture<>();
+        source.cluster.after(source.downloadNanos(), () -> downloaded.complete(snapshot));
+        return downloaded;
     }
 
     @Override
@@ -156,6 +186,7 @@ final class SimConnection implements SourceConnection {
     }
 
     private final class SimSnapshot implements Snapshot {
+        private final long revision = data.store.revision();
         private Bytes unread;
 
         SimSnapshot(Bytes contents) {
@@ -173,7 +204,12 @@ final class SimConnection implements SourceConnection {
         }
 
         @Override
-        public void close() {}
+        public void close() {
+            if (data.store.compactRevision() > revision + 1) {
+                source.cluster.count("compaction past a copy in progress");
+                outdatedCopy = revision;
+            }
+        }
     }
 
     private final class SimWatch implements Watch {
@@ -195,6 +231,16 @@ final class SimConnection implements SourceConnection {
                 source.cluster.after(source.delayNanos(), () -> poll(response));
             }
             return response;
+        }
+
+        @Override
+        public void cancel() {
+            if (source.revisionsPerPass > 0
+                    && !isEnded()
+                    && nextRevision >= data.store.compactRevision()
+                    && data.store.revision() - nextRevision >= 3L * source.revisionsPerPass) {
+                source.cluster.count("watch given up for a copy");
+            }
         }
 
         private void poll(CompletableFuture<Events> response) {
@@ -237,7 +283,9 @@ final class SimConnection implements SourceConnection {
             if (!unsent.isEmpty()) {
                 source.cluster.count("fragment of a response");
             }
-            return new Events(events.iterator(), !unsent.isEmpty());
+            long revision = data.store.revision();
+            boolean isReplayed = !events.isEmpty() && events.getFirst().modRevision() < revision;
+            return new Events(events.iterator(), !unsent.isEmpty(), isReplayed ? revision : 0);
         }
     }
 }

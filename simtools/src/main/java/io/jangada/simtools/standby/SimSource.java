@@ -39,6 +39,13 @@ final class SimSource {
 
     final double lateStatusRate;
 
+    /** See {@link SourceConnection.Costs#revisionsPerPass}. */
+    final int revisionsPerPass;
+
+    final long spoolBytesMax;
+
+    private final Choice downloads;
+    private final long downloadNanosMax;
     private final long pauseNanos;
     private final double compactions;
     private final double failures;
@@ -63,6 +70,10 @@ final class SimSource {
         failures = choice.logUniform(0.0005, 0.02);
         lateStatus = cluster.choice("late status", 0);
         lateStatusRate = lateStatus.happens(0.3) ? 0.3 : 0;
+        downloads = cluster.choice("downloads", 0);
+        downloadNanosMax = downloads.happens(0.5) ? 8_000_000_000L : 1_000_000;
+        revisionsPerPass = downloads.happens(0.5) ? (int) downloads.between(1, 4) : 0;
+        spoolBytesMax = downloads.happens(0.3) ? downloads.spread(256, 8 << 10) : Long.MAX_VALUE;
         writer = new SourceWriter(original, choice, "");
         writer.writePermanentKey();
         for (long left = choice.spread(1, 60); left > 0; left--) {
@@ -90,6 +101,11 @@ final class SimSource {
 
     long delayNanos() {
         return choice.spread(100_000, fails() ? 2_000_000_000 : 20_000_000);
+    }
+
+    /** Draws how long a snapshot travels, while the clients write and compact. */
+    long downloadNanos() {
+        return downloads.between(0, downloadNanosMax);
     }
 
     void afterNextChange(Runnable watch) {

@@ -20,6 +20,9 @@ final class StandbySimulationTest {
                         List.of(
                                 "second copy",
                                 "staged revision",
+                                "spooled events",
+                                "watch continued a compacted copy",
+                                "watch given up for a copy",
                                 "deletes dropped from a watch",
                                 "read passed the barrier",
                                 "planned promotion",

@@ -15,6 +15,7 @@ import io.jangada.api.etcdserverpb.ResponseHeader;
 import io.jangada.api.etcdserverpb.StatusRequest;
 import io.jangada.api.etcdserverpb.StatusResponse;
 import io.jangada.api.etcdserverpb.WatchCreateRequest;
+import io.jangada.api.internal.StatusVersions;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Span;
 import io.jangada.kv.auth.AuthStore;
@@ -22,6 +23,7 @@ import io.jangada.raft.Bytes;
 import io.jangada.raft.Snapshot;
 import io.jangada.standby.source.SourceConnection;
 import io.jangada.standby.source.SourceControl;
+import io.jangada.standby.source.Spool;
 import io.jangada.transport.internal.text.ExceptionMessages;
 
 import java.io.IOException;
@@ -40,6 +42,9 @@ import java.util.concurrent.TimeoutException;
 final class EtcdConnection implements SourceConnection {
     private static final ByteString ANY_KEY = ByteString.copyFrom(new byte[1]);
 
+    /** etcd's watchBatchMaxRevs. */
+    private static final int ETCD_REVISIONS_PER_PASS = 1000;
+
     interface Call<T> {
         T run() throws StatusException, InterruptedException, IOException, TimeoutException;
     }
@@ -52,6 +57,7 @@ final class EtcdConnection implements SourceConnection {
     private final ExecutorService threads =
             Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("jangada-source").factory());
     private final Set<SnapshotDownload> downloads = ConcurrentHashMap.newKeySet();
+    private final Set<Spool> spools = ConcurrentHashMap.newKeySet();
 
     /**
      * @param onServed runs after each linearizable read
@@ -151,7 +157,35 @@ final class EtcdConnection implements SourceConnection {
                                 .setStartRevision(fromRevision)
                                 .setFragment(inFragments)
                                 .build());
-        return () -> start(call::next);
+        return new Watch() {
+            @Override
+            public CompletableFuture<Events> next() {
+                return start(call::next);
+            }
+
+            @Override
+            public void cancel() {
+                call.cancel();
+            }
+        };
+    }
+
+    @Override
+    public CompletableFuture<Costs> costs() {
+        return start(() -> {
+            StatusResponse status =
+                    channel.call(
+                            MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
+            boolean isJangada = !StatusVersions.of(status).release().isEmpty();
+            return new Costs(isJangada ? 0 : ETCD_REVISIONS_PER_PASS, status.getDbSizeInUse());
+        });
+    }
+
+    @Override
+    public Spool newSpool() {
+        Spool spool = new FileSpool(scratchDirectory);
+        spools.add(spool);
+        return spool;
     }
 
     @Override
@@ -236,5 +270,6 @@ final class EtcdConnection implements SourceConnection {
         channel.close();
         threads.shutdownNow();
         downloads.forEach(this::discard);
+        spools.forEach(Spool::close);
     }
 }

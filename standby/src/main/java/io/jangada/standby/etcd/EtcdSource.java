@@ -43,7 +43,8 @@ public final class EtcdSource implements Source {
     private @Nullable SslContext tls;
 
     /**
-     * @param scratchDirectory holds a snapshot while it is read; its files are deleted now
+     * @param scratchDirectory holds a snapshot and events until they are replicated; its files are
+     *     deleted now
      * @throws IOException if a file cannot be used
      */
     public EtcdSource(SourceSettings settings, Path scratchDirectory) throws IOException {

@@ -60,6 +60,10 @@ final class ResponseQueue extends ClientCall.Listener<byte[]> {
         notifyAll();
     }
 
+    void cancel() {
+        call.cancel("the watch is no longer read", null);
+    }
+
     /** Waits for a response, and returns all that have arrived; none if the stream has ended. */
     List<byte[]> takeAll() throws StatusException, InterruptedException {
         List<byte[]> taken;

@@ -37,7 +37,7 @@ final class SnapshotDownload implements AutoCloseable {
     private static final Duration SILENCE_MAX = Duration.ofMinutes(5);
 
     /** The space that a download leaves to the log and the store. */
-    private static final long RESERVE_BYTES = 256 << 20;
+    static final long RESERVE_BYTES = 256 << 20;
 
     private static final int HASH_BYTES = 32;
 

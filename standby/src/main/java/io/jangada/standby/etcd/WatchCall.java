@@ -2,6 +2,7 @@ package io.jangada.standby.etcd;
 
 import com.google.common.collect.AbstractIterator;
 import com.google.common.collect.Iterators;
+import com.google.common.collect.PeekingIterator;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.ExtensionRegistryLite;
@@ -70,7 +71,8 @@ final class WatchCall {
 
     private final SourceChannel channel;
     private final WatchCreateRequest request;
-    private @Nullable ResponseQueue responses;
+    private volatile @Nullable ResponseQueue responses;
+    private volatile boolean isCancelled;
 
     WatchCall(SourceChannel channel, WatchCreateRequest request) {
         this.channel = channel;
@@ -102,26 +104,44 @@ final class WatchCall {
 
     /** Waits for a response that has events, and returns those of all that have arrived. */
     SourceConnection.Events next() throws StatusException, InterruptedException, IOException {
-        if (responses == null) {
+        ResponseQueue queue = responses;
+        if (queue == null) {
             responses =
-                    ResponseQueue.start(
-                            channel.newCall(WATCH),
-                            WatchRequest.newBuilder().setCreateRequest(request).build());
+                    queue =
+                            ResponseQueue.start(
+                                    channel.newCall(WATCH),
+                                    WatchRequest.newBuilder().setCreateRequest(request).build());
+            if (isCancelled) {
+                queue.cancel();
+            }
         }
         List<Iterator<KeyValue>> parts = new ArrayList<>();
         boolean isFragment = false;
+        long replayRevision = 0;
         while (parts.isEmpty()) {
-            for (byte[] encoded : takeAll(responses)) {
+            for (byte[] encoded : takeAll(queue)) {
                 WatchResponse head = withoutEvents(encoded);
                 requireOpen(head);
-                Iterator<KeyValue> events = eventsOf(encoded);
+                PeekingIterator<KeyValue> events = Iterators.peekingIterator(eventsOf(encoded));
                 if (events.hasNext()) {
                     parts.add(events);
                     isFragment = head.getFragment();
+                    // A watch that is in sync gets each revision in a response of that revision.
+                    long revision = head.getHeader().getRevision();
+                    replayRevision = revision > events.peek().modRevision() ? revision : 0;
                 }
             }
         }
-        return new SourceConnection.Events(Iterators.concat(parts.iterator()), isFragment);
+        return new SourceConnection.Events(
+                Iterators.concat(parts.iterator()), isFragment, replayRevision);
+    }
+
+    void cancel() {
+        isCancelled = true;
+        ResponseQueue queue = responses;
+        if (queue != null) {
+            queue.cancel();
+        }
     }
 
     private void requireOpen(WatchResponse head) {

@@ -1,5 +1,7 @@
 package io.jangada.standby.follow;
 
+import io.jangada.standby.source.SourceConnection;
+import io.jangada.standby.source.SourceConnection.Costs;
 import io.jangada.standby.state.SourceMark;
 
 import org.jspecify.annotations.Nullable;
@@ -28,6 +30,7 @@ final class FollowSession {
     private @Nullable SourceMonitor monitor;
     private @Nullable CopyTransfer copy;
     private long sourceBytes;
+    private @Nullable RevisionStream stream;
 
     /** Exists once the session streams revisions. */
     private @Nullable MetadataSync metadata;
@@ -52,26 +55,57 @@ final class FollowSession {
                     sourceBytes = source.description().bytes();
                     link.supervise(source.run());
                     // A fork is what has ended the previous session's watch.
-                    return link.state().hasCopy() && (approach != Approach.COPY || hasForked)
-                            ? new HistoryCheck(link).run()
-                            : copy(source);
+                    boolean resumes =
+                            link.state().hasCopy() && (approach != Approach.COPY || hasForked);
+                    return link.ask(SourceConnection::costs)
+                            .thenCompose(
+                                    costs -> resumes ? resume(source, costs) : copy(source, costs));
                 })
-                .thenCompose(_ -> {
-                    copy = null;
+                .thenCompose(reader -> {
                     metadata = new MetadataSync(link);
-                    new RevisionStream(
+                    stream =
+                            new RevisionStream(
                                     link,
                                     source,
                                     metadata.newPreconditions(),
-                                    approach == Approach.WATCH_IN_FRAGMENTS)
-                            .start();
+                                    reader,
+                                    copy != null);
+                    copy = null;
+                    stream.start();
                     return metadata.run();
                 });
     }
 
-    private CompletableFuture<Void> copy(SourceMonitor source) {
+    private CompletableFuture<WatchReader> resume(SourceMonitor source, Costs costs) {
+        return new HistoryCheck(link).run().thenApply(_ -> watchFromStore(source, costs));
+    }
+
+    private WatchReader watchFromStore(SourceMonitor source, Costs costs) {
+        return new WatchReader(
+                link,
+                source,
+                costs,
+                link.store().revision(),
+                approach == Approach.WATCH_IN_FRAGMENTS);
+    }
+
+    /** The watch begins before the snapshot, because the source may compact during the copy. */
+    private CompletableFuture<WatchReader> copy(SourceMonitor source, Costs costs) {
+        WatchReader reader = new WatchReader(link, source, costs, source.sourceRevision(), false);
         copy = new CopyTransfer(link, source);
-        return copy.run();
+        return copy.run()
+                .thenApply(_ -> {
+                    if (reader.continues(link.store().revision())) {
+                        return reader;
+                    }
+                    reader.close();
+                    return watchFromStore(source, costs);
+                });
+    }
+
+    /** Whether the standby has been close to the source in this session. */
+    boolean hasCaughtUp() {
+        return stream != null && stream.hasCaughtUp();
     }
 
     boolean isStreaming() {

@@ -13,8 +13,14 @@ final class RetryPlan {
     /** A snapshot is costly for the source. */
     private static final Duration PAUSE_AFTER_COPY_MAX = Duration.ofMinutes(1);
 
+    private static final Duration PAUSE_AFTER_OUTRUN_MIN = Duration.ofSeconds(2);
+
     private Approach approach = Approach.WATCH;
     private Duration pause = Duration.ZERO;
+
+    /** Grows although each copy moves the revision. */
+    private Duration pauseAfterOutrun = Duration.ZERO;
+
     private long failedAtRevision = -1;
 
     Approach approach() {
@@ -31,18 +37,33 @@ final class RetryPlan {
         Approach before = approach;
         approach =
                 switch (failure.kind()) {
-                    case COMPACTED -> Approach.COPY;
+                    case COMPACTED, BEHIND, OUTRUN -> Approach.COPY;
                     case UNWATCHABLE ->
                             before == Approach.WATCH ? Approach.WATCH_IN_FRAGMENTS : Approach.COPY;
                     case FAILED, OTHER_CLUSTER, DIVERGED, REFUSED -> before;
                 };
+        if (failure.kind() == StandbyException.Kind.OUTRUN) {
+            pauseAfterOutrun =
+                    doubled(pauseAfterOutrun, PAUSE_AFTER_OUTRUN_MIN, PAUSE_AFTER_COPY_MAX);
+            return pauseAfterOutrun;
+        }
         if (approach != before) {
             return Duration.ZERO;
         }
-        Duration max = wasCopying ? PAUSE_AFTER_COPY_MAX : PAUSE_MAX;
-        pause =
-                Duration.ofNanos(
-                        Math.clamp(2 * pause.toNanos(), PAUSE_MIN.toNanos(), max.toNanos()));
+        pause = doubled(pause, PAUSE_MIN, wasCopying ? PAUSE_AFTER_COPY_MAX : PAUSE_MAX);
         return pause;
+    }
+
+    void onCaughtUp() {
+        pauseAfterOutrun = Duration.ZERO;
+    }
+
+    /** Whether a copy has been outrun, and the standby has not caught up since. */
+    boolean isOutrun() {
+        return !pauseAfterOutrun.isZero();
+    }
+
+    private static Duration doubled(Duration pause, Duration min, Duration max) {
+        return Duration.ofNanos(Math.clamp(2 * pause.toNanos(), min.toNanos(), max.toNanos()));
     }
 }

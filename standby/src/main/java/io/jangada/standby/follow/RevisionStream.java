@@ -4,223 +4,214 @@ import io.jangada.database.internal.codec.FieldEncoder;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Span;
 import io.jangada.raft.Bytes;
-import io.jangada.standby.source.SourceConnection;
+import io.jangada.standby.follow.WatchReader.Boundary;
 import io.jangada.standby.source.StandbyException;
 import io.jangada.standby.source.StandbyException.Kind;
 import io.jangada.standby.state.EventStream;
 import io.jangada.standby.state.StandbyCommand;
 
-import org.jspecify.annotations.Nullable;
-
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Turns a watch of the source into commands of whole revisions. One command is in flight at a time,
- * and the events that arrive meanwhile form the next.
+ * Turns the queue of a {@link WatchReader} into commands of whole revisions, from the store's
+ * revision on. One command is in flight at a time, and the events that arrive meanwhile form the
+ * next.
  */
 final class RevisionStream {
-    private static final Duration STALL_CHECK_INTERVAL = Duration.ofSeconds(1);
-    private static final int STALL_CHECKS_MAX = 15;
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
-    /** What an event costs besides its key and value, on the heap and in a command. */
-    private static final int EVENT_BYTES = 64;
-
-    /** The end of a revision, and the number of keys that its events and all before leave. */
-    private record Boundary(long revision, long keys) {}
+    /** The lag up to which the standby counts as caught up. */
+    private static final Duration LAG_MAX = Duration.ofSeconds(5);
 
     private final SessionLink link;
     private final SourceMonitor monitor;
-    private final SourceConnection.Watch watch;
-    private final Queue<KeyValue> buffer = new ArrayDeque<>();
-    private long bufferedBytes;
-
     private final WritePreconditions preconditions;
+    private final WatchReader reader;
+    private final boolean followsCopy;
+    private final long startRevision;
+    private final long startMillis;
 
-    /** Null while the next response is awaited. */
-    private SourceConnection.@Nullable Events response;
+    /** The number of keys to which a boundary's growth is added. */
+    private long baseKeys;
 
-    private Boundary received;
-    private Boundary complete;
-    private long writtenRevision;
+    /** The revision of the last event that has gone into a command. */
+    private long sentRevision;
+
+    /** No delete is missing up to this revision. */
+    private long confirmedRevision;
 
     /** No revision up to this one can be confirmed by itself. */
     private long unconfirmable;
 
-    /** What ends the session once the revisions before a jump of the watch are written. */
-    private @Nullable StandbyException jump;
-
-    private boolean isSending;
-    private int silentChecks;
+    private boolean isBusy;
+    private boolean hasCaughtUp;
 
     RevisionStream(
             SessionLink link,
             SourceMonitor monitor,
             WritePreconditions preconditions,
-            boolean inFragments) {
-        this.preconditions = preconditions;
+            WatchReader reader,
+            boolean followsCopy) {
         this.link = link;
         this.monitor = monitor;
-        writtenRevision = link.store().revision();
-        complete = received = new Boundary(writtenRevision, link.store().keys());
-        watch = link.connection().watch(writtenRevision + 1, inFragments);
+        this.preconditions = preconditions;
+        this.reader = reader;
+        this.followsCopy = followsCopy;
+        startRevision = sentRevision = confirmedRevision = link.store().revision();
+        startMillis = link.context.wallClock().millis();
+        baseKeys = link.store().keys();
     }
 
     void start() {
-        fetch();
+        reader.listen(this::pump);
         link.supervise(
-                Scope.repeat(() ->
-                        link.scope.sleep(STALL_CHECK_INTERVAL).thenApply(_ -> checkProgress())));
+                Scope.repeat(() -> link.scope.sleep(CHECK_INTERVAL).thenApply(_ -> check())));
+        pump();
     }
 
-    private boolean checkProgress() {
-        boolean isOwed = response == null && monitor.sourceRevision() > complete.revision;
-        silentChecks = isOwed ? silentChecks + 1 : 0;
-        if (silentChecks > STALL_CHECKS_MAX) {
-            throw new StandbyException(
-                    Kind.UNWATCHABLE,
-                    "the source's watch does not deliver revision " + (complete.revision + 1));
-        }
+    private boolean check() {
+        reader.checkProgress();
+        long syncedMillis = monitor.mark().syncedMillis();
+        hasCaughtUp |=
+                syncedMillis >= startMillis
+                        && link.context.wallClock().millis() - syncedMillis <= LAG_MAX.toMillis();
         return true;
     }
 
-    private void fetch() {
-        response = null;
-        link.supervise(
-                link.scope
-                        .await(watch.next())
-                        .thenAccept(events -> {
-                            response = events;
-                            silentChecks = 0;
-                            pump();
-                        }));
+    /** Whether the standby has been close to the source since this stream began. */
+    boolean hasCaughtUp() {
+        return hasCaughtUp;
     }
 
     private void pump() {
-        if (response != null && jump == null) {
-            takeFrom(response);
-        }
-        if (isSending) {
+        if (isBusy) {
             return;
         }
-        if (complete.revision > Math.max(writtenRevision, unconfirmable)) {
-            send(writeUpTo(complete));
-        } else if (jump != null) {
-            throw jump;
-        } else if (isFull() && complete.revision > writtenRevision) {
-            throw compactedPast();
-        } else if (isFull()) {
-            send(link.stage(false, drainUpTo(received.revision), 0));
+        do {
+            skipCopied();
+            reader.resume();
+        } while (reader.queue.peekUpTo(startRevision) != null);
+        StandbyException end = reader.end();
+        if (reader.queue.peekUpTo(confirmedRevision) != null) {
+            await(send());
+        } else if (reader.complete().revision() > Math.max(confirmedRevision, unconfirmable)) {
+            await(confirm(reader.complete()));
+        } else if (end != null) {
+            throw reader.hasJumped() ? end : explain(end);
+        } else if (reader.isPaused()) {
+            throw explain(overflow());
         }
     }
 
-    private boolean isFull() {
-        return bufferedBytes >= link.context.pieceBytes();
-    }
-
-    private void takeFrom(SourceConnection.Events events) {
-        while (!isFull() && jump == null && events.events().hasNext()) {
-            add(events.events().next());
-        }
-        if (jump == null && !events.events().hasNext()) {
-            complete = events.isFragment() ? complete : received;
-            fetch();
+    /** Drops the events that the copy already has. */
+    private void skipCopied() {
+        for (KeyValue event = reader.queue.pollUpTo(startRevision);
+                event != null;
+                event = reader.queue.pollUpTo(startRevision)) {
+            baseKeys -= WatchReader.growthOf(event);
         }
     }
 
-    private void add(KeyValue event) {
-        long revision = event.modRevision();
-        if (revision == received.revision + 1) {
-            complete = received;
-        } else if (revision != received.revision || revision == complete.revision) {
-            // Each revision changes a key, so the source has forked, or etcd has dropped the
-            // deletes of one.
-            jump =
-                    new StandbyException(
-                            Kind.COMPACTED,
-                            "the source's watch went from revision %d to %d"
-                                    .formatted(received.revision, revision));
-            complete = revision > received.revision ? received : complete;
-            return;
-        }
-        int growth = event.isTombstone() ? -1 : event.version() == 1 ? 1 : 0;
-        received = new Boundary(revision, received.keys + growth);
-        buffer.add(event);
-        bufferedBytes += bytesOf(event);
-    }
-
-    private static long bytesOf(KeyValue event) {
-        return (long) EVENT_BYTES + event.key().size() + event.value().size();
-    }
-
-    private void send(CompletableFuture<?> sending) {
-        isSending = true;
+    private void await(CompletableFuture<?> step) {
+        isBusy = true;
         link.supervise(
-                sending.thenRun(() -> {
-                    isSending = false;
+                step.thenRun(() -> {
+                    isBusy = false;
                     pump();
                 }));
     }
 
-    private CompletableFuture<Void> writeUpTo(Boundary end) {
-        return confirm(end)
-                .thenCompose(isConfirmed -> {
-                    if (!isConfirmed) {
-                        unconfirmable = end.revision;
-                        return Scope.done();
-                    }
-                    Bytes events = drainUpTo(end.revision);
-                    pump();
-                    return link.stage(false, events, link.context.pieceBytes())
-                            .thenCompose(tail ->
-                                    preconditions
-                                            .establish()
-                                            .thenCompose(leases ->
-                                                    link.propose(
-                                                            new StandbyCommand.WriteRevisions(
-                                                                    leases, tail))))
-                            .thenRun(() -> {
-                                writtenRevision = end.revision;
-                            });
-                });
+    /** Writes the next confirmed revisions, or stages a piece of one that does not fit. */
+    private CompletableFuture<Void> send() {
+        Bytes events = takeEvents();
+        boolean isWhole = reader.queue.peekUpTo(sentRevision) == null;
+        reader.resume();
+        if (!isWhole) {
+            return link.stage(false, events, 0).thenRun(() -> {});
+        }
+        return link.stage(false, events, link.context.pieceBytes())
+                .thenCompose(tail ->
+                        preconditions
+                                .establish()
+                                .thenCompose(leases ->
+                                        link.propose(
+                                                new StandbyCommand.WriteRevisions(leases, tail))));
+    }
+
+    private Bytes takeEvents() {
+        FieldEncoder to = new FieldEncoder();
+        int bytesMax = link.context.pieceBytes();
+        // A staged revision is written by itself, so that staging cannot go on without end.
+        boolean isStaged = reader.queue.peekUpTo(sentRevision) != null;
+        for (long bytes = 0; bytes < bytesMax; ) {
+            // The last quarter is left for the end of a revision, which then needs no staging.
+            boolean mayBegin = !isStaged && bytes < bytesMax - bytesMax / 4;
+            KeyValue event = reader.queue.pollUpTo(mayBegin ? confirmedRevision : sentRevision);
+            if (event == null) {
+                break;
+            }
+            bytes += EventQueue.bytesOf(event);
+            sentRevision = event.modRevision();
+            EventStream.write(event, to);
+            preconditions.add(event);
+        }
+        return to.bytes();
     }
 
     /**
      * Some versions of etcd leave out the deletes of the revision at which they have compacted.
      * None is missing if the source still has the revision before these events, or if it counts as
-     * many keys after them. Yields false if it has compacted both.
+     * many keys after them. That holds for any number of revisions, so the end of the queue proves
+     * all of it, although the source has long compacted its beginning.
      */
-    private CompletableFuture<Boolean> confirm(Boundary end) {
-        return CompactionProbe.countIfKept(link, CompactionProbe.ANY_KEY, writtenRevision)
-                .thenCompose(before -> {
-                    if (before.isPresent()) {
-                        return CompletableFuture.completedFuture(true);
+    private CompletableFuture<Void> confirm(Boundary end) {
+        return CompactionProbe.countIfKept(link, CompactionProbe.ANY_KEY, confirmedRevision)
+                .thenCompose(before ->
+                        before.isPresent()
+                                ? CompletableFuture.completedFuture(true)
+                                : countsMatch(end))
+                .thenAccept(isConfirmed -> {
+                    if (isConfirmed) {
+                        confirmedRevision = end.revision();
+                    } else {
+                        unconfirmable = end.revision();
                     }
-                    return CompactionProbe.countIfKept(link, Span.ALL, end.revision)
-                            .thenApply(after -> {
-                                if (after.isPresent() && after.getAsLong() != end.keys) {
-                                    throw compactedPast();
-                                }
-                                return after.isPresent();
-                            });
                 });
     }
 
-    private StandbyException compactedPast() {
-        return new StandbyException(
-                Kind.COMPACTED, "the source has compacted revision " + writtenRevision);
+    /** Yields false if the source has compacted that revision too. */
+    private CompletableFuture<Boolean> countsMatch(Boundary end) {
+        long keys = baseKeys + end.growth();
+        return CompactionProbe.countIfKept(link, Span.ALL, end.revision())
+                .thenApply(after -> {
+                    if (after.isPresent() && after.getAsLong() != keys) {
+                        throw explain(
+                                new StandbyException(
+                                        Kind.COMPACTED,
+                                        "the source has compacted revision " + confirmedRevision));
+                    }
+                    return after.isPresent();
+                });
     }
 
-    private Bytes drainUpTo(long revision) {
-        FieldEncoder to = new FieldEncoder();
-        while (!buffer.isEmpty() && buffer.element().modRevision() <= revision) {
-            KeyValue event = buffer.remove();
-            bufferedBytes -= bytesOf(event);
-            EventStream.write(event, to);
-            preconditions.add(event);
-        }
-        return to.bytes();
+    private StandbyException overflow() {
+        String cause =
+                reader.complete().revision() > confirmedRevision
+                        ? "the source has compacted revision " + reader.complete().revision()
+                        : "the source's next revision is too large";
+        return new StandbyException(
+                Kind.COMPACTED,
+                "%s, and the standby has no room for more than %d bytes of waiting events"
+                        .formatted(cause, reader.queue.spooledBytes()));
+    }
+
+    /** Another copy is no remedy if the last one has just ended this way. */
+    private StandbyException explain(StandbyException failure) {
+        boolean needsCopy = failure.kind() == Kind.COMPACTED || failure.kind() == Kind.BEHIND;
+        return needsCopy && followsCopy && !hasCaughtUp
+                ? new StandbyException(
+                        Kind.OUTRUN, "the source's writes have outrun a copy: " + failure.reason())
+                : failure;
     }
 }

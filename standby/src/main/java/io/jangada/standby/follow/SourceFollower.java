@@ -176,7 +176,11 @@ public final class SourceFollower implements Part, AutoCloseable {
     private void recordProgress() {
         SourceMark mark = session == null ? null : session.pollMark();
         if (session != null && mark != null && link != null && link.failure() == null) {
-            if (progress.problem != null && session.isStreaming()) {
+            if (session.hasCaughtUp()) {
+                retries.onCaughtUp();
+            }
+            boolean follows = session.isStreaming() && !retries.isOutrun();
+            if (progress.problem != null && follows) {
                 LOG.log(
                         Level.INFO,
                         "the standby follows again at revision " + machine.store().revision());
@@ -193,7 +197,7 @@ public final class SourceFollower implements Part, AutoCloseable {
             progress =
                     new Progress(
                             mark,
-                            session.isStreaming() || !isProblemOfCopy ? null : progress.problem,
+                            follows || !isProblemOfCopy ? null : progress.problem,
                             session.copiedBytes(),
                             lackOfRoom);
         }
@@ -416,7 +420,8 @@ public final class SourceFollower implements Part, AutoCloseable {
                 if (state.attempt().isActive()) {
                     yield State.PROMOTING;
                 }
-                if (now.problem != null && now.copiedBytes < 0) {
+                if (now.problem != null
+                        && (now.copiedBytes < 0 || now.problem.kind() == Kind.OUTRUN)) {
                     Kind kind = now.problem.kind();
                     yield kind == Kind.OTHER_CLUSTER || kind == Kind.DIVERGED
                             ? State.STOPPED

@@ -36,12 +36,26 @@ public interface SourceConnection extends AutoCloseable {
      *
      * @param events may throw a {@link StandbyException}
      * @param isFragment whether the next response may continue the last revision
+     * @param replayRevision 0 if the source has sent the events as they happened. If it has read
+     *     them from its history, a revision that it had by then
      */
-    record Events(Iterator<KeyValue> events, boolean isFragment) {}
+    record Events(Iterator<KeyValue> events, boolean isFragment, long replayRevision) {}
+
+    /**
+     * What the two ways to catch up cost the source.
+     *
+     * @param revisionsPerPass how many revisions a watch gets each time that the source reads its
+     *     whole backlog, or 0 if the source reads each revision once
+     * @param storeBytes about the size of a snapshot
+     */
+    record Costs(int revisionsPerPass, long storeBytes) {}
 
     /** A watch of all keys. It reads from the source only while a call is pending. */
     interface Watch {
         CompletableFuture<Events> next();
+
+        /** Ends the watch at the source. Idempotent. */
+        void cancel();
     }
 
     /** The source's store at one revision, which lasts until it or the connection is closed. */
@@ -70,6 +84,11 @@ public interface SourceConnection extends AutoCloseable {
      * @param inFragments whether the source should split large responses
      */
     Watch watch(long fromRevision, boolean inFragments);
+
+    CompletableFuture<Costs> costs();
+
+    /** Returns an empty spool for the events of a watch. */
+    Spool newSpool();
 
     /** The IDs of all leases, in ascending order. */
     CompletableFuture<List<Long>> leases();

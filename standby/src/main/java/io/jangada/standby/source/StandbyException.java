@@ -14,6 +14,10 @@ public final class StandbyException extends RuntimeException {
         COMPACTED,
         /** The source does not deliver a revision through a watch. */
         UNWATCHABLE,
+        /** A watch is so far behind that a copy costs the source less. */
+        BEHIND,
+        /** Another copy is needed before the standby has caught up with the last. */
+        OUTRUN,
         /** The endpoint belongs to a cluster with another ID. */
         OTHER_CLUSTER,
         /** The source's history is not the standby's. */

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Iterator;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
 
 /** Reads the encoded events of whole revisions, from pieces that may end at any byte. */
@@ -38,6 +39,14 @@ public final class EventStream {
             to.value(event.value());
         }
         to.endRecord(start);
+    }
+
+    /** Decodes a piece that ends with a whole event. */
+    public static void readAll(Bytes piece, Consumer<KeyValue> to) {
+        EventStream events = new EventStream(_ -> piece, 1);
+        while (events.hasRevision()) {
+            events.nextRevision().forEachRemaining(to);
+        }
     }
 
     /** Returns a stream that reads on from here by itself. */

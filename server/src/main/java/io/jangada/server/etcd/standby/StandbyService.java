@@ -215,7 +215,7 @@ public record StandbyService(RequestExecutor executor, StandbyLeaderCalls leader
     private static Status statusOf(StandbyException failure, String what, String advice) {
         String text = "jangada: " + what + ": " + failure.reason();
         return switch (failure.kind()) {
-            case FAILED, COMPACTED, UNWATCHABLE ->
+            case FAILED, COMPACTED, UNWATCHABLE, BEHIND, OUTRUN ->
                     Status.UNAVAILABLE.withDescription(text + advice);
             case REFUSED, DIVERGED, OTHER_CLUSTER ->
                     Status.FAILED_PRECONDITION.withDescription(text);
