@@ -26,13 +26,14 @@ final class ChannelFactory {
 
     private ChannelFactory() {}
 
-    static ManagedChannel open(Endpoint endpoint, ClientTlsConfig tls, Duration connectTimeout) {
+    static ManagedChannel open(
+            Endpoint endpoint, ClientTlsConfig tls, Duration connectTimeout, String userAgent) {
         String path = endpoint.socketPath();
         NettyChannelBuilder builder = path == null ? tcp(endpoint) : unix(path);
         builder.overrideAuthority(endpoint.authority());
         // A member that cannot serve refuses the streams of an unnamed Java client without a
         // status.
-        builder.userAgent("jangada");
+        builder.userAgent(userAgent);
         if (tls.isEnabledFor(endpoint)) {
             builder.sslContext(tls.context());
         } else {

@@ -497,6 +497,7 @@ public final class Client implements AutoCloseable {
         private boolean insecureSkipVerify;
         private boolean requireTls;
         private boolean sessions = true;
+        private String userAgent = "jangada";
 
         private Builder() {}
 
@@ -533,6 +534,15 @@ public final class Client implements AutoCloseable {
          */
         public Builder sessions(boolean enabled) {
             sessions = enabled;
+            return this;
+        }
+
+        /**
+         * Sets the start of the {@code user-agent} header (default: {@code jangada}). A member
+         * chooses by it how to turn a client away, so another value can slow down a failover.
+         */
+        public Builder userAgent(String name) {
+            userAgent = name;
             return this;
         }
 
@@ -631,7 +641,8 @@ public final class Client implements AutoCloseable {
                             caCertificates, certificate, key, insecureSkipVerify, requireTls);
             List<ManagedChannel> channels =
                     servers.stream()
-                            .map(server -> ChannelFactory.open(server, tls, connectTimeout))
+                            .map(server ->
+                                    ChannelFactory.open(server, tls, connectTimeout, userAgent))
                             .toList();
             int first = ThreadLocalRandom.current().nextInt(servers.size());
             Endpoints selector = new Endpoints(servers.size(), first);

@@ -196,8 +196,9 @@ public final class CommandRunner {
                         .run(this::connect, callers);
             }
             case "standby" -> {
-                StandbyCommands commands = new StandbyCommands(flags, settings, console, callers);
-                return commands.run(command, client()) ? EXIT_SUCCESS : EXIT_FAILURE;
+                StandbyCommands commands =
+                        new StandbyCommands(flags, settings, console, this::clientBuilder, callers);
+                return commands.run(command) ? EXIT_SUCCESS : EXIT_FAILURE;
             }
             case "backup" -> new BackupNowCommand(flags, settings, console, callers).run(client());
             case "downgrade" -> downgrade();
@@ -396,10 +397,10 @@ public final class CommandRunner {
     }
 
     /**
-     * Connects without sessions. For a command that writes once, a session would triple the log
-     * entries, and {@code check perf} must send the same load as etcdctl's.
+     * Turns sessions off. For a command that writes once, a session would triple the log entries,
+     * and {@code check perf} must send the same load as etcdctl's.
      */
-    private Client connect(List<String> endpoints) {
+    private Client.Builder clientBuilder(List<String> endpoints) {
         Client.Builder builder =
                 GlobalFlags.clientBuilder(endpoints, settings.tls())
                         .connectTimeout(settings.dialTimeout())
@@ -411,7 +412,11 @@ public final class CommandRunner {
         if (!settings.token().isEmpty()) {
             builder.token(settings.token());
         }
-        return builder.build();
+        return builder;
+    }
+
+    private Client connect(List<String> endpoints) {
+        return clientBuilder(endpoints).build();
     }
 
     private void printFailure(CallException failure) {

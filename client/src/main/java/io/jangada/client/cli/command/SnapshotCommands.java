@@ -73,12 +73,21 @@ public record SnapshotCommands(Client client, GlobalFlags settings, CommandConso
      * @param local whether the backup may lack acknowledged writes
      */
     public void save(Path file, @Nullable BackupFormat format, boolean local) {
+        String version = write(file, settings.endpoints().getFirst(), format, local);
+        console.out("Snapshot saved at " + ByteText.of(file.toString()) + "\n");
+        if (!version.isEmpty()) {
+            console.out("Server version " + ByteText.of(version) + "\n");
+        }
+    }
+
+    /** Returns once the file is durable, with the server's storage version if it reports one. */
+    String write(Path file, String endpoint, @Nullable BackupFormat format, boolean local) {
         Path part = file.resolveSibling(file.getFileName() + ".part");
         String version;
         try {
             Files.deleteIfExists(part);
             try (ProgressLine progress = ProgressLine.onTerminal(console::err)) {
-                version = download(part, format, local, progress);
+                version = download(part, endpoint, format, local, progress);
                 verifyChecksum(part, progress);
             }
             Files.move(
@@ -95,10 +104,7 @@ public record SnapshotCommands(Client client, GlobalFlags settings, CommandConso
             remove(part);
             throw failed;
         }
-        console.out("Snapshot saved at " + ByteText.of(file.toString()) + "\n");
-        if (!version.isEmpty()) {
-            console.out("Server version " + ByteText.of(version) + "\n");
-        }
+        return version;
     }
 
     /**
@@ -106,7 +112,11 @@ public record SnapshotCommands(Client client, GlobalFlags settings, CommandConso
      * reported.
      */
     private String download(
-            Path part, @Nullable BackupFormat format, boolean local, ProgressLine progress)
+            Path part,
+            String endpoint,
+            @Nullable BackupFormat format,
+            boolean local,
+            ProgressLine progress)
             throws IOException {
         boolean posix = part.getFileSystem().supportedFileAttributeViews().contains("posix");
         if (posix) {
@@ -116,7 +126,6 @@ public record SnapshotCommands(Client client, GlobalFlags settings, CommandConso
                             PosixFilePermissions.fromString("rw-------")));
         }
         Duration limit = settings.commandTimeoutSet() ? settings.commandTimeout() : null;
-        String endpoint = settings.endpoints().getFirst();
         progress.show("waiting for " + endpoint);
         try (FileChannel channel =
                 FileChannel.open(part, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
@@ -174,7 +183,7 @@ public record SnapshotCommands(Client client, GlobalFlags settings, CommandConso
         }
     }
 
-    private static void fsyncDirectory(@Nullable Path directory) throws IOException {
+    static void fsyncDirectory(@Nullable Path directory) throws IOException {
         if (directory != null) {
             try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
                 channel.force(true);
@@ -193,7 +202,7 @@ public record SnapshotCommands(Client client, GlobalFlags settings, CommandConso
     }
 
     /** Describes an I/O error without repeating the file name. */
-    private static String reason(IOException failed) {
+    static String reason(IOException failed) {
         return switch (failed) {
             case NoSuchFileException ignored -> "no such file or directory";
             case AccessDeniedException ignored -> "permission denied";

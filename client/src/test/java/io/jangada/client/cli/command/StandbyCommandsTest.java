@@ -9,10 +9,12 @@ import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
+import io.jangada.api.jangadapb.StandbyCancelRequest;
 import io.jangada.api.jangadapb.StandbyGrpc;
 import io.jangada.api.jangadapb.StandbyPromoteRequest;
 import io.jangada.api.jangadapb.StandbyStatusRequest;
 import io.jangada.api.jangadapb.StandbyStatusResponse;
+import io.jangada.api.jangadapb.StandbySwitchoverRequest;
 import io.jangada.api.jangadapb.StandbyVerifyRequest;
 import io.jangada.api.jangadapb.StandbyVerifyResponse;
 import io.jangada.client.TestCommands;
@@ -49,7 +51,7 @@ final class StandbyCommandsTest {
                     .setSourceRevision(43)
                     .setLagMillis(420);
     private final StandbyVerifyResponse.Builder comparison =
-            StandbyVerifyResponse.newBuilder().setRevision(40).setKeys(7);
+            StandbyVerifyResponse.newBuilder().setRevision(40).setKeys(7).setLeases(2).setUsers(3);
     private final Queue<Status> failures = new ConcurrentLinkedQueue<>();
     private final List<Boolean> forceFlags = new CopyOnWriteArrayList<>();
     private final List<Long> timeoutsSeconds = new CopyOnWriteArrayList<>();
@@ -74,6 +76,19 @@ final class StandbyCommandsTest {
         @Override
         public void status(
                 StandbyStatusRequest request, StreamObserver<StandbyStatusResponse> out) {
+            out.onNext(status.build());
+            out.onCompleted();
+        }
+
+        @Override
+        public void switchover(
+                StandbySwitchoverRequest request, StreamObserver<StandbyStatusResponse> out) {
+            respond(out, status.build());
+        }
+
+        @Override
+        public void cancel(
+                StandbyCancelRequest request, StreamObserver<StandbyStatusResponse> out) {
             respond(out, status.build());
         }
 
@@ -166,23 +181,31 @@ final class StandbyCommandsTest {
     @Test
     void verifyNamesTheDifferenceAndEscapesControlCharacters() {
         assertThat(standby("verify"))
-                .isEqualTo(new Output("equal at revision 40: 7 keys\n", "", 0));
+                .isEqualTo(
+                        new Output(
+                                "equal at revision 40: 7 keys, 2 leases, 3 users, 0 roles\n",
+                                "",
+                                0));
         comparison.setDifference("\"ação\" %s $1\033[2J\n");
         assertThat(standby("verify"))
                 .isEqualTo(
                         new Output("different at revision 40: \"ação\" %s $1\\x1b[2J\\n\n", "", 1));
         comparison.setDifference("a\n");
-        String json = "{\"header\":{},\"revision\":40,\"keys\":7,\"difference\":\"a\\n\"}\n";
+        String json =
+                "{\"header\":{},\"revision\":40,\"keys\":7,\"difference\":\"a\\n\",\"leases\":2,\"users\":3}\n";
         assertThat(standby("verify", "-w", "json")).isEqualTo(new Output(json, "", 1));
     }
 
     @Test
     void promoteRetriesAPassingFailure() {
         failures.add(Status.UNAVAILABLE);
+        status.setFirstRevision(1040);
         String expected =
                 """
                 promoted at revision 40; the cluster now takes writes
                 keep all writers off the old source old:2379
+                it is fenced; point the clients here, then stop it or, if it is Jangada, run \
+                "jangada standby rejoin" there
                 """;
         assertThat(standby("promote")).isEqualTo(new Output(expected, "", 0));
         assertThat(forceFlags).containsExactly(false, false);
@@ -193,12 +216,13 @@ final class StandbyCommandsTest {
         status.setBumpedRevision(1040).setSyncedMillis(1_896_091_200_000L);
         String expected =
                 """
-                promoted by force after revision 40; the revision is now 1040, and the history \
-                is compacted
+                promoted by force after revision 40; the revision is now 1040
                 may be missing: the source's revisions 41 to 43
                 may be missing: whatever the source took after 2030-01-31T12:00:00Z
                 may be missing: recent changes of leases and users
                 keep all writers off the old source old:2379
+                it is not fenced; point the clients here, then stop it or, if it is Jangada, run \
+                "jangada standby rejoin" there
                 """;
         assertThat(standby("promote", "--force")).isEqualTo(new Output(expected, "", 0));
         assertThat(forceFlags).containsExactly(true);
@@ -215,7 +239,7 @@ final class StandbyCommandsTest {
         assertThat(standby("promote"))
                 .isEqualTo(new Output("", "Error: still changing: stop writers\n", 1));
         failures.add(Status.UNIMPLEMENTED);
-        assertThat(standby("status").err()).contains("this server has no standby commands");
+        assertThat(standby("promote").err()).contains("it is etcd or an older Jangada");
     }
 
     @Test
@@ -233,7 +257,49 @@ final class StandbyCommandsTest {
         assertThat(standby("promote", "force").err()).contains("accepts no arguments");
         assertThat(standby("promote", "-w", "fields").err()).contains("fields not supported");
         assertThat(standby("promote", "-w", "table").status()).isOne();
+        assertThat(standby("promote", "--force", "--cancel").err()).contains("exclude each other");
+        assertThat(standby("rejoin").err()).contains("expects one argument");
+        assertThat(standby("rejoin", "new:2379", "--save=/dev/null").err())
+                .contains("is not a writable directory");
         assertThat(forceFlags).isEmpty();
+    }
+
+    @Test
+    void statusFailsOnAFencedClusterAndIfWritesGotThrough() {
+        assertThat(statusIn("promoting").status()).isZero();
+        assertThat(statusIn("fenced"))
+                .isEqualTo(new Output("state: fenced\nsuccessor: old:2379\nrevision: 40\n", "", 1));
+        status.setProblem("the old source has changes");
+        Output promoted = statusIn("promoted");
+        assertThat(promoted.out()).endsWith("problem: the old source has changes\n");
+        assertThat(promoted.status()).isOne();
+    }
+
+    private Output statusIn(String state) {
+        status.setState(state);
+        return standby("status");
+    }
+
+    @Test
+    void claimsNoFenceOfAnOlderRelease() {
+        assertThat(standby("promote").out()).contains("it is not fenced");
+    }
+
+    @Test
+    void cancelAndSwitchoverSendNoPromotion() {
+        assertThat(standby("promote", "--cancel").out()).startsWith("no promotion is in progress");
+        assertThat(standby("switchover").out()).startsWith("switched over at revision 40;");
+        assertThat(forceFlags).isEmpty();
+    }
+
+    @Test
+    void saysHowToFinishOrUndoIfTheOutcomeIsOpen() {
+        for (String command : List.of("promote", "switchover")) {
+            failures.add(Status.UNKNOWN);
+            Output run = standby(command);
+            assertThat(run.err()).contains("repeat the command to finish it", "promote --cancel");
+            assertThat(run.status()).isOne();
+        }
     }
 
     @Test
