@@ -22,8 +22,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Moves a Kubernetes cluster from etcd to three members by a snapshot, as docs/start/migration.md
- * describes.
+ * Moves a Kubernetes cluster from etcd to three members by a snapshot, as
+ * docs/start/snapshot-migration.md describes.
  */
 @Tag("slow")
 final class KubernetesMigrationIT {

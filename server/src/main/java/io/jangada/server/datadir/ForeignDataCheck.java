@@ -164,7 +164,7 @@ public final class ForeignDataCheck {
             throw new StartupException(
                     etcd
                             + ", and only etcd's own tools can check it. To migrate, see \"jangada"
-                            + " snapshot restore\" in docs/start/migration.md");
+                            + " snapshot restore\" in docs/start/snapshot-migration.md");
         }
         refuseJournal(
                 directory,

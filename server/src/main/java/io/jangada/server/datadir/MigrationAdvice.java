@@ -52,7 +52,7 @@ final class MigrationAdvice {
                 database != null && ownUrls != null && members.size() == 1
                         ? fromDatabase(database, restore)
                         : fromSnapshot(flags, restore);
-        return "Nothing was changed. %s, and then start this server with --data-dir %s. See docs/start/migration.md"
+        return "Nothing was changed. %s, and then start this server with --data-dir %s. See docs/start/snapshot-migration.md"
                 .formatted(steps, quote(target.toString()));
     }
 
