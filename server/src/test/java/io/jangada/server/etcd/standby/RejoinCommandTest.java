@@ -1,12 +1,15 @@
 package io.jangada.server.etcd.standby;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.ByteString;
 
+import io.jangada.api.etcdserverpb.KVGrpc;
+import io.jangada.api.etcdserverpb.RangeRequest;
 import io.jangada.client.Client;
 import io.jangada.client.TestCommands;
 import io.jangada.client.cli.text.CommandConsole;
@@ -79,6 +82,14 @@ final class RejoinCommandTest {
                         status(follower).state() == StandbyStatus.State.FOLLOWING
                                 && status(follower).revision()
                                         == source.replica().store().revision());
+    }
+
+    /** The leader's status says so a moment earlier. */
+    private static boolean hasCommittedItsStop(TestMember member) {
+        RangeRequest read = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build();
+        return String.valueOf(
+                        catchThrowable(() -> KVGrpc.newBlockingStub(member.channel()).range(read)))
+                .contains("has stopped following");
     }
 
     private static Output run(String endpoints, String... arguments) {
@@ -197,9 +208,7 @@ final class RejoinCommandTest {
             try (EtcdProcess _ =
                     EtcdProcess.start(
                             Files.createDirectory(folder.resolve("wiped")), port, peerPort)) {
-                Await.until(
-                        "the standby to stop",
-                        () -> status(stopped).state() == StandbyStatus.State.STOPPED);
+                Await.until("the standby to stop", () -> hasCommittedItsStop(stopped));
 
                 assertThat(run(endpoint(stopped), "rejoin", source, "--save=" + folder).text())
                         .contains("not known where the clusters have parted", "takes a new copy");
