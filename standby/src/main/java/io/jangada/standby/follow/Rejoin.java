@@ -53,7 +53,9 @@ final class Rejoin {
                                                         new Target(position, description, fences))))
                 .thenCompose(target -> {
                     check(target);
-                    return stopWrites().thenCompose(_ -> follow(target));
+                    // A backup from before the fence may lack changes of users or leases.
+                    long saved = link.state().isReadOnly() ? request.savedRevision() : 0;
+                    return stopWrites().thenCompose(_ -> follow(target, saved));
                 });
     }
 
@@ -132,30 +134,36 @@ final class Rejoin {
                                         endpoints)));
     }
 
-    private CompletableFuture<RejoinResult> follow(Target target) {
+    private CompletableFuture<RejoinResult> follow(Target target, long savedRevision) {
         StandbyState state = link.state();
         Histories own = link.store().histories();
         long revision = link.store().revision();
         long forked = own.lastRevisionSharedWith(target.histories());
         // Without a fork, nothing tells where a stopped standby and its source have parted.
-        long shared =
-                state.phase() == Phase.STOPPED && forked >= revision
-                        ? 0
-                        : Math.min(forked, revision);
+        boolean hasParted = state.phase() == Phase.STOPPED || target.position.revision() < revision;
+        long shared = hasParted && forked >= revision ? 0 : Math.min(forked, revision);
         boolean awaitsCopy = state.isStandby() && !state.hasCopy();
         boolean keepsStore =
                 shared == revision && own.beyond(target.histories()).isEmpty() && !awaitsCopy;
         // A cluster that took writes may have changed users or leases at the same revision.
         boolean losesNothing =
                 awaitsCopy || (keepsStore && (state.isStandby() || isHandedOver(target)));
-        if (!losesNothing && request.savedRevision() != revision) {
+        if (!losesNothing && savedRevision != revision) {
             return CompletableFuture.completedFuture(
                     new RejoinResult(false, shared, revision, !keepsStore));
         }
 
         History current = target.histories().current();
         Route route = new Route(endpoints, current == null ? 0 : current.id(), List.of());
-        SourceMark mark = SourceMark.of(target.position.clusterId(), target.position.revision());
+        // What a standby knows of this source may yet show that it was replaced.
+        boolean keepsMark =
+                keepsStore
+                        && state.isStandby()
+                        && state.mark().clusterId() == target.position.clusterId();
+        SourceMark mark =
+                keepsMark
+                        ? state.mark()
+                        : SourceMark.of(target.position.clusterId(), target.position.revision());
         return link.tryPropose(
                         new StandbyCommand.Follow(
                                 revision, state.fence().id(), route, mark, keepsStore))

@@ -400,7 +400,8 @@ public final class SourceFollower implements Part, AutoCloseable {
                 isPromoted ? 0 : Math.max(0, context.wallClock().millis() - sinceMillis),
                 switch (state.phase()) {
                     case STOPPED -> state.stopReason();
-                    case PROMOTED -> OldSourceMonitor.describe(state);
+                    case PROMOTED ->
+                            context.endpoints().isEmpty() ? "" : OldSourceMonitor.describe(state);
                     case NONE, FOLLOWING ->
                             now.problem == null ? now.lackOfRoom : now.problem.reason();
                 },

@@ -218,6 +218,10 @@ final class HandoverTest {
             Await.until("the report", () -> !standby.status().problem().isEmpty());
             assertThat(standby.status().problem())
                     .endsWith("revisions %d to %d".formatted(last + 1, last + 1));
+
+            standby.member.close();
+            standby.start();
+            assertThat(standby.status().problem()).isEmpty();
         }
     }
 
@@ -336,6 +340,9 @@ final class HandoverTest {
                 .hasMessageContaining("no history in common");
         assertThat(old.status().state()).isEqualTo(State.NONE);
 
+        assertThat(old.rejoin(promoted.url, last, false).getFollows())
+                .as("saved before the fence")
+                .isFalse();
         StandbyRejoinResponse waiting = old.rejoin(promoted.url, stale, false);
         assertThat(
                         List.of(
