@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.net.InetAddress;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
@@ -230,6 +231,14 @@ public abstract class CallContext implements Executor {
 
     /** Makes a gRPC client reconnect, so that it prefers its other endpoints. Thread-safe. */
     public void dismissClient() {}
+
+    /** Ends the call without a response, which on HTTP/1.1 closes the connection. Thread-safe. */
+    public void refuseWithoutResponse() {}
+
+    /** Returns the {@link System#nanoTime} at which the client stops waiting, if it has said so. */
+    public OptionalLong deadlineNanos() {
+        return OptionalLong.empty();
+    }
 
     /**
      * Returns whether the call has arrived right after its connection became ready, as one does

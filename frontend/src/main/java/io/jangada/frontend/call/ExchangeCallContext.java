@@ -72,6 +72,11 @@ abstract class ExchangeCallContext extends CallContext {
     }
 
     @Override
+    public final void refuseWithoutResponse() {
+        exchange.runInOrder(exchange::refuse);
+    }
+
+    @Override
     public final boolean hasAwaitedConnection() {
         return exchange.hasAwaitedConnection();
     }

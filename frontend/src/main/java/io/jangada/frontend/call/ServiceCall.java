@@ -11,6 +11,7 @@ import io.jangada.node.internal.timing.Phase;
 import org.jspecify.annotations.Nullable;
 
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReferenceFieldUpdater;
@@ -182,6 +183,11 @@ public abstract class ServiceCall extends ExchangeCallContext implements Respons
                             .schedule(
                                     () -> abort(GrpcTimeout.EXCEEDED), nanos, TimeUnit.NANOSECONDS);
         }
+    }
+
+    @Override
+    public final OptionalLong deadlineNanos() {
+        return deadlineTimer == null ? OptionalLong.empty() : OptionalLong.of(deadlineNanos);
     }
 
     /** {@linkplain #run Runs} {@code check} when the client has sent its first request, or none. */

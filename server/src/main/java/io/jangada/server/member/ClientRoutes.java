@@ -24,6 +24,7 @@ import io.jangada.server.console.ConsoleApi;
 import io.jangada.server.console.ConsoleRoutes;
 import io.jangada.server.etcd.Services;
 import io.jangada.server.etcd.state.ServerReadiness;
+import io.jangada.server.etcd.state.StandbyGate;
 import io.netty.handler.codec.http.HttpResponseStatus;
 
 import org.jspecify.annotations.Nullable;
@@ -72,9 +73,12 @@ final class ClientRoutes {
                         config.receiveBytesMax(),
                         admission,
                         httpUrls.isEmpty() ? http : new Router(guard, Map.of()));
+        StandbyGate standby = services.executor().replica().standby();
         ServerReadiness readiness = services.executor().replica().readiness();
         ConnectionSteering steering =
-                new ConnectionSteering(readiness::turnsClientsAway, readiness::isStarting);
+                new ConnectionSteering(
+                        () -> readiness.turnsClientsAway() || standby.turnsClientsAway(),
+                        readiness::isStarting);
         AuditLog audit = services.audit();
         RefusalListener refusals =
                 audit == null

@@ -45,6 +45,10 @@ final class Housekeeping implements AutoCloseable {
     private final ConsistencyCheckRunner checks;
     private final AtomicBoolean caughtUp = new AtomicBoolean();
 
+    // Owned by the apply thread.
+    private boolean wasFenced;
+    private boolean wasReadOnly;
+
     /** Starts lease expiry. */
     Housekeeping(
             ServerConfig config,
@@ -90,6 +94,7 @@ final class Housekeeping implements AutoCloseable {
                 historySlot.wake();
             }
             standby.onApplied();
+            followFence();
             leases.onApplied();
             publisher.onApplied();
         });
@@ -98,6 +103,17 @@ final class Housekeeping implements AutoCloseable {
         leases.onApplied(); // The node is running already.
         leaseSlot.start(leases);
         historySlot.start(history);
+    }
+
+    /** The readiness check ends the open calls of a fenced cluster, and updates its health. */
+    private void followFence() {
+        boolean isFenced = replica.standby().isFenced();
+        boolean isReadOnly = replica.isStandby();
+        if (isFenced != wasFenced || isReadOnly != wasReadOnly) {
+            wasFenced = isFenced;
+            wasReadOnly = isReadOnly;
+            readinessSlot.wake();
+        }
     }
 
     /** Starts the parts that run once the member accepts connections. */

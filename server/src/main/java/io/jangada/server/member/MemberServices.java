@@ -360,14 +360,18 @@ final class MemberServices implements AutoCloseable {
     }
 
     private void followReadiness() {
-        if (replica.readiness().cannotServe()) {
+        if (replica.readiness().cannotServe() || replica.isStandby()) {
             services.reviewOpenCalls();
         }
         updateHealth();
     }
 
     private synchronized void updateHealth() {
-        health.setServing(ready && !stopping && replica.readiness().admitsCalls());
+        health.setServing(
+                ready
+                        && !stopping
+                        && replica.readiness().admitsCalls()
+                        && !replica.standby().isFenced());
     }
 
     private boolean tryLinearizableRead() {

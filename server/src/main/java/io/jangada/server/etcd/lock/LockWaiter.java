@@ -304,7 +304,8 @@ final class LockWaiter implements WatchDispatcher.WatchingCall {
     private void onStepFailed(Throwable refused) {
         Status error = Status.fromThrowable(refused);
         boolean hasWritten = createRevision != 0 || (ownLease && lease != 0);
-        if (hasWritten && EtcdError.BEHIND.text().equals(error.getDescription())) {
+        if (hasWritten
+                && String.valueOf(error.getDescription()).startsWith(EtcdError.BEHIND.text())) {
             fail(EtcdError.TIMED_OUT.exception()); // The client must not simply repeat the call.
             return;
         }

@@ -132,7 +132,7 @@ public final class CallChecks {
         Caller caller = call.caller();
         countActivity.accept(call);
         permissions.check(caller, rules);
-        replica.standby().check(rules.name(), call.clientKind());
+        executor.standby.check(rules.name(), call);
         if (rules.isMonitored()) {
             authenticator.bindToLogin(call);
         }

@@ -48,7 +48,7 @@ final class ClientSteering {
 
     private final Replica replica;
     private final ServerReadiness readiness;
-    private final ReturningWatches returningWatches = new ReturningWatches();
+    private final ReturningCalls returningCalls = new ReturningCalls();
 
     ClientSteering(Replica replica) {
         this.replica = replica;
@@ -123,8 +123,8 @@ final class ClientSteering {
         // The Go client logs in before each stream, so its login does the waiting.
         String token = RequestHeaders.token(call.headers());
         boolean loggedInHere = isGo && token != null && LocalTokens.isLocal(token);
-        return returningWatches.onArrival(
-                new ReturningWatches.Id(call.clientAddress(), watch.hashCode()),
+        return returningCalls.onArrival(
+                new ReturningCalls.Id(call.clientAddress(), watch.hashCode()),
                 loggedInHere || call.hasAwaitedConnection(),
                 System.nanoTime());
     }

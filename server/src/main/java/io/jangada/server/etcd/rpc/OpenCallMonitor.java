@@ -42,6 +42,9 @@ final class OpenCallMonitor {
 
     /** What {@link #review} reads once for all calls. */
     private record MemberState(
+            boolean cannotServe,
+            boolean readOnly,
+            boolean fenced,
             boolean readable,
             boolean soleMember,
             boolean hasLeader,
@@ -63,7 +66,7 @@ final class OpenCallMonitor {
         }
     }
 
-    /** Must be called regularly while the member cannot serve. */
+    /** Must be called regularly while the member cannot serve, and when its cluster is fenced. */
     void review() {
         MemberState state = state();
         calls.forEach(call -> call.review(state));
@@ -76,6 +79,9 @@ final class OpenCallMonitor {
 
     private MemberState state() {
         return new MemberState(
+                readiness.cannotServe(),
+                replica.isStandby(),
+                replica.standby().isFenced(),
                 readiness.admitsCalls(),
                 replica.node().members().all().equals(Set.of(replica.self())),
                 replica.leader() != null,
@@ -101,6 +107,8 @@ final class OpenCallMonitor {
         /** A call that the member took although it could not serve has no better place. */
         private final boolean startedUnready = readiness.cannotServe();
 
+        private final boolean startedWritable = !replica.isStandby();
+
         OpenCall(ServiceCall call, MethodRules rules) {
             this.call = call;
             this.rules = rules;
@@ -108,9 +116,22 @@ final class OpenCallMonitor {
         }
 
         void review(MemberState state) {
-            if (isDue(state) && calls.remove(this)) {
+            if ((isStoppedByFence(state) || (state.cannotServe() && isDue(state)))
+                    && calls.remove(this)) {
                 call.execute(() -> end(state.readable()));
             }
+        }
+
+        /**
+         * After a switchover the cluster is a standby, which renews no lease and grants no lock.
+         */
+        private boolean isStoppedByFence(MemberState state) {
+            String method = rules.name();
+            return state.fenced()
+                    ? StandbySteering.isStoppedByFence(method, client)
+                    : state.readOnly()
+                            && startedWritable
+                            && (rules.isUnary() || method.equals(ClientSteering.KEEP_ALIVE));
         }
 
         private boolean isDue(MemberState state) {
@@ -164,7 +185,12 @@ final class OpenCallMonitor {
 
         /** A lock or a campaign has proposed its key, so its client must not simply repeat it. */
         private void abort() {
-            Status status = ReadinessGate.refusal(replica);
+            boolean isFenced = replica.standby().isFenced();
+            if (isFenced && client.isBalancedByGrpc()) {
+                replica.standby().onClientSentAway();
+            }
+            Status status =
+                    isFenced ? EtcdError.READ_ONLY.status() : ReadinessGate.refusal(replica);
             call.abort(
                     rules.isUnary() && status.getCode() == Status.Code.UNAVAILABLE
                             ? EtcdError.TIMED_OUT.status()

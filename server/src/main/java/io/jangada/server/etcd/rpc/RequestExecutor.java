@@ -10,11 +10,13 @@ import io.grpc.stub.StreamObserver;
 import io.jangada.api.etcdserverpb.ResponseHeader;
 import io.jangada.frontend.admission.ProposalQueue;
 import io.jangada.frontend.call.CallContext;
+import io.jangada.frontend.call.ServiceCall;
 import io.jangada.frontend.memory.MemoryAccount;
 import io.jangada.frontend.memory.MemoryBudget;
 import io.jangada.frontend.memory.StateMemory;
 import io.jangada.frontend.memory.StateMemory.Use;
 import io.jangada.kv.Command;
+import io.jangada.kv.LeaseGrant;
 import io.jangada.kv.LeaseRevoke;
 import io.jangada.kv.Limits;
 import io.jangada.kv.Put;
@@ -59,6 +61,7 @@ public final class RequestExecutor {
 
     private final Replica replica;
     final ProposalQueue<Proposal> proposals;
+    final StandbySteering standby;
     private final Map<Executor, WriteBatcher<Proposal>> writeBatchers = new ConcurrentHashMap<>();
     private final ReadIndexBatcher readBatcher;
     private final Limits limits;
@@ -83,6 +86,7 @@ public final class RequestExecutor {
         this.memory = memory;
         this.state = state;
         this.replica = replica;
+        this.standby = new StandbySteering(replica.standby());
         this.proposals =
                 new ProposalQueue<>(
                         batch -> Proposal.attempt(replica, batch),
@@ -201,7 +205,9 @@ public final class RequestExecutor {
     /** Like {@link #proposeStep}, for a result whose pairs may still be on disk. */
     public void proposeUnloaded(CallContext call, Command command, WriteListener listener) {
         if (replica.isStandby()) {
-            listener.onError(replica.standby().refuseWrite());
+            // The ID of a lease may be drawn anew in each attempt.
+            Object request = command instanceof LeaseGrant ? LeaseGrant.class : command;
+            listener.onError(standby.refuse(call, request));
             return;
         }
         Refusal invalid = Rules.check(command, limits);
@@ -320,7 +326,7 @@ public final class RequestExecutor {
     public <T extends Message> void proposeAuthChange(
             CallContext call, AuthCommand command, StreamObserver<T> out, T body) {
         if (replica.isStandby()) {
-            out.onError(replica.standby().refuseWrite());
+            out.onError(standby.refuse(call, command.getClass())); // A password has a new salt.
             return;
         }
         Caller caller = call.caller();
@@ -402,11 +408,22 @@ public final class RequestExecutor {
 
     /**
      * Returns what follows a linearizable read of keys. In a standby it first waits for the source.
+     * Only that read shows whether the cluster has been fenced, or has become a standby.
      */
     public Runnable withSource(CallContext call, StreamObserver<?> out, Runnable ready) {
-        return replica.standby().hasSource()
-                ? afterSource(call, failure -> out.onError(StandbyGate.refuseRead(failure)), ready)
-                : ready;
+        return () -> {
+            if (!replica.isStandby()) {
+                ready.run();
+            } else if (replica.standby().isFenced()
+                    && call instanceof ServiceCall served
+                    && StandbySteering.isStoppedByFence(
+                            served.method().name(), call.clientKind())) {
+                out.onError(standby.refuse(call, served.method().name()));
+            } else {
+                afterSource(call, failure -> out.onError(StandbyGate.refuseRead(failure)), ready)
+                        .run();
+            }
+        };
     }
 
     /** Like {@link #withSource}, but passes the reason of a failure to {@code refuse}. */

@@ -93,8 +93,11 @@ public enum EtcdError {
     NO_LEADER(Status.Code.UNAVAILABLE, "no leader"),
     /** Not in etcd. Clients repeat even a write after it, so the call must have had no effect. */
     BEHIND(Status.UNAVAILABLE.withDescription(RequestErrors.BEHIND_TEXT).asRuntimeException()),
-    /** Not in etcd. */
-    READ_ONLY(Status.Code.UNAVAILABLE, "this cluster has handed its writes over to another one"),
+    /** A write that has reached the log after a fence. Clients take it for {@link #BEHIND}. */
+    READ_ONLY(
+            Status.UNAVAILABLE
+                    .withDescription(RequestErrors.BEHIND_TEXT + ": this cluster is fenced")
+                    .asRuntimeException()),
     NOT_LEADER(Status.Code.FAILED_PRECONDITION, "not leader"),
     BAD_TRANSFEREE(Status.Code.FAILED_PRECONDITION, "bad leader transferee"),
     /** etcd also uses the code {@code UNKNOWN} here. */

@@ -1,5 +1,6 @@
 package io.jangada.server.etcd.state;
 
+import java.util.concurrent.TimeUnit;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.jangada.frontend.call.ClientKind;
@@ -15,37 +16,17 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 import java.util.Objects;
 
-/** Decides what a member of a standby serves. Thread-safe. */
+/** Tells whether a member belongs to a standby or to a fenced cluster. Thread-safe. */
 public final class StandbyGate {
-    /** Only the source's leader knows how long a lease has left. */
-    private static final String TIME_TO_LIVE = "etcdserverpb.Lease/LeaseTimeToLive";
 
-    private static final String KEEP_ALIVE = "etcdserverpb.Lease/LeaseKeepAlive";
-
-    /** A fenced cluster's data is about to be stale, so it serves no read either. */
-    private static final List<String> CLIENT_SERVICES =
-            List.of(
-                    "etcdserverpb.KV/",
-                    "etcdserverpb.Watch/",
-                    "etcdserverpb.Lease/",
-                    "v3lockpb.Lock/",
-                    "v3electionpb.Election/",
-                    "jangadapb.Keys/");
-
-    private static final List<String> STORE_CALLS =
-            List.of(
-                    "etcdserverpb.KV/Range",
-                    "etcdserverpb.KV/Txn",
-                    "etcdserverpb.Watch/",
-                    "etcdserverpb.Lease/LeaseLeases",
-                    "etcdserverpb.Maintenance/Snapshot",
-                    "v3electionpb.Election/",
-                    "jangadapb.Keys/");
+    /** A client that was sent away reconnects within this time. */
+    private static final long RECONNECT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final StandbyMachine machine;
     private final @Nullable String configuredSource;
     private volatile @Nullable SourceFollower follower;
     private volatile @Nullable SourceReadBarrier barrier;
+    private volatile long sentAwayNanos = System.nanoTime() - RECONNECT_NANOS;
 
     /**
      * @param configuredSource null if the member was started without {@code --follow}
@@ -89,26 +70,6 @@ public final class StandbyGate {
         return isActive() && !isFenced();
     }
 
-    /** Throws the status of a call that a standby does not serve, whatever its request. */
-    public void check(String method, ClientKind client) {
-        if (!isActive()) {
-            return;
-        }
-        if (isFenced()
-                && client != ClientKind.STANDBY
-                && CLIENT_SERVICES.stream().anyMatch(method::startsWith)) {
-            throw refuseWrite();
-        }
-        if (method.equals(KEEP_ALIVE)
-                || (method.equals(TIME_TO_LIVE) && client != ClientKind.STANDBY)) {
-            throw refuseWrite();
-        }
-        String missing = isFenced() ? null : missingCopy();
-        if (missing != null && STORE_CALLS.stream().anyMatch(method::startsWith)) {
-            throw Status.UNAVAILABLE.withDescription("jangada: " + missing).asRuntimeException();
-        }
-    }
-
     boolean isEmpty() {
         return StandbyRecorder.isEmpty(machine);
     }
@@ -125,18 +86,19 @@ public final class StandbyGate {
                 : null;
     }
 
-    public StatusRuntimeException refuseWrite() {
-        if (isFenced()) {
-            return Status.UNAVAILABLE
-                    .withDescription("jangada: " + missingCopy())
-                    .asRuntimeException();
-        }
-        return Status.FAILED_PRECONDITION
-                .withDescription(
-                        "jangada: this cluster is a read-only standby of "
-                                + source()
-                                + "; send the request there, or promote the standby")
-                .asRuntimeException();
+    /** Whether this standby has begun to fence its source. */
+    public boolean isBeingPromoted() {
+        return machine.state().attempt().isActive();
+    }
+
+    /** Notes that a gRPC client was told to reconnect, and to use its other endpoints meanwhile. */
+    public void onClientSentAway() {
+        sentAwayNanos = System.nanoTime();
+    }
+
+    /** Whether new connections are delayed. A standby that has only readers delays none. */
+    public boolean turnsClientsAway() {
+        return System.nanoTime() - sentAwayNanos < RECONNECT_NANOS && isActive();
     }
 
     public static StatusRuntimeException refuseRead(String reason) {
@@ -148,7 +110,7 @@ public final class StandbyGate {
                 .asRuntimeException();
     }
 
-    private String source() {
+    public String source() {
         StandbyState state = machine.state();
         return configuredSource != null && state.route().assigned().isEmpty()
                 ? configuredSource

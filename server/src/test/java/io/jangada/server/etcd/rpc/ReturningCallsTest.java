@@ -7,17 +7,17 @@ import org.junit.jupiter.api.Test;
 import java.net.InetAddress;
 import java.util.stream.IntStream;
 
-final class ReturningWatchesTest {
+final class ReturningCallsTest {
     private static final InetAddress CLIENT = InetAddress.ofLiteral("127.0.0.1");
 
-    private final ReturningWatches watches = new ReturningWatches();
+    private final ReturningCalls watches = new ReturningCalls();
 
-    private static ReturningWatches.Id id(int request) {
-        return new ReturningWatches.Id(CLIENT, request);
+    private static ReturningCalls.Id id(int request) {
+        return new ReturningCalls.Id(CLIENT, request);
     }
 
     private void arriveAllButOnce() {
-        for (int i = 1; i < ReturningWatches.ARRIVALS; i++) {
+        for (int i = 1; i < ReturningCalls.ARRIVALS; i++) {
             assertThat(watches.onArrival(id(0), true, 0)).isFalse();
         }
     }
@@ -28,7 +28,7 @@ final class ReturningWatchesTest {
         assertThat(watches.onArrival(id(1), true, 0)).isFalse();
         assertThat(
                         watches.onArrival(
-                                new ReturningWatches.Id(InetAddress.ofLiteral("127.0.0.2"), 0),
+                                new ReturningCalls.Id(InetAddress.ofLiteral("127.0.0.2"), 0),
                                 true,
                                 0))
                 .isFalse();
@@ -45,14 +45,13 @@ final class ReturningWatchesTest {
     @Test
     void forgetsAWatchThatStaysAway() {
         arriveAllButOnce();
-        assertThat(watches.onArrival(id(0), true, ReturningWatches.ABSENCE_NANOS_MAX + 1))
-                .isFalse();
+        assertThat(watches.onArrival(id(0), true, ReturningCalls.ABSENCE_NANOS_MAX + 1)).isFalse();
     }
 
     @Test
     void forgetsTheOldestWatchAtItsLimit() {
         arriveAllButOnce();
-        IntStream.rangeClosed(1, ReturningWatches.WATCHES_MAX)
+        IntStream.rangeClosed(1, ReturningCalls.CALLS_MAX)
                 .forEach(other -> watches.onArrival(id(other), true, 0));
         assertThat(watches.onArrival(id(0), true, 0)).isFalse();
     }

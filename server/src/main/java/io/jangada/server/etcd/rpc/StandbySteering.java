@@ -1,0 +1,148 @@
+package io.jangada.server.etcd.rpc;
+
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.jangada.frontend.call.CallContext;
+import io.jangada.frontend.call.ClientKind;
+import io.jangada.server.etcd.state.EtcdError;
+import io.jangada.server.etcd.state.StandbyGate;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Refuses the calls that a standby or a fenced cluster does not serve, each in the form that makes
+ * its client try the other cluster. See frontend/DESIGN.md. Called on the calls' event loops.
+ */
+final class StandbySteering {
+    /** Only the source's leader knows how long a lease has left. */
+    private static final String TIME_TO_LIVE = "etcdserverpb.Lease/LeaseTimeToLive";
+
+    /** A fenced cluster's data is about to be stale, so it serves no read either. */
+    private static final List<String> CLIENT_SERVICES =
+            List.of(
+                    "etcdserverpb.KV/",
+                    "etcdserverpb.Watch/",
+                    "etcdserverpb.Lease/",
+                    "v3lockpb.Lock/",
+                    "v3electionpb.Election/",
+                    "jangadapb.Keys/");
+
+    private static final List<String> STORE_CALLS =
+            List.of(
+                    "etcdserverpb.KV/Range",
+                    "etcdserverpb.KV/Txn",
+                    "etcdserverpb.Watch/",
+                    "etcdserverpb.Lease/LeaseLeases",
+                    "etcdserverpb.Maintenance/Snapshot",
+                    "v3electionpb.Election/",
+                    "jangadapb.Keys/");
+
+    /** The deadlines of one call's attempts differ by less, and its connections by more. */
+    private static final long DEADLINE_STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+    private final StandbyGate gate;
+    private final ReturningCalls returningCalls = new ReturningCalls();
+
+    StandbySteering(StandbyGate gate) {
+        this.gate = gate;
+    }
+
+    /** Whether a fence refuses the call. The operator's calls and the standby's own pass it. */
+    static boolean isStoppedByFence(String method, ClientKind client) {
+        return client != ClientKind.STANDBY
+                && CLIENT_SERVICES.stream().anyMatch(method::startsWith);
+    }
+
+    /** Throws the status of a call that is not served, whatever its request. */
+    void check(String method, CallContext call) {
+        if (!gate.isActive()) {
+            return;
+        }
+        ClientKind client = call.clientKind();
+        boolean isFenced = gate.isFenced();
+        if (client == ClientKind.PATRONI && method.equals(MethodRules.MEMBER_LIST)) {
+            // Patroni replaces its endpoints with the first member list that it gets.
+            throw explain().asRuntimeException();
+        }
+        if (method.equals(ClientSteering.KEEP_ALIVE)) {
+            // Its dismissal is late, so not every attempt has waited for its connection.
+            throw refuse(call, method, /* hasAwaitedConnection= */ true);
+        }
+        if ((isFenced && isStoppedByFence(method, client))
+                || (method.equals(TIME_TO_LIVE) && client != ClientKind.STANDBY)) {
+            throw refuse(call, method);
+        }
+        String missing = isFenced ? null : gate.missingCopy();
+        if (missing != null && STORE_CALLS.stream().anyMatch(method::startsWith)) {
+            throw Status.UNAVAILABLE.withDescription("jangada: " + missing).asRuntimeException();
+        }
+    }
+
+    /**
+     * Returns the error of a call that had no effect.
+     *
+     * @param request has the same hash code in each attempt of the call
+     */
+    StatusRuntimeException refuse(CallContext call, Object request) {
+        return refuse(call, request, call.hasAwaitedConnection());
+    }
+
+    private StatusRuntimeException refuse(
+            CallContext call, Object request, boolean hasAwaitedConnection) {
+        ClientKind client = call.clientKind();
+        if (client == ClientKind.PATRONI) {
+            call.refuseWithoutResponse();
+        }
+        boolean isSentAway =
+                gate.isFenced()
+                        || (client == ClientKind.GO
+                                && !hasNoOtherCluster(call, request, hasAwaitedConnection));
+        if (!isSentAway) {
+            return explain().asRuntimeException();
+        }
+        if (client.isBalancedByGrpc()) {
+            gate.onClientSentAway();
+        }
+        return EtcdError.BEHIND.status().withDescription(behindText()).asRuntimeException();
+    }
+
+    /**
+     * The Go client repeats a write only after a text that hides the reason, so a call gets the
+     * reason once it keeps coming back. Its deadline tells it from later calls that are alike.
+     */
+    private boolean hasNoOtherCluster(
+            CallContext call, Object request, boolean hasAwaitedConnection) {
+        if (gate.isBeingPromoted()) {
+            return false; // Both clusters refuse writes for a moment.
+        }
+        OptionalLong deadline = call.deadlineNanos();
+        int hash = Objects.hash(request, deadline.orElse(0) / DEADLINE_STEP_NANOS);
+        return returningCalls.onArrival(
+                new ReturningCalls.Id(call.clientAddress(), hash),
+                hasAwaitedConnection || deadline.isPresent(),
+                System.nanoTime());
+    }
+
+    private Status explain() {
+        return gate.isFenced()
+                ? EtcdError.BEHIND.status().withDescription(behindText())
+                : Status.FAILED_PRECONDITION.withDescription(
+                        "jangada: "
+                                + describeStandby()
+                                + "; send the request there, or promote the standby");
+    }
+
+    private String behindText() {
+        String reason = gate.isFenced() ? gate.missingCopy() : null;
+        return EtcdError.BEHIND.text()
+                + ": "
+                + Objects.requireNonNullElseGet(reason, this::describeStandby);
+    }
+
+    private String describeStandby() {
+        return "this cluster is a read-only standby of " + gate.source();
+    }
+}
