@@ -15,6 +15,7 @@ import io.jangada.testing.FreePorts;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
@@ -24,8 +25,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Moves a running Patroni from etcd to a standby. Patroni has both endpoints in its configuration,
- * and turns to the second when etcd stops. A restart of Patroni would replace its lease.
+ * Moves a running Patroni from etcd to a standby, and then to a second one. Patroni lists all three
+ * from its start, and writes in every loop. A restart of Patroni would replace its lease.
  */
 @Tag("long")
 final class PatroniStandbyIT {
@@ -39,20 +40,28 @@ final class PatroniStandbyIT {
     private final String source = "127.0.0.1:" + etcdPorts.getFirst();
     private final EndToEndCluster standby =
             EndToEndCluster.single("--follow=http://" + source, "--follow-user=root:secret");
+    private final EndToEndCluster second =
+            EndToEndCluster.single(
+                    "--follow=http://" + standby.endpoint(0), "--follow-user=root:secret");
 
     @Test
+    @Timeout(value = 10, unit = TimeUnit.MINUTES)
     void primaryKeepsItsLockAndLease() throws IOException {
-        List<String> endpoints = List.of(source, standby.endpoint(0));
+        List<String> endpoints = List.of(standby.endpoint(0), second.endpoint(0), source);
         try (RootShell shell = RootShell.open(folder, ":", "patroni");
                 EtcdProcess etcd =
                         EtcdProcess.start(folder, etcdPorts.getFirst(), etcdPorts.getLast());
                 Client atEtcd = asRoot(source);
-                Client atStandby = asRoot(standby.endpoint(0))) {
+                Client atStandby = asRoot(standby.endpoint(0));
+                Client atSecond = asRoot(second.endpoint(0))) {
             Path programs = PatroniCases.prepare(shell, folder);
-            allowSlowSwitch(folder.resolve("patroni.yml"));
+            configure(folder.resolve("patroni.yml"));
             try (Client anonymous = Client.builder().endpoints(List.of(source)).build()) {
                 PatroniCases.enableAuth(anonymous);
             }
+            standby.launchAll();
+            StandbyOperator operator = operatorOf(standby);
+            operator.awaitFollowing();
             try (PostgresNode primary = new PostgresNode("one", folder, programs, endpoints);
                     PostgresNode replica = new PostgresNode("two", folder, programs, endpoints)) {
                 primary.start();
@@ -62,23 +71,26 @@ final class PatroniStandbyIT {
                 KeyValue lock = key(atEtcd, LOCK);
                 assertThat(lock.lease()).isNotZero();
 
-                standby.launchAll();
-                var operator =
-                        new StandbyOperator(
-                                "--endpoints=" + standby.endpoint(0), "--user=root:secret");
-                operator.awaitFollowing();
                 operator.verify();
                 operator.promote();
+                // A fenced etcd still renews leases, so Patroni leaves it only when it stops.
                 etcd.stop();
-
                 awaitRenewal(atStandby, lock.lease());
                 awaitRenewal(atStandby, key(atStandby, REPLICA).lease());
+
+                second.launchAll();
+                operator = operatorOf(second);
+                operator.awaitFollowing();
+                operator.switchOver();
+                awaitRenewal(atSecond, lock.lease());
+                awaitRenewal(atSecond, key(atSecond, REPLICA).lease());
+
                 assertThat(primary.sql("create table kept as select 1"))
                         .isEqualTo(new ExitResult("", 0));
                 Await.sparingly(
                         "the row at the replica",
                         () -> replica.sql("table kept").out().equals("1\n"));
-                assertThat(key(atStandby, LOCK)).isEqualTo(lock);
+                assertThat(key(atSecond, LOCK)).isEqualTo(lock);
                 assertThat(primary.hasRole("primary")).isTrue();
                 assertThat(replica.hasRole("replica")).isTrue();
                 // A demotion or a failover would have begun another timeline.
@@ -87,23 +99,29 @@ final class PatroniStandbyIT {
             }
         } catch (AssertionError | RuntimeException failed) {
             standby.showLogs();
+            second.showLogs();
             throw failed;
         } finally {
+            second.shutDown();
             standby.shutDown();
         }
     }
 
     /**
-     * Moves towards Patroni's defaults. The promotion has to fit between two loops, because each
-     * writes the status, and a primary demotes itself after the retry timeout.
+     * With {@code use_proxies}, Patroni keeps the endpoints of all clusters. A primary demotes
+     * itself after the retry timeout, which is Patroni's default here.
      */
-    private static void allowSlowSwitch(Path configuration) throws IOException {
+    private static void configure(Path configuration) throws IOException {
         Files.writeString(
                 configuration,
                 Files.readString(configuration)
+                        .replaceFirst("etcd3:\n", "etcd3:\n  use_proxies: true\n")
                         .replaceFirst("ttl: .*", "ttl: 30")
-                        .replaceFirst("loop_wait: .*", "loop_wait: 6")
                         .replaceFirst("retry_timeout: .*", "retry_timeout: 10"));
+    }
+
+    private static StandbyOperator operatorOf(EndToEndCluster standby) {
+        return new StandbyOperator("--endpoints=" + standby.endpoint(0), "--user=root:secret");
     }
 
     private static Client asRoot(String endpoint) {

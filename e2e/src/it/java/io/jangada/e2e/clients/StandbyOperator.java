@@ -29,11 +29,18 @@ final class StandbyOperator {
         assertThat(verified.status()).isZero();
     }
 
-    /** Repeats the command, which is refused while a late write changes the source. */
+    /** The source's writers go on meanwhile. */
     void promote() {
-        assertThat(Await.within(Await.TIMEOUT, Await.spaced(() -> run("promote").status() == 0)))
-                .as(() -> run("promote").out())
-                .isTrue();
+        takeOver("promote");
+    }
+
+    void switchOver() {
+        takeOver("switchover");
+    }
+
+    private void takeOver(String action) {
+        ExitResult result = run(action);
+        assertThat(result.status()).as(result.out()).isZero();
         assertThat(run("status").out()).contains("state: promoted");
     }
 
