@@ -95,6 +95,16 @@ public record Authenticator(
         return caller;
     }
 
+    /** Returns whether authentication is on, and nothing in the call names a user. */
+    boolean lacksLogin(CallContext call) {
+        String token = RequestHeaders.token(call.headers());
+        boolean isKnown =
+                token == null
+                        ? certificateAuth && !commonName(call.sslSession()).isEmpty()
+                        : tokens.caller(token) != null;
+        return auth.get().isEnabled() && !isKnown;
+    }
+
     /** Ties a long-lived call, whose caller is set, to the login that it has begun with. */
     void bindToLogin(ServiceCall call) {
         // Read first: a change after the token's check must show as a difference from this state.

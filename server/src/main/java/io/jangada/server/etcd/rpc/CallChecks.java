@@ -113,6 +113,11 @@ public final class CallChecks {
     }
 
     private void authenticate(ServiceCall call, MethodRules rules) {
+        if (call.clientKind() == ClientKind.PATRONI
+                && rules.name().equals(ClientSteering.KEEP_ALIVE)
+                && authenticator.lacksLogin(call)) {
+            executor.standby.checkRenewalOfPatroni(call);
+        }
         Authenticator.AfterRead recheck = authenticator.identify(call, rules);
         if (recheck == null) {
             authorize(call, rules);

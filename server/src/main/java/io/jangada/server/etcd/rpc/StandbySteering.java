@@ -7,6 +7,7 @@ import io.jangada.frontend.call.ClientKind;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.StandbyGate;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
@@ -42,6 +43,9 @@ final class StandbySteering {
 
     /** The deadlines of one call's attempts differ by less, and its connections by more. */
     private static final long DEADLINE_STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+    /** Twice Patroni's default TTL, within which it has to reach the promoted cluster. */
+    private static final Duration PATRONI_ARRIVAL = Duration.ofMinutes(1);
 
     private final StandbyGate gate;
     private final ReturningCalls returningCalls = new ReturningCalls();
@@ -79,6 +83,22 @@ final class StandbySteering {
         if (missing != null && STORE_CALLS.stream().anyMatch(method::startsWith)) {
             throw Status.UNAVAILABLE.withDescription("jangada: " + missing).asRuntimeException();
         }
+    }
+
+    /**
+     * Throws if a renewal without a valid token may come from the other cluster. Patroni 3.0 gives
+     * up its lock when such a renewal fails, but repeats it after this error, while its watch logs
+     * in.
+     */
+    void checkRenewalOfPatroni(CallContext call) {
+        if (gate.isActive()) {
+            call.refuseWithoutResponse();
+        } else if (!gate.wasPromotedWithin(PATRONI_ARRIVAL)) {
+            return;
+        }
+        throw Status.UNAVAILABLE
+                .withDescription("jangada: the token is not from this cluster; log in again")
+                .asRuntimeException();
     }
 
     /**

@@ -1,9 +1,7 @@
 package io.jangada.server.etcd.state;
 
-import java.util.concurrent.TimeUnit;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.jangada.frontend.call.ClientKind;
 import io.jangada.standby.backup.StandbyRecorder;
 import io.jangada.standby.follow.SourceFollower;
 import io.jangada.standby.follow.SourceReadBarrier;
@@ -13,8 +11,9 @@ import io.jangada.standby.state.StandbyState;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.List;
+import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 
 /** Tells whether a member belongs to a standby or to a fenced cluster. Thread-safe. */
 public final class StandbyGate {
@@ -89,6 +88,12 @@ public final class StandbyGate {
     /** Whether this standby has begun to fence its source. */
     public boolean isBeingPromoted() {
         return machine.state().attempt().isActive();
+    }
+
+    /** Compares this member's clock with that of the leader which promoted the cluster. */
+    public boolean wasPromotedWithin(Duration time) {
+        long ageMillis = System.currentTimeMillis() - machine.state().promotion().timeMillis();
+        return Math.abs(ageMillis) < time.toMillis();
     }
 
     /** Notes that a gRPC client was told to reconnect, and to use its other endpoints meanwhile. */

@@ -1,6 +1,5 @@
 package io.jangada.server.etcd.standby;
 
-import io.jangada.testing.FreePorts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -17,15 +16,18 @@ import io.jangada.api.etcdserverpb.WatchGrpc;
 import io.jangada.api.etcdserverpb.WatchRequest;
 import io.jangada.api.jangadapb.StandbyFenceRequest;
 import io.jangada.api.jangadapb.StandbyGrpc;
+import io.jangada.api.jangadapb.StandbyPromoteRequest;
 import io.jangada.api.jangadapb.StandbySwitchoverRequest;
 import io.jangada.api.v3lockpb.LockGrpc;
 import io.jangada.api.v3lockpb.LockRequest;
 import io.jangada.client.Client;
 import io.jangada.client.KeepAlive;
 import io.jangada.client.Lock;
+import io.jangada.server.support.RealEtcd;
 import io.jangada.server.support.TestMember;
 import io.jangada.standby.follow.StandbyStatus;
 import io.jangada.testing.Await;
+import io.jangada.testing.FreePorts;
 import io.jangada.testing.Tools;
 
 import org.junit.jupiter.api.AfterEach;
@@ -36,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -77,7 +80,11 @@ final class StandbyClientsTest {
     }
 
     private TestMember startStandby() throws Exception {
-        TestMember standby = start("standby", "--follow=" + endpoint(source));
+        return startStandby(endpoint(source));
+    }
+
+    private TestMember startStandby(String sourceEndpoint) throws Exception {
+        TestMember standby = start("standby", "--follow=" + sourceEndpoint);
         standby.awaitLatestClusterVersion();
         Await.until(
                 "the standby to follow",
@@ -116,7 +123,8 @@ final class StandbyClientsTest {
             watch.write(WatchRequest.newBuilder().setCreateRequest(create).build());
             assertThat(watch.read().getCreated()).isTrue();
             var lock = LockRequest.newBuilder().setName(ByteString.copyFromUtf8("lock")).build();
-            long held = LockGrpc.newBlockingStub(source.channel()).lock(lock).getHeader().getRevision();
+            long held =
+                    LockGrpc.newBlockingStub(source.channel()).lock(lock).getHeader().getRevision();
             var waiter = LockGrpc.newFutureStub(source.channel()).lock(lock);
             Await.until("the waiter's key", () -> source.replica().store().revision() > held);
 
@@ -250,9 +258,39 @@ final class StandbyClientsTest {
         assertThat(asPatroni(source, "kv/range", "{\"key\":\"aw==\"}")).isEmpty();
     }
 
+    @Test
+    void patroniMayRepeatARenewalWithoutALoginAfterAPromotion() throws Exception {
+        TestMember standby = startStandby();
+        var _ =
+                StandbyGrpc.newBlockingStub(standby.channel())
+                        .promote(StandbyPromoteRequest.getDefaultInstance());
+        standby.enableAuth();
+
+        assertThat(asPatroni(standby, "lease/keepalive", "{\"ID\":1}"))
+                .contains("503 Service Unavailable", "log in again");
+    }
+
+    @Test
+    void clientOfBothWritesPastAFencedEtcd() throws Exception {
+        try (RealEtcd etcd = RealEtcd.start(Files.createDirectory(folder.resolve("etcd")))) {
+            TestMember standby = startStandby(etcd.endpoint());
+            var _ =
+                    StandbyGrpc.newBlockingStub(standby.channel())
+                            .promote(StandbyPromoteRequest.getDefaultInstance());
+
+            try (Client client = Client.connect(etcd.endpoint(), endpoint(standby))) {
+                for (int i = 0; i < 4; i++) {
+                    assertThat(client.put("k", "v").header().clusterId())
+                            .isEqualTo(standby.replica().clusterId());
+                }
+            }
+        }
+    }
+
     private static String asPatroni(TestMember member, String path, String body)
             throws IOException {
-        try (Socket socket = new Socket(member.address().getAddress(), member.address().getPort())) {
+        try (Socket socket =
+                new Socket(member.address().getAddress(), member.address().getPort())) {
             String request =
                     "POST /v3/%s HTTP/1.1\r\nHost: localhost\r\nUser-Agent: Patroni/3.0.2\r\nConnection: close\r\nContent-Length: %d\r\n\r\n%s"
                             .formatted(path, body.length(), body);
