@@ -25,7 +25,7 @@ record PageTable(String name, String arguments, List<Row> rows) {
                     of("faults", "faults", Row.FAULTS),
                     of("ranges", "ranges", Row.RANGES),
                     of("groups", "groups", Row.RATE, Row.HOSTS, Row.HOST_RESTART),
-                    of("standby", "standby", Row.STANDBY, Row.CATCH_UP),
+                    of("standby", "standby", Row.STANDBY, Row.PAUSE, Row.CATCH_UP),
                     of("store", "store --times 1", Row.STORE),
                     of("capacity", "capacity", Row.CAPACITY));
 

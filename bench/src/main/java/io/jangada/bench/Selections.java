@@ -272,10 +272,11 @@ A wrong answer fails the run; a missed target is marked in the table.\
 Measures a standby of three members that follows three members of etcd.
 First etcd gets puts at half of its peak rate, which the standby must keep up
 with. Then a planned promotion is timed beside a snapshot and restore of the
-same keys. Last, puts to etcd are timed while a standby that was down catches
+same keys, and its pause of writes is measured with etcd and Jangada as the
+source. Last, puts to etcd are timed while a standby that was down catches
 up. Wrong data fails the run; a missed target is marked in the table.\
 """,
-                    List.of(Row.STANDBY, Row.CATCH_UP),
+                    List.of(Row.STANDBY, Row.PAUSE, Row.CATCH_UP),
                     KEYS.count(500_000, "Number of keys at the promotion, and in the backlog"),
                     SECONDS.seconds(20, "Duration of each measurement of a rate"),
                     WARMUP.seconds(30, "Seconds of load on the standby before the measurement"));

@@ -60,6 +60,7 @@ public enum Row {
     STORE("memory, disk, restart and join of a large store", Scenarios::store),
     RANGES("lists, counts, locks and watched updates", Scenarios::ranges),
     STANDBY("a standby of etcd under load, and its promotion", Scenarios::standby),
+    PAUSE("the pause of writes at a planned promotion", Scenarios::pause),
     CATCH_UP("the puts to etcd while a standby catches up", Scenarios::catchUp),
     RATE("commands per second over many groups", Scenarios::groupRate),
     HOSTS("hosts that are idle, killed and restarted", Scenarios::hosts),

@@ -286,6 +286,14 @@ final class Scenarios {
                 run.folder.use(data -> StandbyBench.migrate(data, keys)));
     }
 
+    static List<Figure> pause(BenchRun run) throws IOException, InterruptedException {
+        int keys = run.settings.count(KEYS);
+        return TargetFigures.pause(
+                keys,
+                run.folder.use(data -> StandbyBench.pause(data, ServerProduct.ETCD, keys)),
+                run.folder.use(data -> StandbyBench.pause(data, ServerProduct.JANGADA, keys)));
+    }
+
     static List<Figure> catchUp(BenchRun run) throws IOException, InterruptedException {
         int keys = run.settings.count(KEYS);
         double seconds = run.settings.seconds(SECONDS);

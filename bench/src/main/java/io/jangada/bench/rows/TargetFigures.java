@@ -372,6 +372,15 @@ final class TargetFigures {
                 .figures;
     }
 
+    static List<Figure> pause(long keys, double fromEtcdMillis, double fromJangadaMillis) {
+        String workload = BenchOutput.format("Writes pause at a promotion with %,d keys", keys);
+        Target target = AT_MOST.value(1000);
+        return List.of(
+                Figure.alone(workload, Metric.cost("from etcd", "ms"), fromEtcdMillis, target),
+                Figure.alone(
+                        workload, Metric.cost("from Jangada", "ms"), fromJangadaMillis, target));
+    }
+
     static List<Figure> catchUp(long keys, CatchUpBench.CatchUp measured) {
         String workload = BenchOutput.format("A standby catches up on %,d puts", keys);
         TargetFigures puts =

@@ -2,12 +2,15 @@ package io.jangada.bench.scenario;
 
 import static io.jangada.bench.load.ClosedLoopLoad.OperationKind.PUT;
 
+import io.jangada.api.etcdserverpb.LeaseGrantRequest;
+import io.jangada.api.etcdserverpb.LeaseGrpc;
 import io.jangada.bench.cluster.BenchCluster;
 import io.jangada.bench.cluster.ClusterCopies;
 import io.jangada.bench.cluster.ExternalCommands;
 import io.jangada.bench.cluster.Polling;
 import io.jangada.bench.cluster.ServerProduct;
 import io.jangada.bench.load.ClosedLoopLoad;
+import io.jangada.bench.load.PauseProbe;
 import io.jangada.bench.load.SteadyWriter;
 import io.jangada.bench.load.StoreFiller;
 import io.jangada.bench.report.BenchOutput;
@@ -23,6 +26,8 @@ public final class StandbyBench {
     private static final int PEAK_CLIENTS = 1000;
     private static final double ETCD_WARM_UP_MAX_SECONDS = 5;
     private static final int VALUE_BYTES = 256;
+    private static final int KEYS_PER_LEASE = 250;
+    private static final int LEASE_SECONDS = 3600;
     private static final long CATCH_UP_TIMEOUT_SECONDS = 600;
 
     /**
@@ -113,6 +118,27 @@ public final class StandbyBench {
             Path restoredData = Files.createDirectory(directory.resolve("restored"));
             return new Migration(
                     copySeconds, promotionSeconds, restoreSeconds(etcd, restoredData, keys));
+        }
+    }
+
+    /** Returns the milliseconds for which no cluster takes a put during a planned promotion. */
+    public static double pause(Path directory, ServerProduct product, long keys)
+            throws IOException, InterruptedException {
+        try (var source = BenchCluster.start(product, directory, List.of())) {
+            BenchOutput.progress(BenchOutput.format("writing %,d keys to the source", keys));
+            new StoreFiller(source, VALUE_BYTES).fillKeys(keys);
+            var grant = LeaseGrantRequest.newBuilder().setTTL(LEASE_SECONDS).build();
+            for (long i = 0; i < keys / KEYS_PER_LEASE; i++) {
+                LeaseGrpc.newBlockingStub(source.control()).leaseGrant(grant);
+            }
+            Path standbyData = Files.createDirectory(directory.resolve("standby"));
+            try (var standby = ClusterCopies.startStandby(source, standbyData);
+                    var probe = new PauseProbe(source, standby)) {
+                BenchOutput.progress(runStandbyCommand(standby, "promote"));
+                double millis = probe.finish();
+                new StoreFiller(standby, VALUE_BYTES).verifySample(0, keys);
+                return millis;
+            }
         }
     }
 
