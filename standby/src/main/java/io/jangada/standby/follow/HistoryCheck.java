@@ -43,10 +43,13 @@ final class HistoryCheck {
                                                 .formatted(revision, count, keys));
                             }
                         });
-        for (Key key : sample()) {
-            checked = checked.thenCompose(_ -> compare(key));
-        }
-        return checked;
+        return checked.thenCompose(_ -> compareLastChanges());
+    }
+
+    /** Unlike the count, this takes no longer in a large store. */
+    CompletableFuture<Void> compareLastChanges() {
+        return CompletableFuture.allOf(
+                sample().stream().map(this::compare).toArray(CompletableFuture<?>[]::new));
     }
 
     private SortedSet<Key> sample() {

@@ -140,7 +140,7 @@ final class PlannedPromotion {
 
     private CompletableFuture<Void> verifyAndFork(long revision, long fenceId) {
         return metadata.sync(false)
-                .thenCompose(_ -> new HistoryCheck(link).run())
+                .thenCompose(_ -> new HistoryCheck(link).compareLastChanges())
                 .thenCompose(_ -> monitor.check())
                 .thenCompose(last -> {
                     if (last != revision) {
