@@ -175,6 +175,11 @@ final class SimCommand implements Callable<Integer> {
                             + " members, and clients that remember revisions, instead.")
     boolean operator;
 
+    @Option(
+            names = "--switchover",
+            description = "Simulate two clusters and an operator who swaps their roles instead.")
+    boolean switchover;
+
     @Spec @Nullable CommandSpec spec;
 
     /** What one of the options above selects, or null for the cluster alone. */

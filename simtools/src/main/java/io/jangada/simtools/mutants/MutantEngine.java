@@ -23,6 +23,8 @@ public enum MutantEngine {
     STANDBY(Subsystem.class.getName()),
     /** Seeds of an operator who forks clusters, and of clients that remember revisions. */
     OPERATOR(Subsystem.class.getName()),
+    /** Seeds of two clusters that take over from each other. */
+    SWITCHOVER(Subsystem.class.getName()),
     /** The model checker within given bounds. */
     EXPLORE(io.jangada.simtools.explore.ModelCheckerEntryPoint.class.getName()),
     /** The exhaustive checks of the write-ahead log. */

@@ -2,6 +2,7 @@ package io.jangada.simtools.operator;
 
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.cluster.SeparateClusters;
+import io.jangada.sim.internal.cluster.SimWorld;
 import io.jangada.sim.internal.world.Trouble;
 
 import java.util.ArrayList;
@@ -9,30 +10,28 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /** Draws the faults that hit a cluster in the middle of a procedure. */
-final class Accidents {
+public final class Accidents {
     private static final int FAULTS_MAX = 2;
     private static final int START_OPERATIONS_MAX = 60;
 
-    private final Fleet fleet;
     private final Choice choice;
 
-    Accidents(Fleet fleet) {
-        this.fleet = fleet;
-        this.choice = fleet.choice("accidents", 0);
+    public Accidents(Choice choice) {
+        this.choice = choice;
     }
 
     /** Schedules a few faults for the time that the cluster's next election takes. */
-    void disturb(Deployment cluster) {
+    public void disturb(SimWorld<?> world) {
         for (int left = choice.below(FAULTS_MAX + 1); left > 0; left--) {
-            SeparateClusters.inject(cluster.world, draw());
+            SeparateClusters.inject(world, draw(world));
         }
     }
 
-    private Trouble draw() {
-        long timeout = fleet.electionTimeoutNanos();
-        long at = fleet.nowNanos() + choice.spread(timeout / 100, 3 * timeout);
+    private Trouble draw(SimWorld<?> world) {
+        long timeout = world.electionTimeout();
+        long at = world.now() + choice.spread(timeout / 100, 3 * timeout);
         long length = choice.spread(timeout / 10, 3 * timeout);
-        int members = fleet.setup.members();
+        int members = world.setup().members();
         int member = choice.below(members + 1);
         return switch (choice.below(8)) {
             case 0 -> new Trouble.Crash(at, member, length);
@@ -43,24 +42,24 @@ final class Accidents {
             case 3 -> new Trouble.CutOffStart(at, member, choice.below(START_OPERATIONS_MAX));
             case 4 -> new Trouble.Pause(at, member, length);
             case 5 -> new Trouble.Storm(at, length, 0.2, 0.2, 0.2);
-            case 6 -> isolation(at, 1 + choice.below(members), length);
+            case 6 -> isolation(world, at, 1 + choice.below(members), length);
             // A new leader dies about when it proposes the fork.
             default ->
                     new Trouble.Elected(
-                            fleet.nowNanos(),
+                            world.now(),
                             choice.spread(1000, timeout / 10),
                             new Trouble.Crash(at, 0, length));
         };
     }
 
     /** Cuts the member at this address off from its peers now. */
-    void isolate(Deployment cluster, int address, long nanos) {
-        SeparateClusters.inject(cluster.world, isolation(fleet.nowNanos(), address + 1, nanos));
+    void isolate(SimWorld<?> world, int address, long nanos) {
+        SeparateClusters.inject(world, isolation(world, world.now(), address + 1, nanos));
     }
 
-    private Trouble isolation(long at, int member, long nanos) {
+    private static Trouble isolation(SimWorld<?> world, long at, int member, long nanos) {
         List<Trouble.Link> links = new ArrayList<>();
-        for (int peer = 1; peer <= fleet.setup.members(); peer++) {
+        for (int peer = 1; peer <= world.setup().members(); peer++) {
             links.add(new Trouble.Link(member, peer));
             links.add(new Trouble.Link(peer, member));
         }

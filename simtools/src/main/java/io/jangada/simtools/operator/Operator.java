@@ -31,7 +31,7 @@ final class Operator {
     Operator(Fleet fleet) {
         this.fleet = fleet;
         choice = fleet.choice("operator", 0);
-        accidents = new Accidents(fleet);
+        accidents = new Accidents(fleet.choice("accidents", 0));
         fleet.current.startAll();
         awaitHealthy();
     }
@@ -103,7 +103,7 @@ final class Operator {
         }
         Deployment next = fleet.deploy(site, backup.digest(), false);
         fleet.current = next;
-        accidents.disturb(next);
+        accidents.disturb(next.world);
         for (int address = 0; address < fleet.setup.members(); address++) {
             restore(next, address, backup, next.world.founders());
             fleet.run(choice.spread(1000, 3 * fleet.electionTimeoutNanos()));
@@ -127,7 +127,7 @@ final class Operator {
         Deployment next = fleet.deploy(old.site, choice.bits(), true);
         fleet.current = next;
         restore(next, address, draw(backups), Members.of(next.host(address).id));
-        accidents.disturb(next);
+        accidents.disturb(next.world);
         runBothClusters();
         if (choice.happens(0.5)) {
             note("restore undone");
@@ -150,7 +150,7 @@ final class Operator {
         if (old.addresses().size() > 1 && choice.happens(0.7)) {
             note("force of a lagging survivor");
             long nanos = choice.between(1, 5) * fleet.electionTimeoutNanos();
-            accidents.isolate(old, address, nanos);
+            accidents.isolate(old.world, address, nanos);
             fleet.run(nanos);
         }
         old.site.stop(address);
@@ -192,7 +192,7 @@ final class Operator {
                                         choice));
         fleet.current = next;
         next.start(address);
-        accidents.disturb(next);
+        accidents.disturb(next.world);
     }
 
     private void wipeOne() {
@@ -219,7 +219,7 @@ final class Operator {
         cluster.committed.allowLoss();
         cluster.directory(address).replaceWith(copy);
         cluster.start(address);
-        accidents.disturb(cluster);
+        accidents.disturb(cluster.world);
     }
 
     /** A rolled-back member and those that lag elect a leader, while the others are down. */

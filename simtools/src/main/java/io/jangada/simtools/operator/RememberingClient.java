@@ -11,11 +11,8 @@ import io.jangada.kv.Put;
 import io.jangada.kv.Range;
 import io.jangada.kv.Result;
 import io.jangada.kv.Span;
-import io.jangada.kv.Store;
 import io.jangada.kv.Txn;
 import io.jangada.kv.Value;
-import io.jangada.kv.Watcher;
-import io.jangada.kv.Watches;
 import io.jangada.kv.auth.Caller;
 import io.jangada.node.Outcome;
 import io.jangada.node.ReadMode;
@@ -197,14 +194,14 @@ final class RememberingClient {
     private void resumeWatch(SimServer server) {
         ResumedWatch watch = new ResumedWatch(server.store(), revision + 1);
         String across = server.cluster.equals(source) ? "" : " across a fork";
-        if (watch.isCompacted) {
+        if (watch.isCompacted()) {
             fleet.count("watch compacted" + across);
             list(server);
             return;
         }
         fleet.count("watch resumed" + across);
         boolean isComplete = true;
-        for (Event event : watch.events) {
+        for (Event event : watch.events()) {
             KeyValue next = event.kv();
             KeyValue previous =
                     next.isTombstone() ? cache.remove(next.key()) : cache.put(next.key(), next);
@@ -226,31 +223,5 @@ final class RememberingClient {
     @Override
     public String toString() {
         return "client " + number;
-    }
-
-    /** What a watch of all keys gets until it has caught up. */
-    private static final class ResumedWatch implements Watcher.Listener {
-        final List<Event> events = new ArrayList<>();
-        boolean isCompacted;
-
-        ResumedWatch(Store store, long from) {
-            Watches watches = new Watches(() -> store);
-            Watcher watcher = new Watcher(Span.ALL, from, this);
-            watches.add(watcher);
-            while (watches.doWork()) {}
-            watches.remove(watcher);
-            while (watches.doWork()) {}
-        }
-
-        @Override
-        public boolean events(List<Event> next, long revision) {
-            events.addAll(next);
-            return true;
-        }
-
-        @Override
-        public void compacted(long compactRevision) {
-            isCompacted = true;
-        }
     }
 }

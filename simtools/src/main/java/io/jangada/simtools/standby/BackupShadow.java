@@ -17,13 +17,14 @@ import io.jangada.standby.state.StandbyMachine;
 import org.jspecify.annotations.Nullable;
 
 import java.util.Arrays;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /**
  * Restores a member's continuous backup as it is recorded: a full backup, and the commands since.
  * The result must be the member's store (BK1). It draws nothing, so it changes no run.
  */
-final class BackupShadow {
+public final class BackupShadow {
     /** The entries between two full backups, which thus also fall inside transfers. */
     private static final int FULL_INTERVAL = 23;
 
@@ -32,14 +33,18 @@ final class BackupShadow {
     private final StandbyRecorder recorder;
     private @Nullable DurableDatabase restored;
 
-    BackupShadow(DurableDatabase member) {
+    public BackupShadow(DurableDatabase member) {
         this.member = member;
         this.machine = new StandbyMachine(member);
         this.recorder = new StandbyRecorder(member);
     }
 
     /** Lets {@code execution} apply the command to the member, and repeats its record. */
-    Result apply(StandbyOracle oracle, long index, Bytes command, Supplier<Result> execution) {
+    public Result apply(
+            BiConsumer<String, String> violations,
+            long index,
+            Bytes command,
+            Supplier<Result> execution) {
         boolean isOfStandby = StandbyCodec.matches(command) || machine.isStandby();
         recorder.beforeCommand();
         Result result = execution.get();
@@ -52,13 +57,12 @@ final class BackupShadow {
         long inside = shadow.store().revision() + 1;
         if (recorded != null && index % 3 == 0 && isWrittenBeforeAnother(inside)) {
             new StandbyReplayer(shadow).applyUpTo(index, recorded, inside);
-            oracle.require(
-                    shadow.store().revision() == inside
-                            && SourceStore.eventsOf(shadow.store(), inside)
-                                    .equals(SourceStore.eventsOf(member.store(), inside)),
-                    "BK1",
-                    "the backup of a standby cannot restore revision",
-                    inside);
+            if (!(shadow.store().revision() == inside
+                    && SourceStore.eventsOf(shadow.store(), inside)
+                            .equals(SourceStore.eventsOf(member.store(), inside)))) {
+                violations.accept(
+                        "BK1", "the backup of a standby cannot restore revision " + inside);
+            }
             loadFullBackup(index);
             return result;
         }
@@ -67,12 +71,11 @@ final class BackupShadow {
             shadow.commit(new Position(index, 1));
         }
         boolean isFullDue = index % FULL_INTERVAL == 0;
-        oracle.require(
-                shadow.store().revision() == member.store().revision()
-                        && (!isFullDue || Arrays.equals(hash(shadow), hash(member))),
-                "BK1",
-                "the backup of a standby restores another store at index",
-                index);
+        if (!(shadow.store().revision() == member.store().revision()
+                && (!isFullDue || Arrays.equals(hash(shadow), hash(member))))) {
+            violations.accept(
+                    "BK1", "the backup of a standby restores another store at index " + index);
+        }
         if (isFullDue) {
             loadFullBackup(index);
         }
@@ -106,7 +109,7 @@ final class BackupShadow {
     }
 
     /** The next command is followed by a full backup. */
-    void discard() {
+    public void discard() {
         if (restored != null) {
             restored.close();
             restored = null;

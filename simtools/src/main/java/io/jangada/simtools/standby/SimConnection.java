@@ -131,7 +131,7 @@ final class SimConnection implements SourceConnection {
 
     @Override
     public Spool newSpool() {
-        return new SimSpool(source.cluster, source.spoolBytesMax);
+        return new SimSpool(source.cluster::count, source.spoolBytesMax);
     }
 
     @Override
@@ -177,7 +177,7 @@ final class SimConnection implements SourceConnection {
 
     @Override
     public SourceControl control() {
-        return new SimControl(this, data);
+        return new SimControl(this, source, data);
     }
 
     @Override

@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** The alarms of the simulated etcd. */
-record SimControl(SimConnection connection, SourceStore data) implements SourceControl {
+record SimControl(SimConnection connection, SimSource source, SourceStore data)
+        implements SourceControl {
     @Override
     public CompletableFuture<Description> describe() {
         return connection.call(
@@ -27,7 +28,12 @@ record SimControl(SimConnection connection, SourceStore data) implements SourceC
 
     @Override
     public CompletableFuture<Void> raiseFence(long id, String successor) {
-        return connection.call(() -> data.fences.add(id)).thenApply(added -> null);
+        return connection
+                .call(() -> {
+                    source.raiseFence(data, id);
+                    return true;
+                })
+                .thenApply(raised -> null);
     }
 
     @Override

@@ -59,6 +59,9 @@ final class SimSource {
 
     private boolean isHealed;
 
+    /** Whether someone has cleared a standby's alarm, so that writes may have passed its fence. */
+    boolean wasDisarmed;
+
     SimSource(Cluster<?> cluster) {
         this.cluster = cluster;
         choice = cluster.choice("source", 0);
@@ -138,6 +141,29 @@ final class SimSource {
             wakeWatches();
         }
         cluster.after(choice.between(0, 2 * pauseNanos), this::act);
+    }
+
+    /**
+     * Raises an alarm. A retry may arrive much later, and an operator may clear the alarm by hand.
+     */
+    void raiseFence(SourceStore data, long id) {
+        data.fences.add(id);
+        if (!isHealed && choice.happens(0.2)) {
+            cluster.after(choice.between(0, 5_000_000_000L), () -> data.fences.add(id));
+        }
+        if (!isHealed && choice.happens(0.25)) {
+            cluster.after(choice.spread(1_000_000, 3_000_000_000L), () -> disarm(data));
+        }
+    }
+
+    private void disarm(SourceStore data) {
+        if (!isHealed && !data.fences.isEmpty()) {
+            cluster.count("fence disarmed");
+            wasDisarmed = true;
+            data.fences.clear();
+            writer.write();
+            wakeWatches();
+        }
     }
 
     private void restart() {

@@ -1,23 +1,23 @@
 package io.jangada.simtools.standby;
 
 import io.jangada.raft.Bytes;
-import io.jangada.sim.world.Cluster;
 import io.jangada.standby.source.Spool;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayDeque;
 import java.util.Queue;
+import java.util.function.Consumer;
 
 /** A spool in memory, which may be small enough to fill. */
-final class SimSpool implements Spool {
-    private final Cluster<?> cluster;
+public final class SimSpool implements Spool {
+    private final Consumer<String> coverage;
     private final long bytesMax;
     private final Queue<Bytes> chunks = new ArrayDeque<>();
     private long bytes;
 
-    SimSpool(Cluster<?> cluster, long bytesMax) {
-        this.cluster = cluster;
+    public SimSpool(Consumer<String> coverage, long bytesMax) {
+        this.coverage = coverage;
         this.bytesMax = bytesMax;
     }
 
@@ -30,7 +30,7 @@ final class SimSpool implements Spool {
     public void add(Bytes chunk) {
         chunks.add(chunk);
         bytes += chunk.size();
-        cluster.count(hasRoom() ? "spooled events" : "full spool");
+        coverage.accept(hasRoom() ? "spooled events" : "full spool");
     }
 
     @Override

@@ -53,14 +53,17 @@ final class StandbyGoal implements HealingGoal {
             isSettled |=
                     isReplaced
                             ? members.stream().anyMatch(StandbyGoal::saysStopped)
-                            : members.stream().allMatch(this::hasCaughtUp);
+                            : members.stream().allMatch(this::hasCaughtUp)
+                                    && load.source().original.fences.isEmpty();
             if (isSettled && isAttemptDue()) {
                 load.promote(isReplaced || forces);
             }
             String awaited =
                     isSettled
                             ? "is promoted"
-                            : isReplaced ? "says that it has stopped" : "has caught up";
+                            : isReplaced
+                                    ? "says that it has stopped"
+                                    : "has caught up, and lifted its fences";
             return "the standby %s: %s"
                     .formatted(
                             awaited,
@@ -73,9 +76,19 @@ final class StandbyGoal implements HealingGoal {
         if (members.stream().anyMatch(member -> member.machine.state().phase() != Phase.PROMOTED)) {
             return "all members are promoted";
         }
+        if (!isReplaced && !members.stream().allMatch(this::reportsLateWrites)) {
+            return "the promoted cluster reports the writes that only its old source has";
+        }
         return members.stream().anyMatch(member -> load.oracle().hasPieces(member.records()))
                 ? "no piece of a transfer is left"
                 : null;
+    }
+
+    private boolean reportsLateWrites(StandbyProcess member) {
+        StandbyStatus status = member.follower().status();
+        long last = load.source().original.store.revision();
+        return last == status.revision()
+                || (status.sourceRevision() == last && !status.problem().isEmpty());
     }
 
     private boolean isAttemptDue() {

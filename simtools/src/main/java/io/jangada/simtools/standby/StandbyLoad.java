@@ -58,7 +58,7 @@ public final class StandbyLoad implements Workload<Result>, Source {
     private @Nullable StandbyOracle oracle;
     private long acknowledged;
     private boolean isStopped;
-    boolean hasForced;
+
     boolean hasWritten;
 
     StandbyLoad(long seed, long faultPhaseNanos) {
@@ -79,7 +79,7 @@ public final class StandbyLoad implements Workload<Result>, Source {
                 .withHealingGoal(new StandbyGoal(load));
     }
 
-    private Cluster<Result> cluster() {
+    Cluster<Result> cluster() {
         return Objects.requireNonNull(cluster);
     }
 
@@ -145,6 +145,20 @@ public final class StandbyLoad implements Workload<Result>, Source {
         if (!isStopped) {
 
             promote(choice.happens(0.15));
+            if (choice.happens(0.5)) {
+                cluster().after(choice.spread(50_000_000, 2 * SECOND_NANOS), this::cancelPromotion);
+            }
+        }
+    }
+
+    private void cancelPromotion() {
+        for (StandbyProcess process : processes.values()) {
+            if (process.leaderTerm() != 0 && process.machine.state().attempt().isActive()) {
+                var unused =
+                        process.follower()
+                                .cancelPromotion()
+                                .thenRun(() -> cluster().count("cancelled promotion"));
+            }
         }
     }
 
@@ -152,7 +166,7 @@ public final class StandbyLoad implements Workload<Result>, Source {
     void promote(boolean force) {
         for (StandbyProcess process : processes.values()) {
             if (process.leaderTerm() != 0) {
-                hasForced |= force;
+
                 Runnable onRefused = force ? () -> {} : oracle().onPromotionPlanned();
                 var unused =
                         process.follower()

@@ -1,6 +1,7 @@
 package io.jangada.simtools.standby;
 
 import io.jangada.database.internal.engine.MirrorRecords;
+import io.jangada.kv.History;
 import io.jangada.kv.Lease;
 import io.jangada.kv.Store;
 import io.jangada.kv.auth.AuthStore;
@@ -157,45 +158,59 @@ final class StandbyOracle {
     void checkPromotion(StandbyMachine machine) {
         Store store = machine.store();
         Promotion promotion = machine.state().promotion();
-        boolean isForced = promotion.isForced();
-        if (!isPromoted) {
-            cluster.count(isForced ? "forced promotion" : "planned promotion");
-        }
-        isPromoted = true;
         checkKeys(store, promotion.lastRevision());
         for (Lease lease : store.leases()) {
             require(lease.remaining() == lease.ttl(), "SB4", "a lease lacks its whole TTL", lease);
         }
-        if (isForced) {
-            require(
-                    store.revision() > original.store.revision()
-                            && store.compactRevision() == store.revision(),
-                    "SB5",
-                    "a forced promotion has not bumped and compacted the revision",
-                    store.revision(),
-                    store.compactRevision());
-        } else if (plannedAtChanges.isEmpty()) {
-            cluster.report("SB4", "a promotion that was refused has taken effect");
-        } else {
-            checkNothingLost(Metadata.of(store, machine.auth()));
+        History fork = store.histories().current();
+        require(
+                fork != null
+                        && fork.cause() == History.Cause.PROMOTED
+                        && fork.forkRevision() == promotion.lastRevision()
+                        && store.revision() > original.store.revision(),
+                "SB5",
+                "a promotion has not forked above the source's revisions",
+                store.revision(),
+                store.histories());
+        if (!isPromoted) {
+            isPromoted = true;
+            cluster.count(promotion.isForced() ? "forced promotion" : "planned promotion");
+            if (!promotion.isForced()) {
+                checkNothingLost(promotion.lastRevision(), Metadata.of(store, machine.auth()));
+            }
         }
     }
 
     /**
-     * A source that is not quiet may change after the last question, so any later state will do.
+     * etcd's alarm does not stop changes of users, so any state of them since the request will do.
      */
-    private void checkNothingLost(Metadata held) {
+    private void checkNothingLost(long lastRevision, Metadata held) {
+        if (plannedAtChanges.isEmpty()) {
+            cluster.report("SB4", "a promotion that was refused has taken effect");
+            return;
+        }
         List<Metadata> since =
                 original.metadata.subList(plannedAtChanges.getFirst(), original.metadata.size());
+        Metadata last = since.getLast();
         require(
-                held.revision() >= since.getFirst().revision()
-                        && since.stream()
-                                .anyMatch(past -> past.leaseTtls().equals(held.leaseTtls()))
+                lastRevision >= since.getFirst().revision()
                         && since.stream().anyMatch(past -> past.auth().equals(held.auth())),
                 "SB4",
-                "a planned promotion differs from the source",
+                "a planned promotion lacks what the source had before the request",
+                lastRevision,
                 held,
-                since.getLast());
+                last);
+        require(
+                source.wasDisarmed
+                        || (!original.fences.isEmpty()
+                                && lastRevision == last.revision()
+                                && held.leaseTtls().equals(last.leaseTtls())),
+                "SB4",
+                "a planned promotion differs from the source, or has left it open",
+                original.fences,
+                lastRevision,
+                held,
+                last);
     }
 
     boolean hasPieces(MirrorRecords records) {

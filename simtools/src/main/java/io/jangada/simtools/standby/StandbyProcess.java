@@ -3,7 +3,6 @@ package io.jangada.simtools.standby;
 import io.jangada.database.DurableDatabase;
 import io.jangada.database.internal.engine.MirrorRecords;
 import io.jangada.kv.Event;
-import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
 import io.jangada.kv.ResultBudget;
 import io.jangada.kv.Span;
@@ -23,6 +22,7 @@ import io.jangada.standby.follow.SourceFollower;
 import io.jangada.standby.follow.SourceReadBarrier;
 import io.jangada.standby.follow.StandbyHost;
 import io.jangada.standby.state.StandbyCodec;
+import io.jangada.standby.state.StandbyCommand;
 import io.jangada.standby.state.StandbyMachine;
 import io.jangada.standby.state.StandbyState;
 import io.jangada.standby.state.StandbyState.Phase;
@@ -122,10 +122,16 @@ final class StandbyProcess implements EngineDatabase.Checker, StandbyHost {
         StandbyOracle oracle = load.oracle();
         StandbyState before = machine.state();
         long revisionBefore = machine.store().revision();
-        OpenWatch watch = load.hasForced && before.isStandby() ? new OpenWatch() : null;
+        OpenWatch watch =
+                before.isStandby()
+                                && StandbyCodec.matches(command)
+                                && StandbyCodec.decode(command).command()
+                                        instanceof StandbyCommand.TakeOver
+                        ? new OpenWatch()
+                        : null;
         Result result =
                 backup.apply(
-                        oracle,
+                        load.cluster()::report,
                         index,
                         command,
                         () -> machine.apply(index, command, ResultBudget.unlimited()));
@@ -134,8 +140,8 @@ final class StandbyProcess implements EngineDatabase.Checker, StandbyHost {
         if (before.phase() == Phase.PROMOTED) {
             oracle.require(
                     !StandbyCodec.matches(command)
-                            || (result instanceof Refusal
-                                    && after.equals(before)
+                            || (after.phase() == Phase.PROMOTED
+                                    && !after.isReadOnly()
                                     && machine.store().revision() == revisionBefore),
                     "SB6",
                     "a command of the standby has changed a promoted store at index",
@@ -143,9 +149,9 @@ final class StandbyProcess implements EngineDatabase.Checker, StandbyHost {
         } else if (after.phase() == Phase.PROMOTED) {
             oracle.checkPromotion(machine);
             oracle.require(
-                    isCancelled || !after.promotion().isForced(),
+                    !isCancelled,
                     "SB5",
-                    "a watcher has outlived the forced promotion at index",
+                    "a watcher that had seen everything is cancelled by the promotion at index",
                     index);
         } else {
             if (before.transfer().pieces() > 0

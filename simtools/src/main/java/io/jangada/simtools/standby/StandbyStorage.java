@@ -11,7 +11,7 @@ import io.jangada.sim.internal.world.MachineStorage;
 /**
  * An engine whose snapshots for followers are always its files, which carry the standby's record.
  */
-record StandbyStorage(EngineStorage engine) implements MachineStorage<Result> {
+public record StandbyStorage(EngineStorage engine) implements MachineStorage<Result> {
     /** Its highest draw makes nothing happen. */
     private static final Choice NO_LOGICAL_SNAPSHOTS = () -> -1L;
 

@@ -8,6 +8,7 @@ import io.jangada.simtools.hosts.HostOperator;
 import io.jangada.simtools.kubernetes.ReleaseOperator;
 import io.jangada.simtools.operator.OperatorSimulation;
 import io.jangada.simtools.standby.StandbyLoad;
+import io.jangada.simtools.switchover.SwitchoverSimulation;
 
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +29,8 @@ public enum Subsystem {
     RELEASE("io.jangada"),
     HOSTS("io.jangada"),
     STANDBY("io.jangada.standby"),
-    OPERATOR("io.jangada.node", "io.jangada.database");
+    OPERATOR("io.jangada.node", "io.jangada.database"),
+    SWITCHOVER("io.jangada");
 
     private static final int SEEDS_PER_SAMPLE = 11;
 
@@ -73,6 +75,7 @@ public enum Subsystem {
                             case RELEASE -> run.play(() -> ReleaseOperator.play(run, scratchFile));
                             case HOSTS -> run.play(() -> HostOperator.play(run));
                             case OPERATOR -> run.play(() -> OperatorSimulation.play(run));
+                            case SWITCHOVER -> run.play(() -> SwitchoverSimulation.play(run));
                             case STANDBY -> run.play(StandbyLoad.world(seed));
                         };
                 result.coverage().count(label());

@@ -71,7 +71,7 @@ public final class StandbyCodec {
     private static final int LIFT_FENCE = 18;
     private static final int FOLLOW = 19;
 
-    record Entry(long token, StandbyCommand command) {}
+    public record Entry(long token, StandbyCommand command) {}
 
     private StandbyCodec() {}
 
@@ -183,7 +183,7 @@ public final class StandbyCodec {
         return to.bytes();
     }
 
-    static Entry decode(Bytes entry) {
+    public static Entry decode(Bytes entry) {
         FieldDecoder from = new FieldDecoder(entry.slice(1, entry.size()), MalformedCommand::new);
         long token = from.signed();
         int type = from.oneByte();

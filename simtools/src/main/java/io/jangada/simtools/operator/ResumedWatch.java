@@ -1,0 +1,44 @@
+package io.jangada.simtools.operator;
+
+import io.jangada.kv.Event;
+import io.jangada.kv.Span;
+import io.jangada.kv.Store;
+import io.jangada.kv.Watcher;
+import io.jangada.kv.Watches;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** What a watch of all keys gets until it has caught up. */
+public final class ResumedWatch implements Watcher.Listener {
+    private final List<Event> events = new ArrayList<>();
+    private boolean isCompacted;
+
+    public ResumedWatch(Store store, long from) {
+        Watches watches = new Watches(() -> store);
+        Watcher watcher = new Watcher(Span.ALL, from, this);
+        watches.add(watcher);
+        while (watches.doWork()) {}
+        watches.remove(watcher);
+        while (watches.doWork()) {}
+    }
+
+    public List<Event> events() {
+        return events;
+    }
+
+    public boolean isCompacted() {
+        return isCompacted;
+    }
+
+    @Override
+    public boolean events(List<Event> next, long revision) {
+        events.addAll(next);
+        return true;
+    }
+
+    @Override
+    public void compacted(long compactRevision) {
+        isCompacted = true;
+    }
+}

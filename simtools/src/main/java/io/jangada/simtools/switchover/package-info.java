@@ -1,0 +1,8 @@
+/**
+ * Runs two real clusters that take over from each other. Start with {@link
+ * io.jangada.simtools.switchover.SwitchoverSimulation}.
+ */
+@NullMarked
+package io.jangada.simtools.switchover;
+
+import org.jspecify.annotations.NullMarked;
