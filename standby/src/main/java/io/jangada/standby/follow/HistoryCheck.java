@@ -38,7 +38,7 @@ final class HistoryCheck {
                 link.ask(source -> source.count(Span.ALL, revision))
                         .thenAccept(count -> {
                             if (count != keys) {
-                                throw StandbyException.diverged(
+                                throw mismatch(
                                         "at revision %d the source has %d keys, and the standby %d"
                                                 .formatted(revision, count, keys));
                             }
@@ -50,6 +50,13 @@ final class HistoryCheck {
     CompletableFuture<Void> compareLastChanges() {
         return CompletableFuture.allOf(
                 sample().stream().map(this::compare).toArray(CompletableFuture<?>[]::new));
+    }
+
+    /** A promotion's check runs beside the stream, which moves on once the fence is lifted. */
+    private StandbyException mismatch(String difference) {
+        return link.store().revision() == revision
+                ? StandbyException.diverged(difference)
+                : StandbyException.failed("the source has taken writes during a promotion");
     }
 
     private SortedSet<Key> sample() {
@@ -76,7 +83,7 @@ final class HistoryCheck {
                 .thenAccept(theirs -> {
                     KeyValue ours = Versions.read(link.store(), key);
                     if (!Versions.areSame(ours, theirs.isEmpty() ? null : theirs.getFirst())) {
-                        throw StandbyException.diverged(
+                        throw mismatch(
                                 "key %s differs at revision %d"
                                         .formatted(KeyText.quote(key), revision));
                     }
