@@ -41,8 +41,10 @@ public final class Demotion {
                                 throw StandbyException.refused(
                                         state.isStandby()
                                                 ? "it is a standby"
-                                                : "it is already fenced for "
-                                                        + state.fence().successor());
+                                                : state.fence().isRaised()
+                                                        ? "it is already fenced for "
+                                                                + state.fence().successor()
+                                                        : "that promotion is over");
                             }
                         }));
     }

@@ -327,8 +327,15 @@ public final class StandbyMachine {
     private boolean raise(Fence fence) {
         StandbyState state = state();
         return !state.isStandby()
+                && !isOutdated(fence)
                 && (!state.fence().isRaised() || Attempt.isAtMost(state.fence().id(), fence.id()))
                 && save(state.with(fence));
+    }
+
+    /** A request may arrive after its promotion and the way back, when no standby would lift it. */
+    private boolean isOutdated(Fence fence) {
+        return store().histories().all().stream()
+                .anyMatch(history -> Attempt.isAtMost(fence.id(), history.token()));
     }
 
     private boolean follow(long token, StandbyCommand.Follow follow) {
