@@ -1,0 +1,95 @@
+package io.jangada.simtools.switchover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import static java.util.Objects.requireNonNull;
+
+import io.jangada.database.Commands;
+import io.jangada.kv.Key;
+import io.jangada.kv.Put;
+import io.jangada.kv.Value;
+import io.jangada.sim.internal.cluster.SimRun;
+import io.jangada.standby.follow.PromotionMode;
+import io.jangada.standby.state.Fence;
+import io.jangada.standby.state.StandbyState;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+
+/** Scripts for races that few seeds draw. */
+final class PromotionRaceTest {
+    private static final long MILLISECOND_NANOS = 1_000_000;
+    private static final int KEYS = 16;
+
+    private final ClusterPair pair = new ClusterPair(new SimRun(1));
+    private final PairedCluster east = pair.clusters.getFirst();
+    private final PairedCluster west = pair.clusters.getLast();
+
+    @BeforeEach
+    void startClusters() {
+        PairOperator operator = new PairOperator(pair);
+        operator.foundPrimary();
+        operator.startStandby();
+        pair.hasFaults = false;
+    }
+
+    @Test
+    void refusesAFenceThatArrivesAfterTheWayBack() {
+        switchOverTo(west);
+        Fence late = new Fence(state(west).attempt().fenceId(), west.name);
+        switchOverTo(east);
+
+        CompletableFuture<Void> raised = leader(east).follower().demotion().raiseFence(late);
+        await(raised::isDone);
+
+        assertThat(raised).isCompletedExceptionally();
+        assertThat(state(east).isReadOnly()).isFalse();
+    }
+
+    @Test
+    void keepsFollowingAfterACancellationDuringTheLastCheck() {
+        writeSteadily(0);
+        for (int millis = 0; millis < 200; millis += 20) {
+            pair.runFor(500 * MILLISECOND_NANOS);
+            CompletableFuture<Void> promoted =
+                    leader(west).follower().promote(PromotionMode.PLANNED);
+            await(() -> state(east).fence().isRaised());
+            pair.runFor(millis * MILLISECOND_NANOS);
+            CompletableFuture<Void> cancelled = leader(west).follower().cancelPromotion();
+            await(() -> promoted.isDone() && cancelled.isDone());
+            assertThat(cancelled).isCompleted();
+        }
+        long revision = pair.oracle.of(east).contents.revision();
+
+        await(() -> pair.oracle.of(west).contents.revision() > revision);
+    }
+
+    private void writeSteadily(int count) {
+        Put put = Put.of(Key.of("k" + count % KEYS), Value.of("v" + count));
+        var _ = leader(east).propose(Commands.encode(put, Long.MAX_VALUE));
+        pair.after(20 * MILLISECOND_NANOS, () -> writeSteadily(count + 1));
+    }
+
+    private void switchOverTo(PairedCluster standby) {
+        PairedMember leader = leader(standby);
+        CompletableFuture<Void> done = leader.follower().promote(PromotionMode.SWITCHOVER);
+        pair.oracle.onPromotionRequested(leader, PromotionMode.SWITCHOVER, done);
+        await(done::isDone);
+        assertThat(done).isCompleted();
+    }
+
+    private static PairedMember leader(PairedCluster cluster) {
+        return requireNonNull(cluster.drawLeader());
+    }
+
+    private StandbyState state(PairedCluster cluster) {
+        return pair.oracle.of(cluster).state;
+    }
+
+    private void await(BooleanSupplier condition) {
+        assertThat(pair.runUntil(condition, 30 * ClusterPair.SECOND_NANOS)).isTrue();
+    }
+}
