@@ -11,6 +11,8 @@ import io.jangada.kv.Value;
 import io.jangada.sim.internal.cluster.SimRun;
 import io.jangada.standby.follow.PromotionMode;
 import io.jangada.standby.state.Fence;
+import io.jangada.standby.state.StandbyCodec;
+import io.jangada.standby.state.StandbyCommand;
 import io.jangada.standby.state.StandbyState;
 
 import org.junit.jupiter.api.BeforeEach;
@@ -65,6 +67,36 @@ final class PromotionRaceTest {
         long revision = pair.oracle.of(east).contents.revision();
 
         await(() -> pair.oracle.of(west).contents.revision() > revision);
+    }
+
+    @Test
+    void respondsToAForcedPromotionThatIsFencedAtOnce() {
+        PairedMember leader = leader(west);
+        await(leader.follower().promote(PromotionMode.FORCED)::isDone);
+        raiseFenceBehind(leader, 0);
+        // The follower's thread has its turn between the two commands in some of the rounds.
+        for (int round = 0; round < 20; round++) {
+            pair.runFor(ClusterPair.SECOND_NANOS / 2);
+            assertThat(state(west).fence().isRaised()).isTrue();
+            long before = state(west).promotion().firstRevision();
+            raiseFenceBehind(leader, leader.member().status().lastLogIndex() + 1);
+
+            await(leader.follower().promote(PromotionMode.FORCED)::isDone);
+
+            assertThat(state(west).promotion().firstRevision()).isGreaterThan(before);
+        }
+    }
+
+    /** Proposes a fence as soon as the log has that entry. */
+    private void raiseFenceBehind(PairedMember member, long index) {
+        if (member.member().status().lastLogIndex() < index) {
+            pair.after(MILLISECOND_NANOS / 1000, () -> raiseFenceBehind(member, index));
+        } else {
+            var _ =
+                    member.propose(
+                            StandbyCodec.encode(
+                                    0, new StandbyCommand.RaiseFence(new Fence(1, east.name))));
+        }
     }
 
     private void writeSteadily(int count) {

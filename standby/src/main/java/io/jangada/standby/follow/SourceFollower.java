@@ -50,6 +50,10 @@ public final class SourceFollower implements Part, AutoCloseable {
     private long term;
     private String endpoints = "";
     private boolean isStopped;
+
+    /** Shows a promotion that a fence has followed before this part's next turn. */
+    private long promotedAtRevision;
+
     private long notBeforeNanos;
     private @Nullable SessionLink link;
 
@@ -92,6 +96,7 @@ public final class SourceFollower implements Part, AutoCloseable {
         long leaderTerm = isWanted() ? context.host().leaderTerm() : 0;
         if (leaderTerm != term
                 || !context.endpoints().equals(endpoints)
+                || state.promotion().firstRevision() != promotedAtRevision
                 || (isStopped && state.phase() != Phase.STOPPED)) {
             endLeadership(StandbyException.failed("the standby's leader has changed"));
             term = leaderTerm;
@@ -99,6 +104,7 @@ public final class SourceFollower implements Part, AutoCloseable {
             promoter = term == 0 ? null : new Promoter(context, loop, this::cannotPromote);
         }
         isStopped = state.phase() == Phase.STOPPED;
+        promotedAtRevision = state.promotion().firstRevision();
         if (promoter != null) {
             lead(state);
             promoter.turn(session != null && session.isStreaming() ? session : null);
@@ -170,7 +176,16 @@ public final class SourceFollower implements Part, AutoCloseable {
         link = own;
         CompletableFuture<Void> claimed =
                 machine.state().fence().isRaised() ? Scope.done() : own.claim();
-        own.supervise(claimed.thenCompose(_ -> command.apply(own)));
+        own.supervise(claimed.thenCompose(_ -> command.apply(own)).thenRun(this::onAloneApplied));
+    }
+
+    /** A rejoin may undo the command before the next turn, which then sees no change. */
+    private void onAloneApplied() {
+        if (forcing != null) {
+            forcing.complete(null);
+        }
+        divergence = null;
+        endSession(StandbyException.failed("the command is applied"));
     }
 
     private void recordProgress() {
