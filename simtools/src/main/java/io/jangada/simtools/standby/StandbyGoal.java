@@ -76,8 +76,15 @@ final class StandbyGoal implements HealingGoal {
         if (members.stream().anyMatch(member -> member.machine.state().phase() != Phase.PROMOTED)) {
             return "all members are promoted";
         }
-        if (!isReplaced && !members.stream().allMatch(this::reportsLateWrites)) {
-            return "the promoted cluster reports the writes that only its old source has";
+        if (!isReplaced
+                && members.stream()
+                        .noneMatch(
+                                member -> member.leaderTerm() != 0 && member.isDayAfterPromotion())
+                && !members.stream().allMatch(this::reportsLateWrites)) {
+            return "the promoted cluster reports the old source's revision %d: %s"
+                    .formatted(
+                            load.source().original.store.revision(),
+                            members.stream().map(member -> member.follower().status()).toList());
         }
         return members.stream().anyMatch(member -> load.oracle().hasPieces(member.records()))
                 ? "no piece of a transfer is left"

@@ -66,7 +66,7 @@ final class StandbyProcess implements EngineDatabase.Checker, StandbyHost {
                             machine,
                             load,
                             process::clockNanos,
-                            () -> Instant.ofEpochSecond(1_000_000, process.clockNanos()),
+                            () -> wallClock(process),
                             choice::bits,
                             load.pieceBytes);
             followerThread = new SimThread(process, choice, () -> turn(follower()));
@@ -85,6 +85,17 @@ final class StandbyProcess implements EngineDatabase.Checker, StandbyHost {
 
     private static long turn(Part part) {
         return part.turn() ? 0 : part.patience(IDLE_MAX_NANOS);
+    }
+
+    /** The hosts' clocks differ by days. */
+    private static Instant wallClock(HostProcess<?> process) {
+        return Instant.ofEpochSecond(1_000_000, process.clockNanos());
+    }
+
+    /** A promoted cluster watches its old source for a day, by its leader's clock. */
+    boolean isDayAfterPromotion() {
+        return wallClock(parts().process).toEpochMilli() - machine.state().promotion().timeMillis()
+                >= Duration.ofDays(1).toMillis();
     }
 
     private Parts parts() {
