@@ -28,7 +28,7 @@ final class FollowFlagCheck {
                                 state.route().members().stream())
                         .toList();
         return Collections.disjoint(split(flag), known)
-                ? "--follow names %s, but this cluster %s; start it without --follow, and to follow that source run \"jangada standby rejoin %s\""
+                ? "--follow names %s, but this cluster %s; start it without --follow; if that is a new source to follow, then run \"jangada standby rejoin %s\""
                         .formatted(
                                 flag,
                                 isPromoted

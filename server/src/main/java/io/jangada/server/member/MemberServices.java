@@ -143,9 +143,13 @@ final class MemberServices implements AutoCloseable {
                                 LineageRpc.answerBefore(
                                         state.spool,
                                         standbyLeader.answerBefore(
-                                                LostEntriesRpc.answerBefore(
-                                                        replica.historyAlarms(),
-                                                        leaseRenewals::handlePeerRequest))))));
+                                                standbyLeader
+                                                        .probes()
+                                                        .answerBefore(
+                                                                LostEntriesRpc.answerBefore(
+                                                                        replica.historyAlarms(),
+                                                                        leaseRenewals
+                                                                                ::handlePeerRequest)))))));
         tracing = config.tracing() == null ? null : new Tracing(config.tracing());
         services = services(config, host, timeout, stopCheck, standbyLeader);
         backup = ContinuousBackup.of(config, host, state, replica, () -> ready);

@@ -54,7 +54,11 @@ public final class Demotion {
         return run(link -> link.tryPropose(new StandbyCommand.LiftFence(id)).thenApply(_ -> null));
     }
 
-    /** Fails unless this member can log in to the standby with that ID, as it must to follow it. */
+    /**
+     * Fails unless this member can log in there, as it must to follow.
+     *
+     * @param clusterId that of the standby which must be there; 0 for any cluster
+     */
     public CompletableFuture<Void> checkReaches(String endpoints, long clusterId) {
         return run(link -> {
             link.connectTo(context.source().normalize(endpoints));
@@ -62,14 +66,26 @@ public final class Demotion {
                     .thenCompose(found ->
                             link.ask(SourceConnection::position)
                                     .thenAccept(position -> {
-                                        if (found.role() != Role.STANDBY
-                                                || position.clusterId() != clusterId) {
+                                        if (clusterId != 0
+                                                && (found.role() != Role.STANDBY
+                                                        || position.clusterId() != clusterId)) {
                                             throw StandbyException.failed(
                                                     "those endpoints lead to another cluster; give"
                                                         + " the standby an --advertise-client-urls"
                                                         + " that the source reaches");
                                         }
                                     }));
+        });
+    }
+
+    /** Yields whether the fence's successor has been promoted behind it, and takes writes. */
+    public CompletableFuture<Boolean> hasTakenOver(Fence fence) {
+        return run(link -> {
+            link.connectTo(context.source().normalize(fence.successor()));
+            return link.askControl(SourceControl::describe)
+                    .thenApply(found ->
+                            found.role() == Role.PROMOTED
+                                    && found.histories().hasToken(fence.id()));
         });
     }
 

@@ -1,6 +1,7 @@
 package io.jangada.standby.follow;
 
 import io.jangada.standby.source.SourceControl;
+import io.jangada.standby.source.StandbyException;
 import io.jangada.standby.state.Attempt;
 import io.jangada.standby.state.StandbyState;
 
@@ -40,7 +41,7 @@ final class FenceLifter {
     }
 
     /**
-     * @param state null unless this member leads a standby and knows its source
+     * @param state null unless this member leads a standby
      */
     void update(@Nullable StandbyState state) {
         Attempt now = state == null ? Attempt.NONE : state.attempt();
@@ -54,6 +55,10 @@ final class FenceLifter {
     }
 
     private CompletableFuture<Void> lift(SessionLink link) {
+        if (link.context.endpoints().isEmpty()) {
+            failures = FAILURES_TO_REPORT;
+            throw StandbyException.failed("the leader " + FollowContext.NO_SOURCE);
+        }
         return link.askControl(SourceControl::fences)
                 .thenCompose(fences -> {
                     CompletableFuture<Void> lifted = Scope.done();
@@ -78,7 +83,7 @@ final class FenceLifter {
 
     /** Says why the latest attempt's fence may still stand; empty if it is lifted. */
     String problem() {
-        return attempt.fenceId() == 0 || isLifted
+        return attempt.fenceId() == 0 || isLifted || failures == 0
                 ? ""
                 : "the source may still be fenced, until the standby reaches it: " + failure;
     }

@@ -83,6 +83,11 @@ final class Promoter {
         return cancellations.getLast();
     }
 
+    /** Says why a fence that was given up may still stand; empty if none does. */
+    String fenceProblem() {
+        return lifter.isPending() ? "" : lifter.problem();
+    }
+
     private void giveUp(String reason) {
         mustGiveUp = true;
         giveUpReason = reason;
@@ -94,7 +99,12 @@ final class Promoter {
     void turn(@Nullable FollowSession session) {
         StandbyState state = log.state();
         Attempt attempt = state.attempt();
-        lifter.update(state.isStandby() && !context.endpoints().isEmpty() ? state : null);
+        // A source that continues this cluster's promotion has left that fence behind.
+        boolean isFenceGone =
+                state.hasCopy()
+                        && log.store().histories().hasToken(attempt.fenceId())
+                        && !attempt.isActive();
+        lifter.update(state.isStandby() && !isFenceGone ? state : null);
         if (isProposing || !state.isStandby()) {
             return;
         }

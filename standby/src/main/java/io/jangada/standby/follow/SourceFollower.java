@@ -44,6 +44,7 @@ public final class SourceFollower implements Part, AutoCloseable {
     private final PhaseLog phases;
     private final long startMillis;
     private volatile Progress progress = Progress.NONE;
+    private volatile String fenceProblem = "";
 
     // The part's thread owns the rest.
     private RetryPlan retries = new RetryPlan();
@@ -109,6 +110,7 @@ public final class SourceFollower implements Part, AutoCloseable {
             lead(state);
             promoter.turn(session != null && session.isStreaming() ? session : null);
         }
+        fenceProblem = promoter == null ? "" : promoter.fenceProblem();
         oldSource.update(machine.state());
         return more;
     }
@@ -418,7 +420,9 @@ public final class SourceFollower implements Part, AutoCloseable {
                     case PROMOTED ->
                             context.endpoints().isEmpty() ? "" : OldSourceMonitor.describe(state);
                     case NONE, FOLLOWING ->
-                            now.problem == null ? now.lackOfRoom : now.problem.reason();
+                            !fenceProblem.isEmpty()
+                                    ? fenceProblem
+                                    : now.problem == null ? now.lackOfRoom : now.problem.reason();
                 },
                 Math.max(0, now.copiedBytes),
                 state.promotion().firstRevision(),

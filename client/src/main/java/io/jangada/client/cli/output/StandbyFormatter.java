@@ -109,7 +109,11 @@ public final class StandbyFormatter {
         return outcome
                 + line("keep all writers off the old source " + status.getSource())
                 + line(
-                        (isFenced ? "it is fenced" : "it is not fenced")
+                        (!isFenced
+                                        ? "it is not fenced"
+                                        : status.getProblem().isEmpty()
+                                                ? "it is fenced"
+                                                : "its fence has not held")
                                 + "; point the clients here, then stop it or, if it is Jangada, run"
                                 + " \"jangada standby rejoin\" there")
                 + (status.getProblem().isEmpty() ? "" : line("problem: " + status.getProblem()));

@@ -53,6 +53,10 @@ public record StandbyLeaderCalls(Replica replica, PeerRpc peers) {
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration PROMOTION_TIMEOUT = Duration.ofMinutes(30);
 
+    public SourceProbes probes() {
+        return new SourceProbes(replica, peers);
+    }
+
     /** Falls back on what this member knows. */
     CompletableFuture<StandbyStatusResponse> status() {
         return askLeader(STATUS, STATUS_TIMEOUT).exceptionally(_ -> ownStatus());

@@ -23,6 +23,7 @@ import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.standby.follow.Demotion;
 import io.jangada.standby.follow.PromotionMode;
 import io.jangada.standby.follow.RejoinRequest;
+import io.jangada.standby.follow.RejoinResult;
 import io.jangada.standby.follow.SourceFollower;
 import io.jangada.standby.source.StandbyException;
 import io.jangada.standby.state.Fence;
@@ -48,7 +49,7 @@ public record StandbyService(RequestExecutor executor, StandbyLeaderCalls leader
     @Override
     public void verify(StandbyVerifyRequest request, StreamObserver<StandbyVerifyResponse> out) {
         CompletableFuture<StandbyVerifyResponse> verified =
-                attempt(SOURCE_ATTEMPTS, () -> follower().verify())
+                atEachEndpoint(() -> follower().verify())
                         .thenApply(result ->
                                 StandbyVerifyResponse.newBuilder()
                                         .setRevision(result.revision())
@@ -62,6 +63,10 @@ public record StandbyService(RequestExecutor executor, StandbyLeaderCalls leader
     }
 
     /** Ends with FAILED_PRECONDITION, because the client retries UNAVAILABLE until its timeout. */
+    static <T> CompletableFuture<T> atEachEndpoint(Supplier<CompletableFuture<T>> work) {
+        return attempt(SOURCE_ATTEMPTS, work);
+    }
+
     private static <T> CompletableFuture<T> attempt(
             int attempts, Supplier<CompletableFuture<T>> work) {
         return work.get()
@@ -96,7 +101,8 @@ public record StandbyService(RequestExecutor executor, StandbyLeaderCalls leader
             PromotionMode mode, StreamObserver<StandbyStatusResponse> out, String what) {
         // This member's clients may write as soon as the call returns.
         CompletableFuture<StandbyStatusResponse> promoted =
-                leader.promote(mode)
+                requireNoSuccessor(mode)
+                        .thenCompose(_ -> leader.promote(mode))
                         .thenCompose(
                                 status -> executor.replica().node().read().thenApply(_ -> status));
         respond(
@@ -105,6 +111,23 @@ public record StandbyService(RequestExecutor executor, StandbyLeaderCalls leader
                 what,
                 "; the promotion may still happen, so repeat it, or run \"jangada standby promote"
                         + " --cancel\"");
+    }
+
+    /** A fenced cluster may be forced unless the one that has taken over from it responds. */
+    private CompletableFuture<Void> requireNoSuccessor(PromotionMode mode) {
+        Fence fence = executor.replica().standby().fence();
+        if (mode != PromotionMode.FORCED || !fence.isRaised()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return atEachEndpoint(() -> follower().demotion().hasTakenOver(fence))
+                .exceptionally(_ -> false)
+                .thenAccept(hasTakenOver -> {
+                    if (hasTakenOver) {
+                        throw StandbyException.refused(
+                                "%s has taken over, and is running; run \"jangada standby rejoin\" here to follow it, or with --force there to go back"
+                                        .formatted(fence.successor()));
+                    }
+                });
     }
 
     @Override
@@ -124,7 +147,7 @@ public record StandbyService(RequestExecutor executor, StandbyLeaderCalls leader
                 out,
                 () ->
                         respond(
-                                attempt(SOURCE_ATTEMPTS, () -> follower().demotion().rejoin(rejoin))
+                                rejoin(rejoin)
                                         .thenApply(result ->
                                                 StandbyRejoinResponse.newBuilder()
                                                         .setFollows(result.follows())
@@ -137,17 +160,20 @@ public record StandbyService(RequestExecutor executor, StandbyLeaderCalls leader
                                 ""));
     }
 
+    /** A switchover has had its probe before the fence. */
+    private CompletableFuture<RejoinResult> rejoin(RejoinRequest request) {
+        CompletableFuture<Void> probed =
+                request.fenceId() == 0
+                        ? leader.probes().requireAllReach(request.endpoints(), 0)
+                        : CompletableFuture.completedFuture(null);
+        return probed.thenCompose(_ -> atEachEndpoint(() -> follower().demotion().rejoin(request)));
+    }
+
     @Override
     public void probe(StandbyProbeRequest request, StreamObserver<StandbyProbeResponse> out) {
         respond(
-                attempt(
-                                SOURCE_ATTEMPTS,
-                                () ->
-                                        follower()
-                                                .demotion()
-                                                .checkReaches(
-                                                        request.getEndpoints(),
-                                                        request.getClusterId()))
+                leader.probes()
+                        .requireAllReach(request.getEndpoints(), request.getClusterId())
                         .thenApply(_ -> StandbyProbeResponse.getDefaultInstance()),
                 out,
                 "cannot reach the standby",

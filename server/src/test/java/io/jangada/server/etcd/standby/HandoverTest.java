@@ -30,6 +30,9 @@ import io.jangada.server.support.TestMember;
 import io.jangada.standby.follow.PromotionMode;
 import io.jangada.standby.follow.StandbyStatus;
 import io.jangada.standby.follow.StandbyStatus.State;
+import io.jangada.standby.state.Attempt;
+import io.jangada.standby.state.StandbyCodec;
+import io.jangada.standby.state.StandbyCommand;
 import io.jangada.testing.Await;
 import io.jangada.testing.FreePorts;
 
@@ -312,6 +315,8 @@ final class HandoverTest {
 
         assertThat(source.status().state()).isEqualTo(State.FENCED);
         assertThatThrownBy(() -> source.put("late")).hasMessageContaining("fenced");
+        assertThatThrownBy(() -> source.promote(true))
+                .hasMessageContaining("has taken over, and is running");
         assertThatThrownBy(() -> loser.promote(false))
                 .hasMessageContaining("another cluster takes over");
 
@@ -410,6 +415,75 @@ final class HandoverTest {
                                                 .setEndpoints(other.url)
                                                 .build()))
                 .hasMessageContaining("no copy of its source yet");
+    }
+
+    @Test
+    void fencedClusterCanBeForcedOnceItsSuccessorIsGone() throws Exception {
+        Site source = new Site();
+        Site lost = standbyOf(source);
+        long revision = lost.promote(false).getFirstRevision();
+        lost.member.close();
+
+        source.promote(true);
+
+        assertThat(source.put("key")).isGreaterThan(revision);
+    }
+
+    @Test
+    void cancellationFailsWhileTheLeaderCannotLiftTheFence() throws Exception {
+        Site source = new Site();
+        Site standby = standbyOf(source);
+        standby.member.close();
+        standby.start();
+        Attempt attempt = Attempt.NONE.next(7, false);
+        standby.member
+                .replica()
+                .node()
+                .propose(StandbyCodec.encode(0, new StandbyCommand.BeginAttempt(0, attempt)))
+                .join();
+
+        assertThatThrownBy(
+                        () -> standby.standby().cancel(StandbyCancelRequest.getDefaultInstance()))
+                .hasMessageContaining("may still be fenced")
+                .hasMessageContaining("without --follow");
+        Await.until(
+                "the problem", () -> standby.status().problem().contains("may still be fenced"));
+    }
+
+    @Test
+    void rejoinIsRefusedIfAnotherVoterCouldNotFollow() throws Exception {
+        Site source = new Site();
+        source.member.enableAuth();
+        List<Integer> ports = List.of(FreePorts.free(), FreePorts.free());
+        try (TestMember able =
+                        TestMember.launch(
+                                folder,
+                                ports,
+                                0,
+                                "--follow-user=root:secret",
+                                "--heartbeat-interval=100",
+                                "--election-timeout=1000");
+                TestMember unable =
+                        TestMember.launch(
+                                folder,
+                                ports,
+                                1,
+                                "--heartbeat-interval=100",
+                                "--election-timeout=1000")) {
+            for (TestMember member : List.of(able, unable)) {
+                member.awaitReady();
+                member.awaitLatestClusterVersion();
+            }
+
+            assertThatThrownBy(() ->
+                            StandbyGrpc.newBlockingStub(able.channel())
+                                    .rejoin(
+                                            StandbyRejoinRequest.newBuilder()
+                                                    .setEndpoints(source.url)
+                                                    .build()))
+                    .hasMessageContaining("could not follow as the leader")
+                    .hasMessageContaining("--follow-user");
+        }
     }
 
     @Test
