@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
@@ -38,6 +39,7 @@ final class ClientRetryTest {
 
     private final String first = "127.0.0.1:" + FreePorts.free();
     private final AtomicLong sessions = new AtomicLong();
+    private int budgetBytes = 32 << 20;
     private volatile ClientResponse.Route route = new ClientResponse.Route(1, List.of(first));
 
     private ClientResponse success(Bytes payload) {
@@ -61,7 +63,7 @@ final class ClientRetryTest {
         return new ClientCallServer(
                 PeerUrls.parse("http://" + port),
                 null,
-                32 << 20,
+                budgetBytes,
                 bytes -> {
                     try {
                         ClientRequest request = ClientRequest.decode(bytes);
@@ -170,6 +172,47 @@ final class ClientRetryTest {
                 var client = WordCounts.client(first).build()) {
             assertThat(client.query(1, WordCounts.COUNT, "").join()).isEqualTo(1);
             assertThat(client.query(2, WordCounts.COUNT, "").join()).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void aClientBeyondTheConnectionLimitIsToldSoOrUsesAnotherMember() throws IOException {
+        String second = "127.0.0.1:" + FreePorts.free();
+        route = new ClientResponse.Route(1, List.of(first, second));
+        budgetBytes = 128 << 10;
+        try (var warnings = new CapturedWarnings();
+                var _ = serve(first, _ -> result(1));
+                var admitted = WordCounts.client(first).build();
+                var refused =
+                        WordCounts.client(first).requestTimeout(Duration.ofMinutes(30)).build()) {
+            assertThat(admitted.propose("a").join().orElseThrow()).isEqualTo(1);
+
+            assertThat(refused.propose("a").join())
+                    .isInstanceOfSatisfying(
+                            RaftOutcome.Rejected.class,
+                            rejected -> {
+                                assertThat(rejected.reason()).isEqualTo(FailureReason.BUSY);
+                                assertThat(rejected.toString())
+                                        .contains("limit of 1 connections")
+                                        .doesNotContain("TLS");
+                            });
+            warnings.await("the client port has reached its limit of 1 connections");
+
+            try (var _ = serve(second, _ -> result(2));
+                    var other = WordCounts.client(first, second).build()) {
+                assertThat(other.propose("a").join().orElseThrow()).isEqualTo(2);
+            }
+        }
+    }
+
+    @Test
+    void aBusyPortIsNotReportedAsALostLeader() throws IOException {
+        var busy = new ClientResponse.Failure(FailureReason.BUSY, "no room", false);
+        try (var _ = serve(first, _ -> busy, _ -> busy);
+                var client =
+                        WordCounts.client(first).requestTimeout(Duration.ofSeconds(5)).build()) {
+            assertThat(client.propose("a").join())
+                    .isEqualTo(new RaftOutcome.Rejected<>(FailureReason.BUSY, "no room"));
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.jangada.embedded.internal.client;
 
 import io.jangada.embedded.FailureReason;
+import io.jangada.embedded.RaftException;
 import io.jangada.embedded.internal.member.RaftExceptions;
 import io.jangada.embedded.internal.remote.ClientRequest;
 import io.jangada.embedded.internal.remote.ClientResponse;
@@ -22,12 +23,30 @@ final class GroupSearch {
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(3);
     private static final int REPORTED_PORTS_MAX = 5;
 
+    /**
+     * The cause of a search's failure if every port that has responded has too many connections.
+     */
+    static final class ConnectionLimitException extends Exception {
+        private static final long serialVersionUID = 1;
+
+        ConnectionLimitException() {
+            super(
+                    "every client port that responds has reached its limit of connections",
+                    null,
+                    false,
+                    false);
+        }
+    }
+
     private final RemoteCluster cluster;
     private final ClientRequest request;
     private final CompletableFuture<ClientResponse.Route> result = new CompletableFuture<>();
     private final Set<String> asked = new HashSet<>();
     private final List<String> errors = new ArrayList<>();
     private FailureReason reason = FailureReason.INVALID;
+    private boolean hasMemberWithoutLeader;
+    private boolean hasPortWithRoom;
+    private boolean hasFullPort;
     private int unanswered;
     private boolean askedAllKnown;
 
@@ -73,10 +92,14 @@ final class GroupSearch {
                 return;
             }
             case ClientResponse.Elsewhere(var why, var message, var others) -> {
+                hasMemberWithoutLeader |= why == FailureReason.NO_LEADER;
+                hasFullPort |= why == FailureReason.BUSY;
+                hasPortWithRoom |= why != FailureReason.BUSY && why != FailureReason.INVALID;
                 addError(why, message);
                 ask(others);
             }
             case ClientResponse.Failure failure -> {
+                hasPortWithRoom |= failure.reason() == FailureReason.BUSY;
                 // A silent port that no member names any more is probably gone for good.
                 if (!askedAllKnown || failure.reason() == FailureReason.BUSY) {
                     addError(failure.reason(), failure.message());
@@ -90,21 +113,26 @@ final class GroupSearch {
             ask(cluster.knownPorts());
         }
         if (unanswered == 0) {
-            result.completeExceptionally(
-                    RaftExceptions.of(
-                            reason,
-                            String.join(
-                                    "; ",
-                                    errors.subList(
-                                            0, Math.min(errors.size(), REPORTED_PORTS_MAX)))));
+            result.completeExceptionally(failure());
         }
     }
 
+    private RaftException failure() {
+        return RaftExceptions.of(
+                hasMemberWithoutLeader ? FailureReason.NO_LEADER : reason,
+                String.join("; ", errors.subList(0, Math.min(errors.size(), REPORTED_PORTS_MAX))),
+                false,
+                hasFullPort && !hasPortWithRoom ? new ConnectionLimitException() : null);
+    }
+
+    /** A port that is busy says more about the group than one that is silent. */
     private void addError(FailureReason why, String message) {
         if (why == FailureReason.INVALID) {
             errors.add(message);
+        } else if (reason == FailureReason.BUSY && why != FailureReason.BUSY) {
+            errors.add(message);
         } else {
-            reason = FailureReason.NO_LEADER;
+            reason = why == FailureReason.BUSY ? why : FailureReason.NO_LEADER;
             errors.addFirst(message);
         }
     }

@@ -97,9 +97,15 @@ public final class RemoteCluster {
             return new ClientResponse.Failure(FailureReason.STOPPED, thrown.toString(), true);
         }
         String message = String.valueOf(failure.getMessage());
+        if (failure.isBeyondConnectionLimit()) {
+            return new ClientResponse.Elsewhere(FailureReason.BUSY, message, List.of());
+        }
         return switch (failure.code()) {
             case UNIMPLEMENTED ->
                     new ClientResponse.Elsewhere(FailureReason.INVALID, message, List.of());
+            case INVALID_ARGUMENT ->
+                    new ClientResponse.Failure(
+                            FailureReason.INVALID, message, failure.mayHaveRun());
             case RESOURCE_EXHAUSTED ->
                     new ClientResponse.Failure(FailureReason.BUSY, message, failure.mayHaveRun());
             case DEADLINE_EXCEEDED, CANCELLED ->

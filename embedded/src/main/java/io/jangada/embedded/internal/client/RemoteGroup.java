@@ -118,9 +118,14 @@ public final class RemoteGroup {
                             }
                             case ClientResponse.Failure(var reason, var message, boolean unknown) ->
                                     throw onFailure(port, reason, message, writes && unknown);
-                            case ClientResponse.Elsewhere moved ->
-                                    throw onFailure(
-                                            port, FailureReason.NO_LEADER, moved.message(), false);
+                            case ClientResponse.Elsewhere moved -> {
+                                leave(port);
+                                throw RaftExceptions.of(
+                                        moved.reason() == FailureReason.BUSY
+                                                ? FailureReason.BUSY
+                                                : FailureReason.NO_LEADER,
+                                        moved.message());
+                            }
                             case ClientResponse.Route ignored ->
                                     throw onFailure(
                                             port,
@@ -137,13 +142,19 @@ public final class RemoteGroup {
                     case NO_LEADER, BEHIND, NO_SPACE, TIMED_OUT, STOPPED -> true;
                     case BUSY, TOO_LARGE, SESSION_EXPIRED, UNSUPPORTED, INVALID -> false;
                 };
-        if (anotherMayServe && port.equals(current())) {
-            position++;
-            failedNanos = System.nanoTime();
+        if (anotherMayServe) {
+            leave(port);
         } else if (reason == FailureReason.BUSY) {
             refresh();
         }
         return RaftExceptions.of(reason, message, unknown);
+    }
+
+    private void leave(String port) {
+        if (port.equals(current())) {
+            position++;
+            failedNanos = System.nanoTime();
+        }
     }
 
     /** Completes with the session, after one attempt to open it if there is none. */

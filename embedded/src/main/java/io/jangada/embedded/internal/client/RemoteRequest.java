@@ -24,6 +24,9 @@ import java.util.concurrent.CompletableFuture;
 public final class RemoteRequest {
     private static final Duration FIRST_ATTEMPT_TIMEOUT = Duration.ofSeconds(2);
 
+    /** Long enough for a connection that is being replaced to end. */
+    private static final long CONNECTION_LIMIT_PATIENCE_NANOS = Duration.ofSeconds(1).toNanos();
+
     private record Slot(RequestTracker session, RequestId id) {}
 
     private final RemoteGroup group;
@@ -36,6 +39,7 @@ public final class RemoteRequest {
     private @Nullable Slot slot;
     private @Nullable CompletableFuture<?> lastAttempt;
     private boolean mayBeApplied;
+    private @Nullable Long firstRefusedNanos;
 
     public RemoteRequest(RemoteGroup group, ClientRequest request) {
         this.group = group;
@@ -112,6 +116,14 @@ public final class RemoteRequest {
                     thrown);
         }
         mayBeApplied |= failure.mayHaveTakenEffect();
+        // A command that may be applied keeps trying, to learn its outcome.
+        if (failure.getCause() instanceof GroupSearch.ConnectionLimitException && !mayBeApplied) {
+            if (firstRefusedNanos == null) {
+                firstRefusedNanos = System.nanoTime();
+            } else if (System.nanoTime() - firstRefusedNanos > CONNECTION_LIMIT_PATIENCE_NANOS) {
+                abort(failure);
+            }
+        }
         if (failure.reason() == FailureReason.TIMED_OUT) {
             attemptTimeout =
                     Collections.min(

@@ -17,9 +17,11 @@ public final class CallFailure extends IOException {
     private final Status.Code code;
     private final boolean mayHaveRun;
     private final boolean unconnected;
+    private final boolean beyondLimit;
 
     CallFailure(Address address, Status status, boolean refused) {
-        super(LogText.sanitize(address + ": " + describe(address, status)));
+        super(LogText.sanitize(address + ": " + describe(address, status, refused)));
+        this.beyondLimit = refused && status.getCode() == Status.Code.UNAVAILABLE;
         this.code = status.getCode();
         this.unconnected =
                 status.getCause() instanceof ConnectException
@@ -35,11 +37,12 @@ public final class CallFailure extends IOException {
     CallFailure(CallFailure earlier) {
         super(earlier.getMessage());
         this.code = earlier.code;
+        this.beyondLimit = earlier.beyondLimit;
         this.unconnected = earlier.unconnected;
         this.mayHaveRun = false;
     }
 
-    private static String describe(Address address, Status status) {
+    private static String describe(Address address, Status status, boolean refused) {
         if (HostResolver.isUnknownHost(status)) {
             return HostResolver.describeUnknownHost(address);
         }
@@ -55,9 +58,11 @@ public final class CallFailure extends IOException {
                     "this port does not serve the request; a RaftClient needs the client port, and"
                         + " \"jangada raft\" the peer port, of a current release of the library";
             case UNAVAILABLE ->
-                    cause instanceof ConnectException
+                    refused || cause instanceof ConnectException
                             ? text
-                            : text + " (if this lasts, check the TLS settings of both sides)";
+                            : text
+                                    + " (if this lasts, check the TLS settings of both sides, and"
+                                    + " the port's limit of connections)";
             default -> text;
         };
     }
@@ -73,6 +78,11 @@ public final class CallFailure extends IOException {
     /** Whether no connection came about. */
     boolean isUnconnected() {
         return unconnected;
+    }
+
+    /** Whether the port has refused the call because it has too many connections. */
+    public boolean isBeyondConnectionLimit() {
+        return beyondLimit;
     }
 
     public Status.Code code() {

@@ -100,7 +100,11 @@ public final class ClientCallServer implements AutoCloseable {
 
         synchronized InboundCall start() {
             Deadline deadline = Context.current().getDeadline();
-            if (deadline == null
+            String surplus = sockets.refusalOf(call);
+            if (surplus != null) {
+                // With this code, clients of every release disconnect and try another member.
+                refuse(Status.UNAVAILABLE.withDescription(surplus));
+            } else if (deadline == null
                     || deadline.timeRemaining(TimeUnit.SECONDS) > TIMEOUT_MAX.toSeconds()) {
                 refuse(
                         Status.INVALID_ARGUMENT.withDescription(

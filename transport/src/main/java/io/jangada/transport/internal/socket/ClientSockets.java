@@ -1,7 +1,9 @@
 package io.jangada.transport.internal.socket;
 
+import io.grpc.Grpc;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
+import io.grpc.ServerCall;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
@@ -16,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
@@ -32,6 +35,10 @@ public final class ClientSockets implements AutoCloseable {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
     private static final int CALLS_PER_CONNECTION_MAX = 4096;
+
+    /** The connections beyond the limit that may be open at a time, to be told of it. */
+    private static final int SURPLUS_CONNECTIONS_MAX = 32;
+
     private static final int HEADER_BYTES_MAX = 2 << 10;
 
     /** Only a handshake checks that a certificate has not expired, and that its CA is trusted. */
@@ -42,6 +49,7 @@ public final class ClientSockets implements AutoCloseable {
             ShadedPeerSockets.newEventLoops(1, THREAD_NAME + "-accept");
     private final Set<ManagedChannel> channels = ConcurrentHashMap.newKeySet();
     private volatile @Nullable Server server;
+    private volatile @Nullable ShadedConnectionLimiter limiter;
 
     /** Returns the loop that runs all connections and the service. */
     public ScheduledExecutorService loop() {
@@ -58,6 +66,13 @@ public final class ClientSockets implements AutoCloseable {
             throws IOException {
         NettyServerBuilder builder = NettyServerBuilder.forAddress(address.resolved().socket());
         GrpcSockets.harden(builder);
+        var connections =
+                new ShadedConnectionLimiter(
+                        connectionsMax,
+                        SURPLUS_CONNECTIONS_MAX,
+                        "the client port has reached its limit of %d connections; close other clients, or raise ClientPort.withMemoryBudget"
+                                .formatted(connectionsMax));
+        limiter = connections;
         if (tls != null) {
             builder.sslContext(
                             ShadedPeerSockets.sslContext(
@@ -73,9 +88,7 @@ public final class ClientSockets implements AutoCloseable {
                         .channelFactory(() ->
                                 ShadedRevocationHandler.installOnAccepted(
                                         ShadedPeerSockets.newServerChannel(
-                                                address,
-                                                new ShadedConnectionLimiter(connectionsMax),
-                                                loop),
+                                                address, connections, loop),
                                         tls))
                         .withOption(ChannelOption.SO_REUSEADDR, true)
                         .flowControlWindow(TransportSockets.WINDOW_BYTES)
@@ -88,6 +101,12 @@ public final class ClientSockets implements AutoCloseable {
                         .addService(service)
                         .build()
                         .start();
+    }
+
+    /** Returns why a call must be refused, if its connection is beyond the limit. */
+    public @Nullable String refusalOf(ServerCall<?, ?> call) {
+        return Objects.requireNonNull(limiter)
+                .refusalOf(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
     }
 
     /** Returns a channel that looks its host up once, and connects at its first call. */

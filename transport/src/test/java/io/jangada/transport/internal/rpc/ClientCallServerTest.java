@@ -118,7 +118,9 @@ final class ClientCallServerTest {
                 Socket third = new Socket(loopback, port)) {
             assertThat(first.getInputStream().read()).isNotNegative();
             assertThat(second.getInputStream().read()).isNotNegative();
-            assertThat(third.getInputStream().read()).isEqualTo(-1);
+            assertFails(1, PATIENCE, Code.UNAVAILABLE, false);
+            // The end of the stream comes although this client neither calls nor disconnects.
+            assertThat(third.getInputStream().readAllBytes()).isNotEmpty();
         }
     }
 }
