@@ -275,7 +275,9 @@ public final class RaftHost<R> implements AutoCloseable {
     /**
      * {@linkplain #restoreGroup Restores} each group of a {@link #backup} that belongs on this
      * host, unless it was restored from the same file before. Make the same call on every host,
-     * with copies of the same directory.
+     * with copies of the same directory. It fails with {@link FailureReason#INVALID}, and restores
+     * nothing, if the backup lacks a group that is not {@linkplain RestoreOptions#withSkippedGroups
+     * skipped}.
      *
      * @param addresses the new {@code host:port} for each old one that changes
      * @param options their source is the name of the hosts' {@linkplain RaftHostBuilder#cluster

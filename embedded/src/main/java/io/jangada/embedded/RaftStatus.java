@@ -17,6 +17,7 @@ public final class RaftStatus {
     private final Status core;
     private final int clusterVersion;
     private final Readiness readiness;
+    private final boolean diskFull;
     private final List<Long> refusedMembers;
     private final @Nullable String stopReason;
 
@@ -25,6 +26,7 @@ public final class RaftStatus {
         this.clusterVersion = node.clusterVersion();
         this.readiness = forLibrary(node.readiness(), stopReason);
         this.refusedMembers = guard.refusedPeers().stream().map(ServerId::value).toList();
+        this.diskFull = node.isDiskFull();
         this.stopReason = stopReason;
     }
 
@@ -91,6 +93,14 @@ public final class RaftStatus {
     /** Returns {@link #isReady} with its cause and its reason. */
     public Readiness readiness() {
         return readiness;
+    }
+
+    /**
+     * Returns whether this member rejects commands as {@link FailureReason#NO_SPACE}. It still
+     * serves reads, and so stays ready.
+     */
+    public boolean isDiskFull() {
+        return diskFull;
     }
 
     /** Returns why requests fail with {@link FailureReason#STOPPED}, if they do. */

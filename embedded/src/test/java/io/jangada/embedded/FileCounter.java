@@ -19,6 +19,8 @@ final class FileCounter implements DurableStateMachine<Long>, TypedStateMachine<
     static final RaftCodec<Long> COMMANDS =
             RaftCodec.ofText("decimal", String::valueOf, Long::valueOf);
 
+    volatile boolean diskFull;
+
     private final Path file;
     private long sum;
     private Position committed = Position.NONE;
@@ -106,5 +108,10 @@ final class FileCounter implements DurableStateMachine<Long>, TypedStateMachine<
         try (FileChannel channel = FileChannel.open(path)) {
             channel.force(true);
         }
+    }
+
+    @Override
+    public boolean isDiskFull() {
+        return diskFull;
     }
 }

@@ -73,8 +73,14 @@ final class HostBinding implements MeterUpdater.Task {
                 source,
                 "ready",
                 null,
-                "1 if every replica on the host is ready",
+                "1 if the host can serve requests, if only for some of its groups",
                 each -> each.status().isReady() ? 1 : 0);
+        gauge(
+                source,
+                "healthy",
+                null,
+                "1 if a write to any group of the host would succeed and reach all voters",
+                each -> each.status().isHealthy() ? 1 : 0);
         gauge(
                 source,
                 "draining",
@@ -100,6 +106,12 @@ final class HostBinding implements MeterUpdater.Task {
                 null,
                 "Replicas that have failed or may be stale",
                 each -> each.failedGroups().size());
+        gauge(
+                source,
+                "groups.missing",
+                null,
+                "Groups that count on a voter that the host lacks",
+                each -> each.status().missingGroups().size());
         gauge(
                 source,
                 "groups.leaderless",
@@ -140,8 +152,8 @@ final class HostBinding implements MeterUpdater.Task {
                 source,
                 "disk.full",
                 null,
-                "Replicas that reject proposals for lack of disk space",
-                sum(node -> node.isDiskFull() ? 1 : 0));
+                "1 while the host rejects proposals for lack of disk space",
+                each -> each.status().isDiskFull() ? 1 : 0);
     }
 
     private static ToLongFunction<RaftHost<?>> sum(ToLongFunction<Node<?>> value) {

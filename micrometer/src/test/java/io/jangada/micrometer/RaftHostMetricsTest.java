@@ -69,8 +69,9 @@ class RaftHostMetricsTest {
                                     gauge("groups"),
                                     gauge("groups.led"),
                                     gauge("groups.failed"),
-                                    gauge("ready")))
-                    .containsExactly(3.0, 2.0, 1.0, 0.0);
+                                    gauge("ready"),
+                                    gauge("healthy")))
+                    .containsExactly(3.0, 2.0, 1.0, 1.0, 0.0);
             long commits = commits();
             Await.until(() ->
                     host.group(2).propose(Bytes.utf8("x")).join().orElseThrow() > 0

@@ -6,11 +6,15 @@ import io.jangada.node.Readiness;
 
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.boot.health.contributor.Status;
 
 import java.util.Locale;
 
 /** Reports the member's readiness. It sends no message, and never blocks. */
 final class RaftHealthIndicator implements HealthIndicator {
+    /** Ready, but not healthy. Boot answers a status of the application's own with HTTP 200. */
+    static final Status DEGRADED = new Status("DEGRADED");
+
     private final RaftNode<?> node;
 
     RaftHealthIndicator(RaftNode<?> node) {
@@ -26,6 +30,9 @@ final class RaftHealthIndicator implements HealthIndicator {
                         .withDetail("member", status.id())
                         .withDetail("term", status.term())
                         .withDetail("appliedIndex", status.appliedIndex());
+        if (status.isReady() && status.isDiskFull()) {
+            health.status(DEGRADED).withDetail("reason", "its disk is full");
+        }
         status.leader().ifPresent(leader -> health.withDetail("leader", leader));
         return health.build();
     }

@@ -54,10 +54,16 @@ class RaftHostAutoConfigurationTest {
                     assertThat(host.groupsMax()).isEqualTo(512);
                     Await.until(() ->
                             Objects.requireNonNull(health.health()).getStatus().equals(Status.UP));
+                    host.createGroup(8, List.of(address)).join();
+                    host.group(8).close();
+                    Health degraded = Objects.requireNonNull(health.health());
+                    assertThat(degraded.getStatus().getCode()).isEqualTo("DEGRADED");
+                    assertThat(degraded.getDetails()).containsEntry("reason", "failed: group 8");
+
                     host.group(7).close();
                     Health down = Objects.requireNonNull(health.health());
                     assertThat(down.getStatus()).isEqualTo(Status.DOWN);
-                    assertThat(down.getDetails()).containsEntry("failed", 1);
+                    assertThat(down.getDetails()).containsEntry("failed", 2);
                 });
     }
 

@@ -29,17 +29,17 @@ abstract class RaftHostCommands {
     @Command(
             name = "host-status",
             description = {
-                "Prints a RaftHost's totals, and each group that has failed, has no leader or has"
-                        + " too few working replicas.",
-                "Exits with 0 only if there is none."
+                "Prints a RaftHost's totals, and each group that has failed, is missing, has no"
+                    + " leader or has too few working replicas.",
+                "Exits with 0 only if the host is healthy."
             })
     int hostStatus(
             @Mixin RaftEndpoint endpoint,
             @Option(
                             names = "--ready",
                             description =
-                                    "Exit with 0 if the replicas on this host are ready, whatever"
-                                            + " those on other hosts do.")
+                                    "Exit with 0 if the host can serve requests, if only for some"
+                                        + " of its groups.")
                     boolean ready)
             throws StartupException {
         List<AdminRow> rows;
@@ -252,7 +252,15 @@ abstract class RaftHostCommands {
                             paramLabel = "COUNT",
                             defaultValue = "0",
                             description = "Continue so many terms after the backup's (default: 0).")
-                    long terms)
+                    long terms,
+            @Option(
+                            names = "--skip-groups",
+                            paramLabel = "ID",
+                            split = ",",
+                            description =
+                                    "Groups to leave out. Without it, a backup that lacks a group"
+                                        + " is refused.")
+                    @Nullable List<Long> skipped)
             throws StartupException {
         List<String> arguments =
                 new ArrayList<>(
@@ -264,6 +272,10 @@ abstract class RaftHostCommands {
                                 Long.toString(terms)));
         if (addresses != null) {
             addresses.forEach((old, next) -> arguments.addAll(List.of(old, next)));
+        }
+        if (skipped != null) {
+            arguments.add(AdminRequest.SKIPPED_GROUPS);
+            arguments.add(String.join(",", skipped.stream().map(String::valueOf).toList()));
         }
         endpoint.follow(Kind.RESTORE_HOST, arguments);
     }

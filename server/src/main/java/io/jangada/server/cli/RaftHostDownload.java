@@ -1,5 +1,6 @@
 package io.jangada.server.cli;
 
+import io.jangada.embedded.internal.admin.BackupManifest;
 import io.jangada.embedded.internal.admin.HostBackupDirectory;
 import io.jangada.embedded.internal.remote.AdminRequest;
 import io.jangada.embedded.internal.remote.AdminRow;
@@ -7,6 +8,7 @@ import io.jangada.node.storage.FileDisk;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Downloads the backups of all groups of a {@code RaftHost}. A group that fails stops no other. */
 record RaftHostDownload(RaftEndpoint endpoint, HostBackupDirectory directory) {
@@ -18,10 +20,20 @@ record RaftHostDownload(RaftEndpoint endpoint, HostBackupDirectory directory) {
         if (groups.isEmpty()) {
             throw new IOException("this host has no group, so nothing was saved");
         }
+        List<AdminRow> status = endpoint.fetch(AdminRequest.Kind.HOST_STATUS);
+        // The download of a group that the host should have, but lacks, fails like any other.
+        List<Long> ids =
+                Stream.concat(
+                                groups.stream(),
+                                status.stream().filter(row -> cell(row, "state").equals("missing")))
+                        .map(row -> Long.valueOf(cell(row, "group")))
+                        .distinct()
+                        .toList();
         FileDisk.create(directory.path());
+        BackupManifest manifest = directory.begin(cell(status.getFirst(), "host"), ids);
         int failures = 0;
-        for (int i = 0; i < groups.size(); i++) {
-            long group = Long.parseLong(cell(groups.get(i), "group"));
+        for (int i = 0; i < ids.size(); i++) {
+            long group = ids.get(i);
             String failure = null;
             try {
                 download(group);
@@ -29,12 +41,14 @@ record RaftHostDownload(RaftEndpoint endpoint, HostBackupDirectory directory) {
                 failure = RaftEndpoint.refusal(failed).userMessage();
                 failures++;
             }
-            printer.print(AdminRow.ofProgress(group, failure, i + 1, groups.size()));
+            manifest.record(group, failure == null);
+            printer.print(AdminRow.ofProgress(group, failure, i + 1, ids.size()));
         }
+        manifest.write();
         if (failures > 0) {
             throw new IOException(
                     "the backup has failed for %d of %d groups; remove the cause and repeat it"
-                            .formatted(failures, groups.size()));
+                            .formatted(failures, ids.size()));
         }
     }
 

@@ -214,6 +214,8 @@ final class RaftCommandTest {
                 assertThat(atA(1, "force --group 7 --yes")).contains("has a working majority");
                 assertThat(atA(1, "remove-replica --group 7")).contains("as a member");
                 assertThat(atA(0, "backup-host @backups")).isEqualTo("[1/1] group 7: ok\n");
+                assertThat(root.resolve("backups").resolve(a.replace(':', '_') + ".groups"))
+                        .hasContent("7 saved\nend");
                 atA(0, "drain --end");
             }
             Await.until(() -> !first.status().leaderlessGroups().isEmpty());
@@ -232,7 +234,9 @@ final class RaftCommandTest {
             assertThat(first.groups()).containsOnly(7L);
             assertThat(atA(0, "delete --group 7 --yes")).contains("Group 7 is deleted");
             String spare = "127.0.0.1:" + FreePorts.free();
-            assertThat(atA(0, "restore-host @backups --address " + b + "=" + spare))
+            Files.writeString(root.resolve("backups/other.groups"), "8 failed\nend\n");
+            assertThat(atA(1, "restore-host @backups")).contains("lacks 1 of 2 groups: group 8");
+            assertThat(atA(0, "restore-host @backups --skip-groups 8 --address " + b + "=" + spare))
                     .isEqualTo("[1/1] group 7: ok\n");
             assertThat(first.groups()).containsOnly(7L);
         }

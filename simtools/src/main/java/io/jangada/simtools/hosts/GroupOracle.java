@@ -196,6 +196,17 @@ final class GroupOracle {
         }
     }
 
+    /** GL4: a machine that has lost its disk names the groups that it lacks. */
+    void requireReportedByItself(SimMachine wiped) {
+        List<Long> lost = groups().stream().filter(id -> hostsOf(id).contains(wiped)).toList();
+        require(
+                world.runUntil(
+                        () -> wiped.host().status().missingGroups().keySet().containsAll(lost),
+                        SETTLE_TIME_MAX),
+                "GL4",
+                wiped + " does not report that it lacks the groups " + lost);
+    }
+
     /** With all hosts well: every group commits, no stale replica is left, and all hosts say so. */
     void settle() {
         requireCommits();

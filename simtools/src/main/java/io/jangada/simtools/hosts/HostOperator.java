@@ -234,6 +234,7 @@ public final class HostOperator {
         machine.isUpgraded |= world.machines.stream().anyMatch(other -> other.isUpgraded);
         machine.start();
         oracle.requireReportedByPeers(machine);
+        oracle.requireReportedByItself(machine);
         // The wiped host knows no group, so the call goes to a host of each.
         for (long group : groupsOn(machine)) {
             List<SimMachine> peers =

@@ -58,13 +58,18 @@ final class AdminReports {
                         .with("ready", status.isReady())
                         .with("healthy", status.isHealthy())
                         .with("draining", status.isDraining())
+                        .with("diskFull", status.isDiskFull())
                         .with("groups", status.groupCount())
                         .with("groupsMax", host.groupsMax())
                         .with("leaders", status.leaderCount())
                         .with("failed", status.failedGroups().size())
+                        .with("missing", status.missingGroups().size())
                         .with("leaderless", status.leaderlessGroups().size())
-                        .with("degraded", status.degradedGroups().size()));
+                        .with("degraded", status.degradedGroups().size())
+                        .with("reason", status.reason()));
+
         status.failedGroups().forEach((group, why) -> rows.add(problem(group, "failed", why)));
+        status.missingGroups().forEach((group, why) -> rows.add(problem(group, "missing", why)));
         status.leaderlessGroups()
                 .forEach((group, why) -> rows.add(problem(group, "leaderless", why)));
         status.degradedGroups().forEach((group, why) -> rows.add(problem(group, "degraded", why)));
@@ -150,7 +155,10 @@ final class AdminReports {
     }
 
     private static String state(RaftStatus status) {
-        return status.isReady() ? "ready" : status.readiness().reason();
+        if (!status.isReady()) {
+            return status.readiness().reason();
+        }
+        return status.isDiskFull() ? "its disk is full" : "ready";
     }
 
     private static String state(RaftStatus status, long group, HostStatus host) {

@@ -18,11 +18,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Runs one command of {@code jangada raft} that needs a {@link RaftHost}. Its methods block. */
 record HostCommands(RaftHost<?> host, GroupLookup lookup, AdminRequest request) {
@@ -103,7 +105,8 @@ record HostCommands(RaftHost<?> host, GroupLookup lookup, AdminRequest request) 
 
     /**
      * The arguments are the directory, the source cluster or nothing, the token, the skipped
-     * indexes and terms, and then each old address with its new one.
+     * indexes and terms, and then each old address with its new one, or {@link
+     * AdminRequest#SKIPPED_GROUPS} with their ids.
      */
     List<AdminRow> restore(AdminCallService.ResponseSink responses)
             throws IOException, InterruptedException, ExecutionException {
@@ -117,12 +120,23 @@ record HostCommands(RaftHost<?> host, GroupLookup lookup, AdminRequest request) 
                         ? plain
                         : plain.withSourceCluster(request.argument(1));
         Map<String, String> addresses = new TreeMap<>();
+        Set<Long> skipped = new TreeSet<>();
         for (int i = 5; i < request.arguments().size(); i += 2) {
-            addresses.put(request.argument(i), request.argument(i + 1));
+            if (request.argument(i).equals(AdminRequest.SKIPPED_GROUPS)) {
+                Stream.of(request.argument(i + 1).split(",", -1))
+                        .map(Long::valueOf)
+                        .forEach(skipped::add);
+            } else {
+                addresses.put(request.argument(i), request.argument(i + 1));
+            }
         }
         follow(
                 progress ->
-                        host.restore(Path.of(request.argument(0)), addresses, options, progress),
+                        host.restore(
+                                Path.of(request.argument(0)),
+                                addresses,
+                                options.withSkippedGroups(skipped),
+                                progress),
                 responses);
         return List.of();
     }

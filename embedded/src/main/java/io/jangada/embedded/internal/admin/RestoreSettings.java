@@ -6,16 +6,23 @@ import io.jangada.embedded.internal.LibraryRecords;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Set;
+
 /** The validated settings of a {@link RestoreOptions}. */
 public record RestoreSettings(
-        @Nullable String sourceCluster, String token, long skippedIndexes, long skippedTerms) {
+        @Nullable String sourceCluster,
+        String token,
+        long skippedIndexes,
+        long skippedTerms,
+        Set<Long> skippedGroups) {
     /** For one group, if the source names the cluster of many hosts. */
     public RestoreSettings forGroup(long group) {
         return new RestoreSettings(
                 sourceCluster == null ? null : sourceCluster + "." + group,
                 token,
                 skippedIndexes,
-                skippedTerms);
+                skippedTerms,
+                Set.of());
     }
 
     /** Members have the same id only if they start with the same state at the same index. */

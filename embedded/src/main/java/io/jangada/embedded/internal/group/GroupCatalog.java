@@ -152,6 +152,10 @@ public final class GroupCatalog {
         return keys.containsKey(group) && !replicas.containsKey(group);
     }
 
+    boolean hasEntry(long group) {
+        return keys.containsKey(group) || replicas.containsKey(group);
+    }
+
     /** The entries that are not tombstones, in the order of their groups. */
     public List<CatalogEntry> replicas() {
         return List.copyOf(replicas.values());

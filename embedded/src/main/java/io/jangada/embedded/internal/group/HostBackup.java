@@ -3,6 +3,7 @@ package io.jangada.embedded.internal.group;
 import io.jangada.embedded.FailureReason;
 import io.jangada.embedded.GroupProgress;
 import io.jangada.embedded.Membership;
+import io.jangada.embedded.internal.admin.BackupManifest;
 import io.jangada.embedded.internal.admin.HostBackupDirectory;
 import io.jangada.embedded.internal.admin.RestoreSettings;
 import io.jangada.embedded.internal.member.RaftExceptions;
@@ -18,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
@@ -31,7 +33,11 @@ import java.util.concurrent.Executor;
  * @param blocking may wait for the disk
  */
 public record HostBackup<R>(
-        HostCalls calls, ReplicaTools<R> tools, Executor executor, Executor blocking) {
+        HostCalls calls,
+        ReplicaTools<R> tools,
+        HealthExchange peers,
+        Executor executor,
+        Executor blocking) {
     /** Fewer than the threads that open and close replicas. */
     private static final int FILES_MAX = 2;
 
@@ -40,18 +46,37 @@ public record HostBackup<R>(
 
     public CompletableFuture<Void> backup(Path path, GroupProgress progress) {
         HostBackupDirectory directory = new HostBackupDirectory(path);
-        TaskWindow files = new TaskWindow(FILES_MAX, executor);
+        SortedSet<Long> groups = tools.replicas().groups();
+        groups.addAll(peers.missingGroups().keySet());
         return runBlocking(
                         () -> {
                             FileDisk.create(path);
-                            return tools.replicas().groups();
+                            return directory.begin(calls.settings().address(), groups);
                         })
-                .thenCompose(groups ->
-                        new GroupJob("the backup", progress, executor)
-                                .run(
-                                        groups,
-                                        WAITING_MAX,
-                                        group -> backup(group, directory, files)));
+                .thenCompose(manifest -> backup(groups, directory, manifest, progress));
+    }
+
+    private CompletableFuture<Void> backup(
+            Set<Long> groups,
+            HostBackupDirectory directory,
+            BackupManifest manifest,
+            GroupProgress progress) {
+        TaskWindow files = new TaskWindow(FILES_MAX, executor);
+        GroupProgress recording =
+                (group, failure, done, total) -> {
+                    manifest.record(group, failure == null);
+                    progress.onGroupDone(group, failure, done, total);
+                };
+        CompletableFuture<Void> job =
+                new GroupJob("the backup", recording, executor)
+                        .run(groups, WAITING_MAX, group -> backup(group, directory, files));
+        return job.exceptionally(failure -> null)
+                .thenCompose(ended ->
+                        runBlocking(() -> {
+                            manifest.write();
+                            return manifest;
+                        }))
+                .thenCompose(written -> job);
     }
 
     private CompletableFuture<Void> backup(
@@ -84,7 +109,7 @@ public record HostBackup<R>(
             RestoreSettings options,
             GroupProgress progress) {
         HostBackupDirectory directory = new HostBackupDirectory(path);
-        return runBlocking(() -> ownGroups(directory, addresses))
+        return runBlocking(() -> ownGroups(directory, addresses, options.skippedGroups()))
                 .thenCompose(groups ->
                         new GroupJob("the restore", progress, executor)
                                 .run(
@@ -104,11 +129,12 @@ public record HostBackup<R>(
 
     /** Returns the founders of each group that this host is among. */
     private SortedMap<Long, Addresses> ownGroups(
-            HostBackupDirectory directory, Map<String, String> addresses) throws IOException {
+            HostBackupDirectory directory, Map<String, String> addresses, Set<Long> skipped)
+            throws IOException {
         HostSettings settings = calls.settings();
         Set<String> unused = new TreeSet<>(addresses.keySet());
         SortedMap<Long, Addresses> own = new TreeMap<>();
-        for (Map.Entry<Long, List<String>> group : directory.read().entrySet()) {
+        for (Map.Entry<Long, List<String>> group : directory.read(skipped).entrySet()) {
             group.getValue().forEach(unused::remove);
             List<String> hosts =
                     group.getValue().stream().map(old -> addresses.getOrDefault(old, old)).toList();
@@ -126,6 +152,7 @@ public record HostBackup<R>(
                     "no group in %s belongs on this host; if its address is new, name the old one that it replaces"
                             .formatted(directory.path()));
         }
+        own.keySet().removeAll(skipped);
         return own;
     }
 

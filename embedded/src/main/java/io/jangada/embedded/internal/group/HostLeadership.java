@@ -25,6 +25,10 @@ public final class HostLeadership {
         return draining;
     }
 
+    boolean isStarting() {
+        return starting;
+    }
+
     void beginDrain() {
         draining = true;
     }

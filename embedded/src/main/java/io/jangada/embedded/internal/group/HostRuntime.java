@@ -48,6 +48,8 @@ public final class HostRuntime<R> {
     private final HostRequestExecutor requests;
     private final HostService service;
     private final StaleReplicaCheck staleReplicas;
+    private final HealthExchange healthExchange;
+    private final HostHealth health;
     private final HostEnvironment environment;
     private final HostLeadership leadership = new HostLeadership();
 
@@ -84,6 +86,7 @@ public final class HostRuntime<R> {
         replicas.openAll(threads.startup(), () -> serving.complete(service));
         pacer.onOpened();
         staleReplicas.start();
+        healthExchange.start();
         LOG.log(
                 Level.INFO,
                 "host %s has started with %d groups, of which %d have failed"
@@ -145,10 +148,12 @@ public final class HostRuntime<R> {
                 new HostedReplicas<>(
                         storage, opener, new GroupTasks(lifecycle), gate, readmissions);
         requests = new HostRequestExecutor(calls, replicas, readmissions, lifecycle);
-        service = new HostService(calls, requests, replicas, remote.authorizer());
+        healthExchange = new HealthExchange(calls, replicas);
+        health = new HostHealth(replicas, storage.log(), leadership, healthExchange);
+        service = new HostService(calls, requests, replicas, healthExchange, remote.authorizer());
         staleReplicas = new StaleReplicaCheck(calls, replicas, lifecycle);
         tools = new ReplicaTools<>(storage, opener, replicas);
-        backups = new HostBackup<>(calls, tools, callbacks, lifecycle);
+        backups = new HostBackup<>(calls, tools, healthExchange, callbacks, lifecycle);
     }
 
     private static HostStorage openStorage(
@@ -178,7 +183,7 @@ public final class HostRuntime<R> {
     }
 
     public HostStatus status() {
-        return ReplicaHealth.ofHost(replicas, leadership.isDraining(), stopReason() == null);
+        return health.status(stopReason());
     }
 
     public void endDrain() {
@@ -200,6 +205,7 @@ public final class HostRuntime<R> {
         if (!closing.getAndSet(true)) {
             remote.close();
             staleReplicas.stop();
+            healthExchange.stop();
             handOverAll();
             closeReplicas();
         }

@@ -28,6 +28,7 @@ record HostService(
         HostCalls calls,
         HostRequestExecutor requests,
         HostedReplicas<?> replicas,
+        HealthExchange health,
         Authorizer authorizer) {
 
     CompletableFuture<Bytes> serve(Bytes bytes, @Nullable X509Certificate certificate) {
@@ -40,6 +41,9 @@ record HostService(
             Envelope envelope, @Nullable X509Certificate certificate) {
         HostRequest request = HostRequest.decode(envelope.request());
         requireAddresses(request, certificate);
+        if (HealthExchange.isPoll(request)) {
+            return CompletableFuture.completedFuture(health.answer(request).encode());
+        }
         var caller =
                 new Authorizer.HostCaller(
                         request.sender(), certificate, envelope.proof(), envelope.request());

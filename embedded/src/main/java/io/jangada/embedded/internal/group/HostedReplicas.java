@@ -239,6 +239,11 @@ public final class HostedReplicas<R> {
         return members.urls().isEmpty() ? entry : entry.withMembers(members);
     }
 
+    /** Whether this host has neither a replica of the group nor the tombstone of one. */
+    boolean isUnknown(long group) {
+        return !catalog.hasEntry(group);
+    }
+
     private boolean isRunning(long group) {
         RunningMember<R> node = nodes.get(group);
         return node != null && node.stopReason() == null;

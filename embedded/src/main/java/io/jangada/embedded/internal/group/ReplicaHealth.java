@@ -1,8 +1,6 @@
 package io.jangada.embedded.internal.group;
 
-import io.jangada.embedded.HostStatus;
 import io.jangada.embedded.Membership;
-import io.jangada.embedded.RaftStatus;
 import io.jangada.embedded.internal.member.RunningMember;
 import io.jangada.node.Readiness;
 import io.jangada.raft.Members;
@@ -14,12 +12,21 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Judges a group by what one of its replicas knows, without a message. */
+/** Judges a replica, and its group by what that replica knows. It sends no message. */
 final class ReplicaHealth {
+    private static final String NO_SPACE = "NO_SPACE";
+
+    /** The other causes end with an election or a start, or show in the connection. */
+    private static final Set<Readiness.Cause> CAUSES_FOR_PEERS =
+            Set.of(
+                    Readiness.Cause.STALLED,
+                    Readiness.Cause.BEHIND,
+                    Readiness.Cause.REPAIRING,
+                    Readiness.Cause.UNVERIFIED);
+
     private ReplicaHealth() {}
 
     /** A learner keeps the name of a leader that is gone, so the connection counts too. */
@@ -38,17 +45,14 @@ final class ReplicaHealth {
                         && !member.bootGuard().refusedPeers().contains(peer));
     }
 
-    static String describeLeaderless(RunningMember<?> replica) {
-        String shortage = findShortage(replica);
-        return "it has no leader" + (shortage == null ? "" : "; " + shortage);
-    }
-
     /**
      * Names the places in the group that have no working voter, or returns null. A move fills one
-     * {@linkplain MovePlan slot} twice for a while, which is no shortage.
+     * {@linkplain MovePlan slot} twice for a while, which is no shortage unless this replica is the
+     * one that does not work.
+     *
+     * @param reported the {@linkplain #faultForPeers faults} of other replicas, by address
      */
-    static @Nullable String findShortage(RunningMember<?> replica) {
-        RunningMember<?> member = replica;
+    static @Nullable String findShortage(RunningMember<?> replica, Map<String, String> reported) {
         Members members = replica.node().members();
         Set<Long> slots = new HashSet<>();
         Set<Long> working = new HashSet<>();
@@ -56,7 +60,7 @@ final class ReplicaHealth {
         for (ServerId id : members.all()) {
             if (members.isVoter(id) || members.joining().contains(id)) {
                 slots.add(MovePlan.slotOf(id));
-                String trouble = findTrouble(member, members, id);
+                String trouble = findTrouble(replica, members, id, reported);
                 if (trouble == null) {
                     working.add(MovePlan.slotOf(id));
                 } else {
@@ -65,7 +69,8 @@ final class ReplicaHealth {
             }
         }
         if (working.size() == slots.size()) {
-            return null;
+            String own = findOwnTrouble(replica);
+            return own == null ? null : "the replica on this host " + own;
         }
         Map<Long, String> addresses = new Membership(members).addresses();
         return "%d of %d replicas work: %s"
@@ -82,7 +87,7 @@ final class ReplicaHealth {
     }
 
     private static @Nullable String findTrouble(
-            RunningMember<?> member, Members members, ServerId id) {
+            RunningMember<?> member, Members members, ServerId id, Map<String, String> reported) {
         if (!isConnected(member, id)) {
             return "is down, lost or unreachable";
         }
@@ -90,39 +95,34 @@ final class ReplicaHealth {
             return "is catching up";
         }
         if (id.equals(member.self())) {
-            Readiness readiness = member.node().readiness();
-            return readiness.isReady() ? null : "is not ready (" + readiness.reason() + ")";
+            return findOwnTrouble(member);
         }
-        return null;
+        String fault =
+                reported.isEmpty()
+                        ? null
+                        : reported.get(new Membership(members).addresses().get(id.value()));
+        return fault == null ? null : describe(fault);
     }
 
-    /** Returns the state of all replicas of a host. */
-    static HostStatus ofHost(HostedReplicas<?> replicas, boolean draining, boolean open) {
-        SortedSet<Long> groups = replicas.groups();
-        SortedMap<Long, String> failed = replicas.failedGroups();
-        SortedMap<Long, String> leaderless = new TreeMap<>();
-        SortedMap<Long, String> degraded = new TreeMap<>();
-        int leaders = 0;
-        boolean ready = open && failed.isEmpty();
-        for (long group : groups) {
-            RunningMember<?> replica = replicas.nodes().get(group);
-            if (replica == null || failed.containsKey(group) || replica.isRemoved()) {
-                continue;
-            }
-            if (!hasLeader(replica)) {
-                leaderless.put(group, describeLeaderless(replica));
-                ready = false;
-                continue;
-            }
-            RaftStatus status = replica.facade().status();
-            ready &= status.isReady();
-            leaders += status.isLeader() ? 1 : 0;
-            String shortage = findShortage(replica);
-            if (shortage != null) {
-                degraded.put(group, shortage);
-            }
+    /** Says why a write at this replica would not succeed, or returns null. */
+    private static @Nullable String findOwnTrouble(RunningMember<?> replica) {
+        if (replica.node().isDiskFull()) {
+            return describe(NO_SPACE);
         }
-        return new HostStatus(
-                groups.size(), leaders, ready, draining, failed, leaderless, degraded);
+        Readiness readiness = replica.node().readiness();
+        return readiness.isReady() ? null : describe(readiness.reason());
+    }
+
+    private static String describe(String fault) {
+        return fault.equals(NO_SPACE) ? "has a full disk" : "is not ready (" + fault + ")";
+    }
+
+    /** Names in one word the trouble of a replica that its peers cannot see, or returns null. */
+    static @Nullable String faultForPeers(RunningMember<?> replica) {
+        if (replica.node().isDiskFull()) {
+            return NO_SPACE;
+        }
+        Readiness.Cause cause = replica.node().readiness().cause();
+        return CAUSES_FOR_PEERS.contains(cause) ? cause.toString() : null;
     }
 }
