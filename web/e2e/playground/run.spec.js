@@ -81,6 +81,39 @@ test('a pause during a load keeps the moment of its link', async ({ page, playgr
   expect(page.url()).toContain(`&at=${await position(page)}&`);
 });
 
+test('the address follows each step', async ({ page, playground }) => {
+  await openScene(page, playground.url, 'pre-vote');
+  for (const name of ['Step back', 'Step back', 'Step forward']) {
+    const before = await position(page);
+    await button(page, name).click();
+    await expect.poll(() => position(page)).not.toBe(before);
+    await expect(page).toHaveURL(new RegExp(`&at=${await position(page)}&`));
+  }
+});
+
+test('keeps the focus after an action that disables or removes its button', async ({ page, playground }) => {
+  await openScene(page, playground.url, 'pre-vote');
+  for (const name of ['Heal', 'Undo']) {
+    await button(page, name).press('Enter');
+    await expect(button(page, name)).toBeDisabled();
+    await expect(button(page, name)).toBeFocused();
+  }
+  await button(page, 'Heal').click();
+  await button(page, 'Restart the scene').press('Enter');
+  await expect(page.getByRole('region', { name: 'Guide' })).toBeFocused();
+});
+
+test('an overwritten write gets its outcome', async ({ page, playground }) => {
+  await openScene(page, playground.url, 'pre-vote');
+  for (const name of ['Heal', 'Isolate', 'Write']) await button(page, name).click();
+  await page.getByLabel('Speed').selectOption('4');
+  await button(page, 'Play').click();
+  await expect(page.getByRole('button', { name: /^S[2-5], leader/ })).toBeVisible();
+  await button(page, 'Heal').click();
+
+  await expect(events(page)).toContainText('The write of x=1 has failed: a later leader has overwritten its entry.');
+});
+
 test('narrates nothing before the first step of a scene', async ({ page, playground }) => {
   await openScene(page, playground.url, 'add-server');
   const guide = page.getByRole('region', { name: 'Guide' });

@@ -155,15 +155,19 @@ final class ServerProcess {
         }
     }
 
+    void disconnectClients() {
+        register.disconnectClients();
+    }
+
     void timeOut() {
         step(new Input.ElectionElapsed());
     }
 
     void write(long value) {
         Payload command = LogEntry.command(value);
-        register.awaitWrite(value);
+        register.awaitWrite(++lastTicket, value);
         step(
-                new Input.Propose(++lastTicket, Sizes.of(command.size())),
+                new Input.Propose(lastTicket, Sizes.of(command.size())),
                 List.of(new LogEntry(0, command)));
     }
 
@@ -322,6 +326,9 @@ final class ServerProcess {
                         now,
                         stored.withEntries(append.entries(), appended),
                         new Input.LogPersisted(append.write()));
+                disk.written()
+                        .slice(append.entries().first(), append.entries().last())
+                        .forEach(register::onAppended);
             }
             case Output.Restore(long write, var snapshot) ->
                     disk.write(
@@ -340,7 +347,10 @@ final class ServerProcess {
             case Output.ReadReady(long ticket, long readIndex) ->
                     register.awaitRead(ticket, readIndex);
             case Output.Refuse(long ticket, var why) -> {
-                String request = register.cancelRead(ticket) ? "read" : "request";
+                String request =
+                        register.cancelRead(ticket)
+                                ? "read"
+                                : register.cancelWrite(ticket) ? "write" : "request";
                 environment.log(
                         Tone.WARNING, name + " refuses the " + request + ": " + explain(why) + ".");
             }

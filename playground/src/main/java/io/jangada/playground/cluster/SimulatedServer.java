@@ -86,6 +86,7 @@ final class SimulatedServer {
 
     void stop() {
         if (process != null) {
+            process.disconnectClients();
             process = null;
             environment.oracle.crashed(id);
         }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import io.jangada.playground.cluster.Action;
 import io.jangada.playground.cluster.ClusterSettings;
 import io.jangada.playground.cluster.SimulatedCluster;
+import io.jangada.playground.timeline.PlaybackTimeline;
 import io.jangada.testing.Sampling;
 
 import org.junit.jupiter.api.Test;
@@ -17,9 +18,17 @@ import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 final class RunTest {
     private static final ClusterSettings SETTINGS = new ClusterSettings(7, 5, 8, 0);
+    private static final Pattern WRITE_OUTCOME =
+            Pattern.compile(
+                    "is written|refuses the write|overwritten its entry|has timed out|is cut"
+                        + " short");
 
     private static Run randomRun(int seed) {
         Random random = new Random(seed);
@@ -124,6 +133,49 @@ final class RunTest {
         assertThat(Moment.of(run, 2_000_000).events())
                 .anyMatch(text -> text.contains(event))
                 .noneMatch(text -> text.contains("x=4"));
+    }
+
+    @Test
+    void overwrittenWriteFails() {
+        List<Action> actions =
+                List.of(
+                        new Action(259_799, Action.Type.PARTITION, 1),
+                        new Action(259_799, Action.Type.WRITE, 1),
+                        new Action(259_799, Action.Type.WRITE, 1),
+                        new Action(1_000_000, Action.Type.RECONNECT, 31));
+        assertThat(
+                        Moment.of(new Run(Scenes.byId("snapshot"), SETTINGS, actions), 2_000_000)
+                                .events())
+                .filteredOn(text -> text.contains("overwritten its entry"))
+                .hasSize(2);
+    }
+
+    @Test
+    void everyWriteGetsOneOutcome() {
+        Set<String> outcomes = new TreeSet<>();
+        for (int seed = 0; seed < 20; seed++) {
+            Run run = randomRun(seed);
+            List<String> events = new ArrayList<>();
+            for (long from = 0; from < 11_000_000; ) {
+                PlaybackTimeline window = run.window(from);
+                long start = from;
+                window.events().stream()
+                        .filter(event -> event.at() >= start)
+                        .forEach(event -> events.add(event.text()));
+                from = window.until();
+            }
+            long asked = events.stream().filter(text -> text.contains(" to write x=")).count();
+            List<String> ended =
+                    events.stream()
+                            .map(WRITE_OUTCOME::matcher)
+                            .filter(Matcher::find)
+                            .map(Matcher::group)
+                            .toList();
+            assertThat(ended).as("seed %d", seed).hasSize((int) asked);
+            outcomes.addAll(ended);
+        }
+        assertThat(outcomes)
+                .contains("is written", "refuses the write", "has timed out", "is cut short");
     }
 
     @Test

@@ -32,7 +32,7 @@ function messageDetails(player, message) {
     <p class="muted">${message.content.meaning}</p>
     ${facts(message.content.fields.map(({ name, value }) => [name, value]))}
     <div class="toolbar">
-      ${player.run ? html`<button class="small danger" ?disabled=${!inFlight} @click=${() => player.act('DROP', message.id)}>Drop message</button>` : nothing}
+      ${player.run ? html`<button class="small danger" aria-disabled=${!inFlight} @click=${() => inFlight && player.act('DROP', message.id)}>Drop message</button>` : nothing}
       <button class="small" @click=${() => player.selectNextMessage()}>Next message</button>
       <button class="small" @click=${() => player.selectServer(message.to)}>Show ${message.to}</button>
     </div>`;

@@ -1,6 +1,7 @@
 // Starts the page, and redraws it when the player changes.
 import { html, render } from '../shared/html.js';
 import { fetchSession } from './api.js';
+import { keepingFocus } from './focus.js';
 import { onShortcut } from './keyboard.js';
 import { page } from './page.js';
 import { Player } from './player.js';
@@ -19,7 +20,7 @@ async function start(session) {
   function draw() {
     const scroller = root.querySelector('.log-scroll');
     const atEnd = !scroller || scroller.scrollLeft + scroller.clientWidth >= scroller.scrollWidth - 2;
-    render(page(player), root);
+    keepingFocus(root, () => render(page(player), root));
     // A long log follows its newest entry, unless the user has scrolled back.
     if (atEnd && player.frame?.servers.some(({ log }) => log.last > 13)) root.querySelector('.log-scroll')?.scrollTo({ left: 1e6 });
     if (player.playing && !animating) {

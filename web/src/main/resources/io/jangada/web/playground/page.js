@@ -84,13 +84,16 @@ function notices(player, frame) {
  */
 function clusterCard(player, frame) {
   const everyone = serverSet(frame.servers.map(({ id }) => id));
+  // A disabled button would drop the focus that it has just been pressed with.
+  /** @type {(label: string, enabled: boolean, run: () => void, classes?: string) => unknown} */
+  const button = (label, enabled, run, classes = 'small') => html`<button class=${classes} aria-disabled=${!enabled} @click=${() => enabled && run()}>${label}</button>`;
   return html`<section class="card cluster" aria-label="Cluster">
     ${player.run ? html`<div class="toolbar">
       <button class="small" @click=${() => showPartition(player, frame)}>Partition…</button>
-      <button class="small" ?disabled=${frame.cutLinks.length === 0} @click=${() => player.act('RECONNECT', everyone)}>Heal</button>
-      <button class="small" ?disabled=${frame.servers.length === player.session.limits.servers} @click=${() => player.act('ADD_LEARNER', 0)}>Add server</button>
+      ${button('Heal', frame.cutLinks.length > 0, () => player.act('RECONNECT', everyone))}
+      ${button('Add server', frame.servers.length < player.session.limits.servers, () => player.act('ADD_LEARNER', 0))}
       <button class="small" @click=${() => showVoters(player, frame)}>Voters…</button>
-      <button class="small undo" ?disabled=${player.run.actions.length === 0} @click=${() => player.undo()}>Undo</button>
+      ${button('Undo', player.run.actions.length > 0, () => player.undo(), 'small undo')}
     </div>` : nothing}
     ${stage(player, frame)}${stageLegend}
   </section>`;

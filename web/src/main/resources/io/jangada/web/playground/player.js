@@ -10,6 +10,9 @@ export const SLOWDOWNS = [400, 200, 100, 40, 20, 10, 4, 1];
 /** No election timer expires before 150 ms, so a new run opens shortly before that. */
 const OPENING_POSITION = 120_000;
 
+/** Browsers ignore or refuse more frequent changes of the address, as a held key or a dragged slider would make. */
+const LINK_INTERVAL_MILLIS = 350;
+
 /** @typedef {{run: Run | null, file: OpenFile | null, windows: Windows}} Source */
 
 export class Player {
@@ -33,6 +36,8 @@ export class Player {
   pending = 0;
   #queue = Promise.resolve();
   #seekTarget = 0;
+  #linkTimer = 0;
+  #linkSavedMillis = -Infinity;
 
   /**
    * @param {Session} session
@@ -145,6 +150,7 @@ export class Player {
 
   /** @param {string} fragment */
   openLink(fragment) {
+    clearTimeout(this.#linkTimer);
     return this.#enqueue('This link cannot be opened', () => {
       const { run, position } = decodeLink(fragment);
       if (!Number.isInteger(position) || position < 0) throw new Error('its position is invalid');
@@ -164,7 +170,16 @@ export class Player {
 
   /** Puts the run and the position into the address bar. */
   saveLink() {
+    clearTimeout(this.#linkTimer);
+    this.#linkSavedMillis = performance.now();
     history.replaceState(null, '', this.run ? encodeLink(this.run, this.position) : location.pathname);
+  }
+
+  #saveLinkSoon() {
+    const waitMillis = this.#linkSavedMillis + LINK_INTERVAL_MILLIS - performance.now();
+    clearTimeout(this.#linkTimer);
+    if (waitMillis > 0) this.#linkTimer = setTimeout(() => this.saveLink(), waitMillis);
+    else this.saveLink();
   }
 
   /**
@@ -221,6 +236,7 @@ export class Player {
     this.status = '';
     return this.#enqueue('This position cannot be shown', async () => {
       if (this.source) await this.#show(this.source, Math.min(this.end, Math.max(0, await findPosition(this.source.windows))));
+      this.#saveLinkSoon();
     });
   }
 

@@ -37,7 +37,7 @@ export function transport(player, frame) {
         ${player.run?.actions.map(({ at }) => svg`<rect x=${percent(at)} width="2" height="8"><title>Your action</title></rect>`)}
       </svg>
       <input type="range" aria-label="Time" aria-valuetext=${where} min="0" max=${Math.ceil(horizon / unit)} .value=${live(String(Math.ceil(position / unit)))}
-        @input=${(/** @type {Event} */ event) => player.seek(Math.min(horizon, valueOf(event) * unit))} @change=${() => player.saveLink()}>
+        @input=${(/** @type {Event} */ event) => player.seek(Math.min(horizon, valueOf(event) * unit))}>
     </div>
     <span class="clock number" data-position=${position}>${where}${file && frame.clockMicros > 0 ? html`<span class="elapsed"> · ${formatTime(frame.clockMicros)}</span>` : ''}</span>
     <label class="speed">Speed
