@@ -89,9 +89,15 @@ export class Cluster {
   directory = mkdtempSync(join(tmpdir(), 'jangada-console-'));
   members = [];
 
-  async start(names, flags = [], scheme = 'http') {
+  /** Gives the members their addresses and flags, and starts none. */
+  async prepare(names, flags = [], scheme = 'http') {
     await this.#plan(names, scheme);
     for (const member of this.members) member.flags = [this.#initialCluster(), ...flags];
+    return this.members;
+  }
+
+  async start(names, flags, scheme) {
+    await this.prepare(names, flags, scheme);
     await Promise.all(this.members.map((member) => member.start()));
     return this.members;
   }

@@ -1,7 +1,7 @@
 import { renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Cluster } from './cluster.js';
-import { button, confirm, expect, expectAccessible, memberRow, open, region, SCRIPT_TAG, test } from './fixtures.js';
+import { button, confirm, editState, expect, expectAccessible, expectNoButtonCutOff, memberRow, open, region, SCRIPT_TAG, test, tile } from './fixtures.js';
 
 // The tests share one cluster, and the last ones take it apart.
 test.describe.configure({ mode: 'serial' });
@@ -32,31 +32,25 @@ test('a follower shows every member, with the match indexes of the leader', asyn
   await expectAccessible(page);
 });
 
-test('a member with damaged entries shows it in its health', async ({ page }) => {
+test('a member with damaged entries shows them beside its health', async ({ page }) => {
   const [, follower] = await roles();
-  await page.route('**/api/state', async (route) => {
-    const state = await (await route.fetch()).json();
+  await editState(page, (state) => {
     Object.assign(state.members.find((member) => member.id === state.self).report.storage, { damagedEntries: 2, repairedEntries: '5' });
-    await route.fulfill({ json: state });
   });
   await open(page, follower);
 
-  await expect(memberRow(page, follower.name)).toContainText('Damaged');
+  await expect(memberRow(page, follower.name)).toContainText(/Healthy.*Damaged/s);
   await expect(region(page, 'Maintenance')).toContainText(/2 damaged, 5 repaired · scrub passes: \d/);
-  await page.unrouteAll({ behavior: 'ignoreErrors' });
 });
 
 test('a stalled member shows its stage', async ({ page }) => {
   const [, follower] = await roles();
-  await page.route('**/api/state', async (route) => {
-    const state = await (await route.fetch()).json();
+  await editState(page, (state) => {
     state.members.find((member) => member.id === state.self).report.notReady = { cause: 'STALLED', reason: 'an fsync hangs', stage: 'disk' };
-    await route.fulfill({ json: state });
   });
   await open(page, follower);
 
   await expect(memberRow(page, follower.name)).toContainText('Stalled: disk');
-  await page.unrouteAll({ behavior: 'ignoreErrors' });
 });
 
 test('shows the memory account by kind', async ({ page }) => {
@@ -74,6 +68,7 @@ test('a follower shows the age of the backup, its failure and its recovery', asy
   const maintenance = region(page, 'Maintenance');
   await expect(maintenance).toContainText(new RegExp(`Up to date · restores up to revision ${revision} of .* · last full backup \\d.* ago`));
   await expect(maintenance).toContainText(`${leader.name} uploads to ${backupTarget()}`);
+  await expect(tile(page, 'Backup age')).toContainText(new RegExp(`under 1 s\\s*up to revision ${revision}`));
 
   renameSync(backupTarget(), `${backupTarget()}.away`);
   writeFileSync(backupTarget(), 'not a directory');
@@ -90,52 +85,93 @@ test('a follower shows the age of the backup, its failure and its recovery', asy
 test('says when the backup is more than 10 s behind, or the leader has no target', async ({ page }) => {
   const [, follower] = await roles();
   let edit = (report) => Object.assign(report.backup, { lagMillis: '75000' });
-  await page.route('**/api/state', async (route) => {
-    const state = await (await route.fetch()).json();
+  await editState(page, (state) => {
     state.members.filter((member) => member.report?.role === 'LEADER').forEach((member) => edit(member.report));
-    await route.fulfill({ json: state });
   });
   await open(page, follower);
   await expect(page.getByRole('main')).toContainText('The continuous backup is 1 min 15 s behind.');
+  await expect(tile(page, 'Backup age')).toContainText('1 min 15 s');
 
   edit = (report) => delete report.backup;
   await expect(page.getByRole('alert')).toContainText(/The continuous backup has stopped.*has no --backup-to/s);
-  await page.unrouteAll({ behavior: 'ignoreErrors' });
 });
 
-test('shows the state of a standby as its leader reports it, until the promotion', async ({ page }) => {
+test('shows the state of a standby as its leader reports it', async ({ page }) => {
   const [, follower] = await roles();
-  const following = { state: 'following', source: 'old:2379', revision: '40', sourceRevision: '43', lagMillis: '400' };
-  let standby = following;
-  await page.route('**/api/state', async (route) => {
-    const state = await (await route.fetch()).json();
-    for (const { report } of state.members.filter((member) => member.report)) {
-      report.standby = report.role === 'LEADER' ? standby : { ...following, lagMillis: '5000' };
-      report.backup.uploading = false;
+  await editState(page, ({ members }) => {
+    for (const { report } of members.filter((member) => member.report)) {
+      report.standby = { state: 'following', source: 'old:2379', revision: '40', sourceRevision: '43', lagMillis: report.role === 'LEADER' ? '400' : '5000' };
     }
-    await route.fulfill({ json: state });
   });
   await open(page, follower);
-  const notice = page.locator('.notice', { hasText: 'standby' });
-  await expect(notice).toContainText(/is following old:2379.*3 revisions and under 1 s behind/s);
-  await expect(notice).toHaveClass(/accent/);
-  await expect(page.getByRole('main')).toContainText('Paused until this standby is promoted');
 
-  standby = { ...following, lagMillis: '75000' };
-  await expect(notice).toContainText('1 min 15 s behind');
-  await expect(notice).toHaveClass(/warning/);
+  await expect(page.locator('.notice.accent')).toContainText(/is following old:2379.*3 revisions and under 1 s behind/s);
+});
 
-  standby = { ...following, state: 'interrupted', source: undefined };
-  await expect(notice).toContainText(/cannot follow its source.*root's console/s);
-  await expect(notice).toHaveClass(/warning/);
+test('a member that is cut off from the leader gets no advice for a lost quorum', async ({ page }) => {
+  const [leader, follower, other] = await roles();
+  await editState(page, ({ members, self }) => {
+    const [head, lost] = [leader, other].map(({ name }) => members.find((member) => member.name === name));
+    if (lost.report) Object.assign(lost.report, { leader: undefined, notReady: { cause: 'NO_LEADER', reason: 'check that a majority is running' } });
+    if (self === lost.id) delete head.report;
+    else if (head.report) head.report.followers.find(({ id }) => id === lost.id).responsive = false;
+  });
+  for (const viewer of [follower, other]) {
+    await open(page, viewer);
+    await expect(memberRow(page, other.name)).toContainText('Cut off');
+    await expect(tile(page, 'Leader')).toContainText(leader.name);
+    await expect(page.getByRole('main')).toContainText(`${other.name} is cut off from the leader ${leader.name}.`);
+    await expect(page.getByRole('main')).not.toContainText('majority');
+  }
+});
 
-  standby = { ...following, state: 'stopped', problem: SCRIPT_TAG };
-  await expect(notice).toContainText(`It stays at revision 40. ${SCRIPT_TAG}`);
-  await expect(notice).toHaveClass(/danger/);
+test('takes the judgement of a lag from the member', async ({ page }) => {
+  const [leader, follower] = await roles();
+  await editState(page, ({ members }) => {
+    for (const { name, report } of members.filter((member) => member.report)) {
+      if (name === leader.name) report.commitIndex = '900000';
+      if (name === follower.name) report.notReady = { cause: 'BEHIND', reason: 'lags behind the leader' };
+    }
+  });
+  await open(page, follower);
 
-  standby = { ...following, state: 'promoted' };
-  await expect(notice).toHaveCount(0);
-  await page.unrouteAll({ behavior: 'ignoreErrors' });
+  await expect(memberRow(page, follower.name)).toContainText('Behind');
+  await expect(memberRow(page, leader.name)).toContainText('Healthy');
+  await expect(page.getByRole('banner')).not.toContainText('Live');
+});
+
+test('each alarm has its own advice', async ({ page }) => {
+  const [, follower] = await roles();
+  let raised;
+  await editState(page, ({ members, self }) => Object.assign(members.find(({ id }) => id === self).report, raised));
+  for (const [changes, text, health] of [
+    [{ alarms: ['CORRUPT'] }, /CORRUPT on .*stores differ/s, 'Alarm'],
+    [{ historyAlarms: [{ kind: 'TWO_HISTORIES', text: `TWO HISTORIES: ${SCRIPT_TAG}`, unhealthy: false }] }, /TWO HISTORIES on .*\s<script>alert/s, 'Healthy'],
+    [{ historyAlarms: [{ kind: 'LOST_ENTRIES', text: 'LOST ENTRIES: 7 to 9', unhealthy: true }] }, /LOST ENTRIES on .*7 to 9/s, 'Alarm'],
+  ]) {
+    raised = changes;
+    await open(page, follower);
+    await expect(page.getByRole('alert')).toContainText(text);
+    await expect(page.getByRole('alert')).not.toContainText('space');
+    await expect(tile(page, 'Status')).toContainText('Alarm');
+    await expect(memberRow(page, follower.name)).toContainText(health);
+    await expect(button(page, 'Disarm')).toHaveCount(0);
+  }
+});
+
+test('cuts off no button at 1,280 pixels, also with large numbers', async ({ page }) => {
+  const [leader, follower] = await roles();
+  await open(page, leader);
+  await expect(memberRow(page, follower.name)).toContainText('Healthy');
+  await expectNoButtonCutOff(page);
+
+  await editState(page, ({ members }) => {
+    for (const { report } of members.filter((member) => member.report)) {
+      Object.assign(report, { commitIndex: '123456789', appliedIndex: '123456789', notReady: { cause: 'STALLED', reason: 'slow', stage: 'REPLICATION' } });
+    }
+  });
+  await expect(memberRow(page, follower.name)).toContainText('123,456,789');
+  await expectNoButtonCutOff(page);
 });
 
 test('the charts follow the load', async ({ page }) => {
@@ -233,10 +269,16 @@ test('re-admits a member that has lost its data', async ({ page }) => {
 
 test('shows the new leader after a kill, and stays useful without a quorum', async ({ page }) => {
   const [leader, viewer, other] = await roles();
-  await open(page, viewer);
+  await open(page, leader);
   await expect(memberRow(page, leader.name)).toContainText('Leader');
 
   await leader.kill();
+  await expect(memberRow(page, leader.name)).toContainText('Unreachable');
+  await expect(memberRow(page, viewer.name)).toContainText('Unknown');
+  await expect(page.locator('.good, .node.leader')).toHaveCount(0);
+  await expect(button(page, `Remove: ${other.name}`)).toBeDisabled();
+  await page.getByRole('alert').getByRole('link', { name: viewer.name, exact: true }).click();
+  await expect(page.getByRole('banner')).toContainText(`View of ${viewer.name}`);
   const successor = await cluster.leader();
   const { raftTerm } = await successor.call('maintenance/status');
   await expect(memberRow(page, successor.name)).toContainText('Leader');
@@ -244,10 +286,15 @@ test('shows the new leader after a kill, and stays useful without a quorum', asy
   await expect(button(page, `Make leader: ${leader.name}`)).toHaveCount(0);
   await expect(region(page, 'Timeline')).toContainText(`${successor.name} leads in term ${raftTerm}`);
 
+  await button(page, `Remove: ${other.name}`).click();
+  await button(page, 'Remove member').click();
+  await expect(page.getByRole('dialog').getByRole('alert')).toContainText('Failed: the removal was refused');
+
   await other.kill();
   await page.reload();
-  await expect(page.getByRole('main')).toContainText(/No quorum\s*1 of 3 voters respond/);
+  await expect(page.getByRole('main')).toContainText(/Cut off\s*1 of 3 voters respond/);
   await expect(page.getByRole('alert').first()).toContainText(`${viewer.name} knows no leader`);
+  await expect(page.getByRole('alert').first()).toContainText(/may carry on without it.*The consoles of the other members/s);
   await expect(page.getByRole('main')).toContainText(`${viewer.name} is not ready: no leader is known`);
   await expectAccessible(page);
   await button(page, 'Download backup').click();

@@ -26,6 +26,7 @@ export const test = base.extend({
   page: async ({ page }, use) => {
     const problems = await watchForProblems(page);
     await use(page);
+    await page.unrouteAll({ behavior: 'ignoreErrors' });
     expect(problems).toEqual([]);
   },
 });
@@ -33,6 +34,25 @@ export const test = base.extend({
 export const region = (page, name) => page.getByRole('region', { name, exact: true });
 export const button = (scope, name) => scope.getByRole('button', { name, exact: true });
 export const memberRow = (page, name) => page.getByRole('row').filter({ has: page.getByRole('rowheader').getByText(name, { exact: true }) });
+
+export const tile = (page, label) => page.locator('.summary > div').filter({ has: page.getByText(label, { exact: true }) });
+
+/** Changes the member's responses to the page's polls, for the states that take long to bring about. */
+export function editState(page, edit) {
+  return page.route('**/api/state', async (route) => {
+    const state = await (await route.fetch()).json();
+    edit(state);
+    await route.fulfill({ json: state });
+  });
+}
+
+/** At 1,280 pixels, each button has to lie within its card and within what scrolls. */
+export async function expectNoButtonCutOff(page) {
+  await page.setViewportSize({ width: 1280, height: 900 });
+  expect(await page.getByRole('button').evaluateAll((buttons) => buttons
+    .filter((each) => each.getBoundingClientRect().right > each.closest('.scroll, .card, body').getBoundingClientRect().right + 1)
+    .map((each) => each.ariaLabel ?? each.textContent))).toEqual([]);
+}
 
 export function open(page, member, view = 'cluster', parameters = {}) {
   return page.goto(`${member.url}/console#/${view}?${new URLSearchParams(parameters)}`);

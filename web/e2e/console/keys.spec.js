@@ -329,6 +329,20 @@ test('shows the history across a deletion, and then back to a compaction', async
   await expect(region(page, 'History')).toContainText('is compacted');
 });
 
+test('a deleted key shows its last value from before the compaction', async ({ page }) => {
+  const written = (await member.put('late', 'last words')).header.revision;
+  const { revision } = (await member.put('unrelated', '')).header;
+  await member.call('kv/deleterange', { key: base64('late') });
+  await member.call('kv/compaction', { revision });
+  await open(page, member, 'keys', { key: 'late' });
+  await button(page, 'Search for deleted versions').click();
+
+  await expect(region(page, 'History').getByRole('listitem')).toHaveText([/Deleted/, /last words/]);
+  await button(page, `Restore revision ${written}`).click();
+  await confirm(page, 'Restore');
+  expect(await stored('late')).toBe('last words');
+});
+
 test('restores the version that a compaction has kept, and refuses an older one', async ({ page }) => {
   const gone = (await member.put('aged', 'gone')).header.revision;
   const kept = (await member.put('aged', 'kept')).header.revision;

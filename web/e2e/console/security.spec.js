@@ -100,11 +100,18 @@ test.describe('with passwords', () => {
 
   test('a user browses only the permitted prefix, and can change nothing else', async ({ page }) => {
     await member.put('app/mode', 'fast');
+    await member.put('app/owner', 'root');
     await member.put('vault/key', 'classified');
     await member.call('auth/role/add', { name: 'reader' });
     await member.call('auth/role/grant', { name: 'reader', perm: { permType: 'READ', key: base64('app/'), range_end: base64('app0') } });
+    await member.call('auth/role/add', { name: 'operator' });
+    await member.call('auth/role/grant', { name: 'operator', perm: { permType: 'WRITE', key: base64('app/mode') } });
+    await member.call('auth/role/add', { name: 'auditor' });
+    await member.call('auth/role/grant', { name: 'auditor', perm: { permType: 'READ', key: base64('vault/key') } });
+    await member.call('auth/user/add', { name: 'carol', password: 'singer' });
+    for (const role of ['reader', 'auditor']) await member.call('auth/user/grant', { user: 'carol', role });
     await member.call('auth/user/add', { name: 'alice', password: 'wonder' });
-    await member.call('auth/user/grant', { user: 'alice', role: 'reader' });
+    for (const role of ['reader', 'operator']) await member.call('auth/user/grant', { user: 'alice', role });
     await member.call('auth/user/add', { name: 'bob', password: 'builder' });
     await member.enableAuth();
 
@@ -114,15 +121,32 @@ test.describe('with passwords', () => {
     await expectAccessible(page);
     await signIn(page, 'alice', 'wonder');
     await page.getByRole('link', { name: 'mode' }).click();
-    await button(page, 'Edit').click();
-    await button(page, 'Save').click();
-    await expect(page.getByRole('alert')).toContainText('Not saved: permission denied');
+    await expect(button(page, 'Edit')).toBeVisible();
+    await page.getByRole('link', { name: 'owner' }).click();
+    await expect(region(page, 'Key')).toContainText('Read-only: you have no write permission');
+    await expect(button(page, 'Edit')).toHaveCount(0);
 
     await open(page, member, 'keys', { prefix: 'vault/', key: 'vault/key' });
     await expect(page.getByRole('alert')).toHaveText([/list.*permission denied/, /read.*permission denied/, /watch.*permission denied/]);
     await open(page, member);
     await expect(button(page, 'Download backup')).toBeDisabled();
     expect(await page.context().cookies()).toEqual([]);
+  });
+
+  test('a reader finds every readable range under "All keys", and is offered no change', async ({ page }) => {
+    await member.put('vault/key', 'renewed');
+    await open(page, member, 'keys');
+    await signIn(page, 'carol', 'singer');
+    const entries = region(page, 'Key list').getByRole('cell').getByRole('link');
+    await expect(entries).toHaveText(['vault/key', 'app/']);
+    await entries.getByText('app/').click();
+    await expect(entries).toHaveText(['mode', 'owner']);
+    await page.getByRole('link', { name: 'All keys' }).click();
+    await entries.getByText('vault/key').click();
+
+    await expect(region(page, 'History')).toContainText(/renewed.*classified/s);
+    await expect(page.getByRole('button', { name: /Edit|Delete|New key|Restore/ })).toHaveCount(0);
+    await expect(page.getByRole('alert')).toHaveCount(0);
   });
 
   test('a user without rights sees the cluster and no key', async ({ page }) => {

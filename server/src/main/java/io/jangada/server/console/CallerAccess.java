@@ -9,20 +9,22 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 
 /**
- * Tells the page who its user is, so that it can offer a login and the ranges that the user may
- * read. It grants nothing. The API tells users the same about themselves, by UserGet and RoleGet.
+ * Tells the page who its user is, so that it can offer a login and only what the user may do. It
+ * grants nothing. The API tells users the same about themselves, by UserGet and RoleGet.
  *
  * @param user empty for an anonymous caller
  * @param expired whether the call has a token that the API no longer accepts
  * @param unrestricted whether the user is root, or authentication is disabled
  * @param readable the ranges that a restricted user may read
+ * @param writable the ranges that a restricted user may write
  */
 record CallerAccess(
         boolean authEnabled,
         String user,
         boolean expired,
         boolean unrestricted,
-        List<KeyRange> readable) {
+        List<KeyRange> readable,
+        List<KeyRange> writable) {
     static final int RANGES_MAX = 100;
 
     /** A key and a range end as in the API, in base64. */
@@ -33,28 +35,35 @@ record CallerAccess(
      */
     static CallerAccess of(@Nullable Caller caller, AuthStore.State auth) {
         if (!auth.enabled()) {
-            return new CallerAccess(false, "", false, true, List.of());
+            return new CallerAccess(false, "", false, true, List.of(), List.of());
         }
         if (caller == null || (!caller.name().isEmpty() && caller.revision() < auth.revision())) {
-            return new CallerAccess(true, "", true, false, List.of());
+            return new CallerAccess(true, "", true, false, List.of(), List.of());
         }
         AuthStore.User user = auth.users().get(caller.name());
         if (user == null) {
-            return new CallerAccess(true, caller.name(), false, false, List.of());
+            return new CallerAccess(true, caller.name(), false, false, List.of(), List.of());
         }
-        List<KeyRange> readable =
-                user.roles().stream()
-                        .flatMap(role -> auth.permissions().getOrDefault(role, List.of()).stream())
-                        .filter(permission -> permission.type() != Permission.Type.WRITE)
-                        .map(Permission::span)
-                        .distinct()
-                        .limit(RANGES_MAX)
-                        .map(span ->
-                                new KeyRange(
-                                        Base64Keys.encode(span.key()),
-                                        Base64Keys.encode(span.end())))
-                        .toList();
         boolean isRoot = user.roles().contains(AuthStore.ROOT);
-        return new CallerAccess(true, caller.name(), false, isRoot, readable);
+        return new CallerAccess(
+                true,
+                caller.name(),
+                false,
+                isRoot,
+                ranges(user, auth, Permission.Type.READ),
+                ranges(user, auth, Permission.Type.WRITE));
+    }
+
+    private static List<KeyRange> ranges(
+            AuthStore.User user, AuthStore.State auth, Permission.Type wanted) {
+        return user.roles().stream()
+                .flatMap(role -> auth.permissions().getOrDefault(role, List.of()).stream())
+                .filter(each -> each.type() == wanted || each.type() == Permission.Type.READWRITE)
+                .map(Permission::span)
+                .distinct()
+                .limit(RANGES_MAX)
+                .map(span ->
+                        new KeyRange(Base64Keys.encode(span.key()), Base64Keys.encode(span.end())))
+                .toList();
     }
 }

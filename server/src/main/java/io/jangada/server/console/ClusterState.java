@@ -1,5 +1,6 @@
 package io.jangada.server.console;
 
+import io.jangada.kv.History;
 import io.jangada.server.metrics.DurationHistogram;
 
 import org.jspecify.annotations.Nullable;
@@ -14,6 +15,7 @@ import java.util.List;
  * @param timeMillis that member's wall clock
  * @param reportsAgeMillis how long ago it asked the other members for their reports
  * @param gatewayEnabled whether the console may read keys and perform actions
+ * @param histories those of this member's store, oldest first
  */
 record ClusterState(
         String clusterId,
@@ -25,6 +27,7 @@ record ClusterState(
         CallerAccess access,
         List<Member> members,
         StoreSummary store,
+        List<HistorySummary> histories,
         MemorySummary memory,
         Counters counters,
         List<Event> timeline) {
@@ -54,6 +57,19 @@ record ClusterState(
 
     record StoreSummary(
             long revision, long compactRevision, long keys, long bytes, long quotaBytes) {}
+
+    /** A {@link History}, with its cause in words. */
+    record HistorySummary(
+            String id, String cause, long forkRevision, long firstRevision, long timeMillis) {
+        static HistorySummary of(History history) {
+            return new HistorySummary(
+                    history.name(),
+                    history.cause().text(),
+                    history.forkRevision(),
+                    history.firstRevision(),
+                    history.timeMillis());
+        }
+    }
 
     /** This member's memory account. */
     record MemorySummary(long accountBytes, List<MemoryUse> kinds) {}

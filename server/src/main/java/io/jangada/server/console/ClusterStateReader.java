@@ -98,6 +98,7 @@ public final class ClusterStateReader {
                         store.keys(),
                         replica.storeBytes(),
                         replica.quotaBytes()),
+                store.histories().all().stream().map(ClusterState.HistorySummary::of).toList(),
                 memory(),
                 counters(),
                 sources.timeline().events().stream().map(this::withName).toList());

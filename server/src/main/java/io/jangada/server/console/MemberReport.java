@@ -7,6 +7,7 @@ import io.jangada.node.Readiness;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Standing;
 import io.jangada.raft.Status;
+import io.jangada.server.etcd.state.HistoryAlarms;
 import io.jangada.server.etcd.state.ReadinessText;
 import io.jangada.server.etcd.state.Replica;
 
@@ -27,6 +28,7 @@ import java.util.List;
  * @param notReady null if the member is ready, or of a release that does not send it
  * @param backup null if the member has no backup target
  * @param standby null unless the cluster is or was a standby
+ * @param historyAlarms null in the report of a member that does not send them
  */
 public record MemberReport(
         String role,
@@ -41,7 +43,8 @@ public record MemberReport(
         @Nullable Storage storage,
         @Nullable NotReady notReady,
         @Nullable BackupReport backup,
-        @Nullable StandbyReport standby) {
+        @Nullable StandbyReport standby,
+        @Nullable List<HistoryAlarm> historyAlarms) {
 
     /**
      * The health of the member's log and store; see {@link NodeMetrics}.
@@ -59,6 +62,9 @@ public record MemberReport(
      * @param stage null unless a stage makes no progress
      */
     public record NotReady(String cause, String reason, @Nullable String stage) {}
+
+    /** A {@link HistoryAlarms.Alarm}, with the name of its kind. */
+    public record HistoryAlarm(String kind, String text, boolean unhealthy) {}
 
     /** The leader's view of another member; see {@link FollowerStatus}. */
     public record Follower(
@@ -86,7 +92,12 @@ public record MemberReport(
                                 readiness.reason(),
                                 ReadinessText.stageOf(readiness)),
                 backup == null ? null : BackupReport.of(backup),
-                StandbyReport.of(replica.standby().follower().status()));
+                StandbyReport.of(replica.standby()),
+                replica.historyAlarms().current().stream()
+                        .map(alarm ->
+                                new HistoryAlarm(
+                                        alarm.kind().name(), alarm.text(), alarm.unhealthy()))
+                        .toList());
     }
 
     /** Returns this report without what only root may see. */
@@ -104,7 +115,8 @@ public record MemberReport(
                 storage,
                 notReady,
                 backup == null ? null : backup.withoutTargetAndError(),
-                standby == null ? null : standby.redacted());
+                standby == null ? null : standby.redacted(),
+                historyAlarms);
     }
 
     private static List<String> alarms(Replica replica) {

@@ -1,7 +1,9 @@
 // The frame of the page: the header, the connection's state and the current view.
 import { html, nothing, render } from '../shared/html.js';
 import { Code, ConnectionError, hasCode, needsLogin } from './api/client.js';
-import { memberName, selfOf } from './cluster/health.js';
+import { healthOf, isOutOfDate, memberName, selfOf } from './cluster/health.js';
+import { otherConsoles } from './cluster/links.js';
+import { standbyNotice, standbyOf } from './cluster/standby.js';
 import { clusterView } from './cluster/view.js';
 import { suspendChanges } from './keys/changes.js';
 import { suspendHistory } from './keys/detail.js';
@@ -56,14 +58,25 @@ function connectionNotice() {
     return html`${errorNotice('Cannot read the state of the cluster', error)}${hasCode(error, Code.PERMISSION_DENIED) ? certificateHint() : nothing}`;
   }
   return html`<p class="notice danger" role="alert"><strong>Connection lost.</strong> The member does not respond, and the page keeps trying.
-    ${state ? `You see its view from ${formatTime(receivedAtMillis)}.` : nothing}</p>`;
+    ${state ? html`You see its view from ${formatTime(receivedAtMillis)}. ${otherConsoles(state)}` : nothing}</p>`;
+}
+
+/**
+ * Says whether the member's data is the current data of a cluster that takes writes, and otherwise why not.
+ * @param {ClusterState} state
+ */
+function freshness(state) {
+  const { tone, text } = healthOf(state, selfOf(state));
+  const standby = standbyOf(state);
+  if (standby && standby.state !== 'fenced') return badge(tone, `Standby: ${text.toLowerCase()}`);
+  return badge(tone, tone === 'good' ? 'Live' : text);
 }
 
 /** @param {ClusterState} state */
 function source(state) {
   const ageSeconds = Math.round((Date.now() - connection.receivedAtMillis) / 1000);
   return html`<span class="source"><span class="muted">View of</span> <strong>${userText(memberName(selfOf(state)), 40)}</strong>
-    ${connection.error || ageSeconds > 3 ? badge('danger', `${formatDuration(ageSeconds)} old`) : badge('good', 'Live')}</span>`;
+    ${connection.error || ageSeconds > 3 ? badge('danger', `${formatDuration(ageSeconds)} old`) : freshness(state)}</span>`;
 }
 
 function drawPage() {
@@ -87,6 +100,7 @@ function drawPage() {
     <main class="stack">
       ${thisTab.signOutUnconfirmed ? SIGN_OUT_NOTICE : nothing}
       ${needsLogin(connection.error) ? loginView() : connectionNotice()}
+      ${state && view !== LOGIN && !isOutOfDate() ? standbyNotice(state) : nothing}
       ${state && view ? view.draw(state, route.parameters) : connection.error ? nothing : placeholder('Connecting…')}
       ${toast()}
     </main>`, document.body);

@@ -35,6 +35,14 @@ export function hasCode(error, code) {
 }
 
 /**
+ * Whether a failed write may still take effect. Two refusals share their code with the timeouts, but promise that nothing was done.
+ * @param {unknown} error
+ */
+export function hasUnknownOutcome(error) {
+  return error instanceof ApiError && error.code === Code.UNAVAILABLE && !/^(unhealthy cluster|this member is behind, nothing was done)/.test(error.message);
+}
+
+/**
  * Whether the member rejected a call for lack of a valid token. Only the text tells these errors from others.
  * @param {unknown} error
  */

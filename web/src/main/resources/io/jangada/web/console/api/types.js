@@ -12,15 +12,19 @@
  * @property {Access} access
  * @property {Member[]} members
  * @property {{revision: string, compactRevision: string, keys: string, bytes: string, quotaBytes: string}} store
+ * @property {History[]} histories
  * @property {{accountBytes: string, kinds: {kind: string, usedBytes: string, maxBytes: string, waitingCalls: number}[]}} memory
  * @property {Counters} counters
  * @property {TimelineEvent[]} timeline
  */
 
-/** @typedef {{authEnabled: boolean, user: string, expired: boolean, unrestricted: boolean, readable: {key: string, end: string}[]}} Access */
+/** @typedef {{authEnabled: boolean, user: string, expired: boolean, unrestricted: boolean, readable: KeyRange[], writable: KeyRange[]}} Access */
+/** @typedef {{key: string, end: string}} KeyRange */
+/** @typedef {{id: string, cause: string, forkRevision: string, firstRevision: string, timeMillis: string}} History */
 /** @typedef {{id: string, name: string, peerUrls: string[], clientUrls: string[], voter: boolean, learner: boolean, release: string, refused: boolean, report?: Report}} Member */
-/** @typedef {{role: string, term: string, leader?: string, commitIndex: string, appliedIndex: string, caughtUp: boolean, storeBytes: string, alarms: string[], followers: Follower[], storage?: StorageHealth, notReady?: {cause: string, reason: string, stage?: string}, backup?: BackupReport, standby?: StandbyReport}} Report */
-/** @typedef {{state: string, source?: string, revision: string, sourceRevision: string, lagMillis: string, problem?: string}} StandbyReport */
+/** @typedef {{role: string, term: string, leader?: string, commitIndex: string, appliedIndex: string, caughtUp: boolean, storeBytes: string, alarms: string[], followers: Follower[], storage?: StorageHealth, notReady?: {cause: string, reason: string, stage?: string}, backup?: BackupReport, standby?: StandbyReport, historyAlarms?: HistoryAlarm[]}} Report */
+/** @typedef {{kind: string, text: string, unhealthy: boolean}} HistoryAlarm */
+/** @typedef {{state: string, source?: string, revision: string, sourceRevision: string, lagMillis: string, refusesReads: boolean, hasProblem: boolean, problem?: string}} StandbyReport */
 /** @typedef {{uploading: boolean, failing: boolean, lagMillis: string, newestRevision?: string, newestTimeMillis?: string, lastFullTimeMillis?: string, lastVerifiedTimeMillis?: string, target?: string, error?: string}} BackupReport */
 /** @typedef {{damagedEntries: number, repairedEntries: string, scrubPasses: string, awaitsSnapshot: boolean}} StorageHealth */
 /** @typedef {{id: string, matchIndex: string, lag: string, responsive: boolean, appliedLag?: string}} Follower */

@@ -1,11 +1,12 @@
 // The actions of an operator. Each asks for confirmation, and the member decides whether the user may perform it.
 import { html, nothing } from '../../shared/html.js';
-import { call } from '../api/client.js';
+import { ApiError, call } from '../api/client.js';
 import { pollNow } from '../poller.js';
 import { userText } from '../ui/components.js';
 import { confirmAction } from '../ui/dialog.js';
 import { formatInteger, shorten } from '../ui/format.js';
-import { leaderOf, memberName } from './health.js';
+import { isOutOfDate, leaderOf, memberName } from './health.js';
+import { consoleUrls } from './links.js';
 
 /** @typedef {import('../api/types.js').ClusterState} ClusterState */
 /** @typedef {import('../api/types.js').Member} Member */
@@ -15,6 +16,7 @@ import { leaderOf, memberName } from './health.js';
  * @returns {string} why the user cannot perform actions, or an empty string
  */
 export function whyNoActions({ gatewayEnabled, access }) {
+  if (isOutOfDate()) return 'Actions need a connection to this member.';
   if (!gatewayEnabled) return 'Actions are off, because this member runs with --enable-grpc-gateway=false.';
   return access.unrestricted ? '' : 'Actions need a user with the role root.';
 }
@@ -66,14 +68,10 @@ export function moveLeader(state, target) {
   });
 }
 
-/**
- * A member chooses its own client URLs, so only those of the web become links.
- * @param {Member} leader
- */
+/** @param {Member} leader */
 function leaderLinks(leader) {
-  const urls = leader.clientUrls.filter((url) => /^https?:\/\/[^/]+$/.test(url));
   return html`<p>As in the API, the request has to go to the leader, ${userText(shortName(leader))}. Repeat it in that member's console.</p>
-    ${urls.map((url) => html`<p><a href="${url}/console" rel="noreferrer">${userText(`${url}/console`)}</a></p>`)}`;
+    ${consoleUrls(leader).map((url) => html`<p><a href=${url} rel="noreferrer">${userText(url)}</a></p>`)}`;
 }
 
 /** @param {Member} member */
@@ -101,6 +99,15 @@ export function readmitMember(member) {
 }
 
 /**
+ * @param {unknown} error
+ * @returns {never}
+ */
+function explainRefusedRemoval(error) {
+  if (!(error instanceof ApiError) || error.message !== 'unhealthy cluster') throw error;
+  throw new Error('the removal was refused, because too few of the other voters are connected for a quorum; start those that are down, or remove them first', { cause: error });
+}
+
+/**
  * @param {ClusterState} state
  * @param {Member} member
  */
@@ -113,7 +120,7 @@ export function removeMember(state, member) {
       ${member.id === state.self ? html`<p class="notice warning">This member serves the console, so the page will lose its connection.</p>` : nothing}`,
     label: 'Remove member',
     destructive: true,
-    run: () => perform('cluster/member/remove', { ID: decimalId(member) }, `${shortName(member)} was removed.`),
+    run: () => perform('cluster/member/remove', { ID: decimalId(member) }, `${shortName(member)} was removed.`).catch(explainRefusedRemoval),
   });
 }
 

@@ -48,12 +48,25 @@ export function backupNotice(state) {
   return nothing;
 }
 
+/**
+ * @param {ClusterState} state
+ * @returns {[string, string, string][]} the label, the value and the detail of the summary's tile, if a member has a target
+ */
+export function backupTile(state) {
+  if (!hasTarget(state)) return [];
+  const backup = uploaderOf(state)?.report?.backup;
+  if (!backup) return [['Backup age', 'Unknown', 'no member is uploading']];
+  if (backup.newestRevision === undefined) return [['Backup age', 'Unknown', backup.failing ? 'failing' : 'no restorable moment is known yet']];
+  const lagMillis = Number(backup.lagMillis);
+  return [['Backup age', lagMillis < 1000 ? 'under 1 s' : duration(lagMillis), `${backup.failing ? 'failing; ' : ''}up to revision ${formatInteger(backup.newestRevision)}`]];
+}
+
 /** @param {ClusterState} state */
 export function backupSummary(state) {
   const uploader = uploaderOf(state);
   const backup = uploader?.report?.backup;
   if (!uploader || !backup) {
-    if (hasTarget(state) && standbyOf(state)) return 'Paused until this standby is promoted';
+    if (hasTarget(state) && standbyOf(state)?.refusesReads && standbyOf(state)?.state !== 'fenced') return 'It begins when this standby has its first copy';
     if (hasTarget(state)) return 'Its age is unknown, because no member that responds is uploading';
     return html`${state.members.every((member) => member.report) ? 'Off' : 'Off on the members that respond'}; <code>--backup-to</code> turns it on`;
   }

@@ -1,11 +1,35 @@
-// Derives roles and health from what the members have reported.
+// Names the roles and the health that the members have reported. The page has no thresholds of its own for them.
+import { connection } from '../poller.js';
 
 /** @typedef {import('../api/types.js').ClusterState} ClusterState */
 /** @typedef {import('../api/types.js').Member} Member */
 /** @typedef {{tone: import('../ui/components.js').Tone, text: string}} Health */
 
-/** A follower with more entries to receive or to apply than this counts as lagging. */
-const LAG_ENTRIES_MAX = 5000n;
+/** @type {Record<string, Health>} by the cause that a member gives for not being ready */
+const CAUSES = {
+  NO_LEADER: { tone: 'warning', text: 'No leader' },
+  CATCHING_UP: { tone: 'warning', text: 'Catching up' },
+  BEHIND: { tone: 'warning', text: 'Behind' },
+  STALLED: { tone: 'danger', text: 'Stalled' },
+  REPAIRING: { tone: 'danger', text: 'Repairing' },
+  UNVERIFIED: { tone: 'warning', text: 'Unverified' },
+  STOPPED: { tone: 'danger', text: 'Stopped' },
+};
+
+/** @type {Record<string, Health>} */
+const STANDBY_STATES = {
+  copying: { tone: 'warning', text: 'Copying' },
+  following: { tone: 'good', text: 'Following' },
+  interrupted: { tone: 'warning', text: 'Interrupted' },
+  stopped: { tone: 'danger', text: 'Not following' },
+  promoting: { tone: 'warning', text: 'Promoting' },
+  fenced: { tone: 'danger', text: 'Fenced' },
+};
+
+/** Whether the last poll has failed, so that the state says nothing about the present. */
+export function isOutOfDate() {
+  return connection.error !== undefined;
+}
 
 /** @param {{id: string, name: string}} member */
 export function memberName(member) {
@@ -27,8 +51,9 @@ export function selfOf(state) {
 export function leaderOf(state) {
   const terms = state.members.map((member) => BigInt(member.report?.term ?? 0));
   const leader = state.members.find(({ report }) => report?.role === 'LEADER' && terms.every((term) => term <= BigInt(report.term)));
-  // The leader's report may be late.
-  return leader ?? state.members.find((member) => !member.report && member.id === selfOf(state).report.leader);
+  // The leader's report may be late, or this member may not reach it.
+  const named = state.members.map(({ report }) => report && terms.every((term) => term <= BigInt(report.term)) && report.leader);
+  return leader ?? state.members.find((member) => !member.report && named.includes(member.id));
 }
 
 /**
@@ -47,6 +72,7 @@ export function progressOf(state, member) {
 export function roleOf(state, member) {
   if (member.learner) return 'Learner';
   if (!member.voter) return 'Joining';
+  if (isOutOfDate()) return 'Voter';
   if (member === leaderOf(state)) return 'Leader';
   /** @type {Record<string, string>} */
   const names = { LEADER: 'Former leader', FOLLOWER: 'Follower', CANDIDATE: 'Candidate', PRE_CANDIDATE: 'Pre-candidate' };
@@ -62,27 +88,85 @@ export function isRefusedHere(member) {
 }
 
 /**
+ * Whether the member responds, but has no contact with the leader that the others have.
+ * @param {ClusterState} state
+ * @param {Member} member
+ */
+export function isCutOff(state, member) {
+  const leader = leaderOf(state);
+  if (!member.report || !leader) return false;
+  return leader.report ? progressOf(state, member)?.responsive === false : !member.report.leader;
+}
+
+/**
+ * Prefers the leader's report, because only the leader talks to the source.
+ * @param {ClusterState} state
+ */
+export function standbyReport(state) {
+  return [leaderOf(state), ...state.members].find((member) => member?.report?.standby)?.report?.standby;
+}
+
+/**
+ * @param {import('../api/types.js').StandbyReport} standby
+ * @returns {Health | undefined} nothing after a promotion that has left no problem
+ */
+export function standbyHealth({ state, refusesReads, hasProblem }) {
+  if (state === 'promoted') return hasProblem ? { tone: 'danger', text: 'Needs attention' } : undefined;
+  if (refusesReads && state !== 'fenced') return { tone: 'danger', text: 'No copy' };
+  const health = STANDBY_STATES[state] ?? { tone: 'warning', text: 'Standby' };
+  return hasProblem && health.tone === 'good' ? { ...health, tone: 'warning' } : health;
+}
+
+/**
+ * @param {import('../api/types.js').Report} report
+ * @param {boolean} cutOff
+ * @returns {Health | undefined} what the member reports against itself
+ */
+function faultOf({ notReady, alarms, historyAlarms, standby }, cutOff) {
+  if (historyAlarms?.some((alarm) => alarm.unhealthy)) return { tone: 'danger', text: 'Alarm' };
+  if (notReady?.cause === 'REFUSED') return { tone: 'danger', text: 'Refused' };
+  if (notReady?.stage) return { tone: 'danger', text: `Stalled: ${notReady.stage}` };
+  if (alarms.length > 0) return { tone: 'danger', text: 'Alarm' };
+  if (cutOff) return { tone: 'danger', text: 'Cut off' };
+  if (standby?.refusesReads && (!notReady || notReady.cause === 'CATCHING_UP')) return standbyHealth(standby);
+  return notReady && (CAUSES[notReady.cause] ?? { tone: 'warning', text: 'Not ready' });
+}
+
+/**
+ * @param {ClusterState} state
+ * @param {Member} member
+ * @returns {Health | undefined}
+ */
+function memberFault(state, member) {
+  if (isRefusedHere(member)) return { tone: 'danger', text: 'Refused' };
+  if (member.report) return faultOf(member.report, isCutOff(state, member));
+  if (!member.name) return { tone: 'warning', text: 'Not started' };
+  return progressOf(state, member)?.responsive ? { tone: 'warning', text: 'No report' } : { tone: 'danger', text: 'Unreachable' };
+}
+
+/**
+ * "Healthy" means that a write would succeed, so a member of a standby has the standby's state in its place.
  * @param {ClusterState} state
  * @param {Member} member
  * @returns {Health}
  */
 export function healthOf(state, member) {
-  const { report } = member;
-  const progress = progressOf(state, member);
-  if (isRefusedHere(member)) return { tone: 'danger', text: 'Refused' };
-  if (!report && !member.name) return { tone: 'warning', text: 'Not started' };
-  if (!report) return progress?.responsive ? { tone: 'warning', text: 'No report' } : { tone: 'danger', text: 'Unreachable' };
-  if (report.notReady?.cause === 'REFUSED') return { tone: 'danger', text: 'Refused' };
-  if (report.notReady?.stage) return { tone: 'danger', text: `Stalled: ${report.notReady.stage}` };
-  if (report.alarms.length > 0) return { tone: 'danger', text: 'Alarm' };
-  if (report.storage?.awaitsSnapshot || report.storage?.damagedEntries) return { tone: 'danger', text: 'Damaged' };
-  if (!report.leader) return { tone: 'warning', text: 'No leader' };
-  if (progress && !progress.responsive) return { tone: 'danger', text: 'Cut off' };
-  if (!report.caughtUp) return { tone: 'warning', text: 'Catching up' };
-  const unapplied = BigInt(report.commitIndex) - BigInt(report.appliedIndex);
-  if (BigInt(progress?.lag ?? 0) + unapplied > LAG_ENTRIES_MAX) return { tone: 'warning', text: 'Lagging' };
-  if (report.notReady) return { tone: 'warning', text: 'Not ready' };
-  return { tone: 'good', text: 'Healthy' };
+  if (isOutOfDate()) return member.id === state.self ? { tone: 'danger', text: 'Unreachable' } : { tone: 'neutral', text: 'Unknown' };
+  const standby = standbyReport(state);
+  const following = standby && standby.state !== 'promoted' ? standbyHealth(standby) : undefined;
+  return memberFault(state, member) ?? following ?? { tone: 'good', text: 'Healthy' };
+}
+
+/** @param {ClusterState} state */
+function countVoters(state) {
+  const voters = state.members.filter((member) => member.voter);
+  return { all: voters.length, responding: voters.filter((member) => member.report || progressOf(state, member)?.responsive).length };
+}
+
+/** @param {ClusterState} state */
+export function reachesMajority(state) {
+  const { all, responding } = countVoters(state);
+  return responding * 2 > all;
 }
 
 /**
@@ -90,12 +174,14 @@ export function healthOf(state, member) {
  * @returns {Health & {detail: string}}
  */
 export function clusterHealth(state) {
-  const voters = state.members.filter((member) => member.voter);
-  const silent = voters.filter((member) => !member.report && !progressOf(state, member)?.responsive);
-  const responding = voters.length - silent.length;
-  const detail = `${responding} of ${voters.length} voters respond`;
-  if (!leaderOf(state)) return { tone: 'danger', text: responding * 2 > voters.length ? 'No leader' : 'No quorum', detail };
-  const doubtful = state.members.filter((member) => healthOf(state, member).tone !== 'good');
-  if (doubtful.length === 0) return { tone: 'good', text: 'Healthy', detail };
-  return { tone: 'warning', text: 'Degraded', detail };
+  if (isOutOfDate()) return { tone: 'warning', text: 'Unknown', detail: 'this view is out of date' };
+  const { all, responding } = countVoters(state);
+  const detail = `${responding} of ${all} voters respond`;
+  if (!leaderOf(state)) return { tone: 'danger', text: reachesMajority(state) ? 'No leader' : 'Cut off', detail };
+  if (state.members.some(({ report }) => report?.alarms.length || report?.historyAlarms?.length)) return { tone: 'danger', text: 'Alarm', detail };
+  const report = standbyReport(state);
+  const standby = report && standbyHealth(report);
+  if (standby && standby.tone !== 'good') return { ...standby, detail };
+  if (state.members.some((member) => memberFault(state, member))) return { tone: 'warning', text: 'Degraded', detail };
+  return { tone: 'good', text: standby?.text ?? 'Healthy', detail };
 }

@@ -27,6 +27,7 @@ function row(state, member) {
   const role = roleOf(state, member);
   const health = healthOf(state, member);
   const canTakeOver = member.voter && role !== 'Leader' && !isRefusedHere(member) && health.text !== 'Unreachable';
+  const damaged = member.report?.storage?.awaitsSnapshot || member.report?.storage?.damagedEntries;
   const numbers = NUMBER_COLUMNS.map(({ label, value }) => {
     const number = value(member, state);
     return html`<td class="numeric" data-label=${label}>${number === undefined ? '–' : formatInteger(number)}</td>`;
@@ -37,7 +38,7 @@ function row(state, member) {
       <span class="muted mono">${member.id}</span>
     </th>
     <td>${badge(role === 'Leader' ? 'accent' : 'neutral', role)}</td>
-    <td class="health-cell">${badge(health.tone, health.text)}</td>
+    <td class="health-cell">${badge(health.tone, health.text)} ${damaged ? badge('warning', 'Damaged') : nothing}</td>
     <td data-label="Version">${member.release || '–'}</td>
     ${numbers}
     <td class="actions">

@@ -2,7 +2,7 @@
 import { html, nothing, svg } from '../../shared/html.js';
 import { SYMBOLS } from '../ui/components.js';
 import { shorten } from '../ui/format.js';
-import { healthOf, leaderOf, memberName, progressOf, roleOf } from './health.js';
+import { healthOf, isOutOfDate, leaderOf, memberName, progressOf, roleOf } from './health.js';
 
 /** @typedef {import('../api/types.js').ClusterState} ClusterState */
 /** @typedef {import('../api/types.js').Member} Member */
@@ -24,7 +24,7 @@ export function ring(state) {
   const leader = leaderOf(state);
   const links = state.members.map((member) => {
     const progress = progressOf(state, member);
-    if (!leader || !progress) return nothing;
+    if (!leader || !progress || isOutOfDate()) return nothing;
     const [from, to] = [place(leader), place(member)];
     return svg`<line class=${progress.responsive ? 'link' : 'link broken'} x1=${from.x} y1=${from.y} x2=${to.x} y2=${to.y}></line>`;
   });
@@ -47,7 +47,7 @@ export function ring(state) {
 function node(state, member, { x, y }) {
   const role = roleOf(state, member);
   const health = healthOf(state, member);
-  const kind = role === 'Leader' ? 'leader' : member.report ? 'responding' : 'silent';
+  const kind = role === 'Leader' ? 'leader' : member.report && !isOutOfDate() ? 'responding' : 'silent';
   // Names often differ only at their end.
   const name = memberName(member).replace(/^(.{4}).{3,}(.{4})$/su, '$1…$2');
   const labelY = y < -1 ? -NODE_RADIUS - 26 : NODE_RADIUS + 19;

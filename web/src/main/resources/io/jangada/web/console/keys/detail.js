@@ -8,6 +8,7 @@ import { confirmAction } from '../ui/dialog.js';
 import { formatInteger, formatLeaseId } from '../ui/format.js';
 import { Resource } from '../ui/resource.js';
 import { linkTo } from '../ui/route.js';
+import { whyReadOnly } from './access.js';
 import { EDITABLE_BYTES_MAX, editor, hasDraft, startDraft } from './editor.js';
 import { KeyHistory } from './history.js';
 import { valueBytes, valueView } from './value.js';
@@ -87,16 +88,17 @@ export function keyDetail(state, key) {
   const { pair, history } = opened.value ?? {};
   if (history !== shownHistory) shownHistory?.stop();
   shownHistory = history;
+  const readOnly = whyReadOnly(state, key);
   let content;
   if (hasDraft(key)) content = editor(key, () => opened.invalidate());
   else if (pair) content = valueView(pair, 'Value');
   else content = opened.error ? nothing : placeholder(history ? 'This key does not exist.' : 'Loading…');
   return html`<div class="toolbar spread">
       <h2 class="key-name grow">${userText(key, 2000)}</h2>
-      ${pair === undefined || hasDraft(key) ? nothing : buttons(key, pair)}
+      ${pair === undefined || hasDraft(key) ? nothing : readOnly ? html`<span class="remark">${readOnly}</span>` : buttons(key, pair)}
     </div>
     ${errorNotice('Cannot read the key', opened.error)}
     ${pair ? metadata(pair) : nothing}
     ${content}
-    ${history?.draw(state.store.compactRevision, pair ?? null)}`;
+    ${history?.draw(state.store.compactRevision, pair ?? null, !readOnly)}`;
 }

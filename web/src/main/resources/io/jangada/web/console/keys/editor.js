@@ -1,7 +1,7 @@
 // Creates and edits a key with compare-and-swap. A draft lasts until it is saved or discarded, also across a new login of its user.
 import { html, live, nothing } from '../../shared/html.js';
 import { fromBase64, keyFromText, toBase64 } from '../api/bytes.js';
-import { Code, hasCode } from '../api/client.js';
+import { hasUnknownOutcome } from '../api/client.js';
 import { compareAndSwap } from '../api/kv.js';
 import { pollNow } from '../poller.js';
 import { tab } from '../session.js';
@@ -160,7 +160,7 @@ export function editor(name, onSaved) {
         .value=${live(draft.text)} @input=${(/** @type {InputEvent} */ event) => (draft.text = typed(event))}></textarea>
     </div>
     ${conflict ? conflictNotice(draft, conflict.current, () => save(name, draft, conflict.current, onSaved)) : nothing}
-    ${errorNotice(hasCode(draft.error, Code.UNAVAILABLE) ? 'Not confirmed, but it may have been saved' : 'Not saved', draft.error)}
+    ${errorNotice(hasUnknownOutcome(draft.error) ? 'Not confirmed, but it may have been saved' : 'Not saved', draft.error)}
     <div class="toolbar">
       <button class="primary" aria-disabled=${draft.saving === true}>Save</button>
       <button type="button" @click=${() => dropDraft(name)}>Discard</button>

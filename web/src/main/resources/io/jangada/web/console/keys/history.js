@@ -128,6 +128,15 @@ export class KeyHistory {
   }
 
   /**
+   * Returns the version that was current at the compaction. The store keeps it, but no watch replays an earlier write.
+   * @param {string} compactRevision
+   * @param {AbortSignal} signal
+   */
+  #keptByCompaction(compactRevision, signal) {
+    return compactRevision === '0' ? null : getKey(this.#key, { revision: compactRevision }, signal);
+  }
+
+  /**
    * Replays the key's changes since the compaction, up to the oldest version that is already shown.
    * @param {string} compactRevision
    * @param {AbortSignal} signal
@@ -138,6 +147,9 @@ export class KeyHistory {
     if (!created) this.#versions = [];
     const timer = created ? 0 : setTimeout(() => this.stop(), SEARCH_MILLIS);
     try {
+      const kept = await this.#keptByCompaction(compactRevision, signal);
+      signal.throwIfAborted();
+      if (kept && (!end || BigInt(kept.mod_revision) < end)) this.#found.push(kept);
       for await (const { events } of watch({ key: this.#key }, compactRevision === '0' ? '1' : compactRevision, signal)) {
         signal.throwIfAborted();
         for (const { kv } of events) {
@@ -145,7 +157,7 @@ export class KeyHistory {
             this.#earlier = 'none';
             return;
           }
-          this.#found.unshift(kv);
+          if (kv.mod_revision !== kept?.mod_revision) this.#found.unshift(kv);
           while (this.#found.length > 1 && isTooLong([...this.#versions, ...this.#found])) {
             this.#found.pop();
             this.#truncated = true;
@@ -164,8 +176,9 @@ export class KeyHistory {
   /**
    * @param {KeyValue} pair
    * @param {KeyValue | null} current
+   * @param {boolean} restorable
    */
-  #entry(pair, current) {
+  #entry(pair, current, restorable) {
     const revision = html`<span class="number">Revision ${formatInteger(pair.mod_revision)}</span>`;
     if (!pair.version) return html`<li class="deletion">${revision}<span class="badge danger">Deleted</span></li>`;
     /** @param {Event} event */
@@ -178,7 +191,7 @@ export class KeyHistory {
     return html`<li class="version"><details class="grow" @toggle=${toggle}>
       <summary>${revision}<span class="badge">v${pair.version}</span><span class="mono muted one-line">${userText(preview(pair))}</span></summary>
       ${this.#expanded.has(pair) ? valueView(pair, `Value at revision ${pair.mod_revision}`) : nothing}
-    </details>${pair.mod_revision === current?.mod_revision ? nothing : restore}</li>${this.#afterGap.has(pair) ? this.#gap(pair) : nothing}`;
+    </details>${!restorable || pair.mod_revision === current?.mod_revision ? nothing : restore}</li>${this.#afterGap.has(pair) ? this.#gap(pair) : nothing}`;
   }
 
   /** @param {KeyValue} pair the version after the gap */
@@ -203,15 +216,16 @@ export class KeyHistory {
   /**
    * @param {string} compactRevision
    * @param {KeyValue | null} current the key's version that the page shows
+   * @param {boolean} restorable whether the user may write the key
    */
-  draw(compactRevision, current) {
+  draw(compactRevision, current, restorable) {
     if (this.#walkPending && !document.hidden) {
       this.#walkPending = false;
       this.#run((signal) => this.#walkBack(signal));
     }
     return html`<section class="stack tight" aria-label="History">
       <h3>History</h3>
-      <ol class="history">${repeat([...this.#versions, ...this.#found], (pair) => pair.mod_revision, (pair) => this.#entry(pair, current))}</ol>
+      <ol class="history">${repeat([...this.#versions, ...this.#found], (pair) => pair.mod_revision, (pair) => this.#entry(pair, current, restorable))}</ol>
       ${errorNotice('Cannot read the history', this.#error)}
       <div class="toolbar">${this.#footer(compactRevision)}</div>
     </section>`;

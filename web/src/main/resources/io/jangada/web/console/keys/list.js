@@ -6,6 +6,7 @@ import { errorNotice, onSubmit, pager, placeholder, userText } from '../ui/compo
 import { formatInteger } from '../ui/format.js';
 import { redraw, redrawAndFocus } from '../ui/redraw.js';
 import { Resource } from '../ui/resource.js';
+import { readableParts } from './access.js';
 import { describeScope, levelOf, prefixScope, readableScopes, scopeLink } from './scope.js';
 import { spaceUsed } from './usage.js';
 
@@ -100,12 +101,39 @@ function table(scope, selected) {
 }
 
 /**
+ * A member lists a range only if the user may read all of it, so the readable parts stand in for its folders.
+ * @param {Scope[]} parts
+ */
+function partsTable(parts) {
+  const rows = parts.map((part) => {
+    const key = part.end === `${part.start}\\x00` ? part.start : '';
+    return html`<tr><td><a class=${key ? 'entry' : 'entry folder'} href=${scopeLink(part, key)} @click=${() => redrawAndFocus(key ? 'key-detail' : 'location')}>
+      ${userText(part.prefix || describeScope(part))}</a></td></tr>`;
+  });
+  return html`<div class="scroll key-rows"><table><thead><tr><th>Ranges that you may read</th></tr></thead><tbody>${rows}</tbody></table></div>`;
+}
+
+/**
+ * @param {Scope} scope
+ * @param {string} selected
+ */
+function pagedTable(scope, selected) {
+  return html`${errorNotice('Cannot list the keys', page.error)}
+    ${table(scope, selected)}
+    <div class="toolbar spread">
+      <span class="remark">${page.value ? `At revision ${formatInteger(page.value.revision)}` : nothing}</span>
+      ${pager(pageStarts.length, page.value?.next !== undefined, turn)}
+    </div>`;
+}
+
+/**
  * @param {import('../api/types.js').ClusterState} state
  * @param {Scope} scope
  * @param {string} selected the key that is open
  */
 export function keyList(state, scope, selected) {
-  load(state, scope);
+  const parts = readableParts(state.access, scope);
+  if (parts.length === 0) load(state, scope);
   const readable = readableScopes(state.access).map((each) => html`<a class="mono" href=${scopeLink(each)}>${userText(describeScope(each), 80)}</a>`);
   return html`<section class="card stack" aria-label="Key list">
     <form class="toolbar" @submit=${onSubmit((field) => (location.hash = scopeLink(prefixScope(field('prefix')))))}>
@@ -117,12 +145,6 @@ export function keyList(state, scope, selected) {
       ${breadcrumbs(scope)}
       <label class="check"><input type="checkbox" .checked=${live(foldersEnabled)} @change=${toggleFolders}> Group by /</label>
     </div>
-    ${errorNotice('Cannot list the keys', page.error)}
-    ${table(scope, selected)}
-    <div class="toolbar spread">
-      <span class="remark">${page.value ? `At revision ${formatInteger(page.value.revision)}` : nothing}</span>
-      ${pager(pageStarts.length, page.value?.next !== undefined, turn)}
-    </div>
-    ${spaceUsed(state.access, scope, foldersEnabled)}
+    ${parts.length > 0 ? partsTable(parts) : html`${pagedTable(scope, selected)}${spaceUsed(state.access, scope, foldersEnabled)}`}
   </section>`;
 }

@@ -30,14 +30,15 @@ export function readableScopes(access) {
 }
 
 /**
- * Returns the scope in the URL. Without one, a restricted user starts at a readable range.
+ * Returns the scope in the URL. Without one, a user who may read only one range starts there.
  * @param {URLSearchParams} parameters
  * @param {import('../api/types.js').Access} access
  * @returns {Scope}
  */
 export function currentScope(parameters, access) {
   const scope = { prefix: parameters.get('prefix') ?? '', start: parameters.get('start') ?? '', end: parameters.get('end') ?? '' };
-  return scope.prefix || scope.end ? scope : (readableScopes(access)[0] ?? scope);
+  const [only = scope, ...others] = readableScopes(access);
+  return scope.prefix || scope.end || others.length > 0 ? scope : only;
 }
 
 /** @param {Scope} scope */

@@ -1,6 +1,6 @@
 // Asks the user to confirm an action, and runs it.
 import { html, nothing, render } from '../../shared/html.js';
-import { Code, hasCode } from '../api/client.js';
+import { hasUnknownOutcome } from '../api/client.js';
 import { describeError, errorNotice, onSubmit } from './components.js';
 import { showToast } from './toast.js';
 
@@ -23,7 +23,7 @@ import { showToast } from './toast.js';
 
 /** @param {unknown} error */
 function describeFailure(error) {
-  return hasCode(error, Code.UNAVAILABLE) ? 'Not confirmed, but it may still take effect' : 'Failed';
+  return hasUnknownOutcome(error) ? 'Not confirmed, but it may still take effect' : 'Failed';
 }
 
 export function closeDialogs() {
