@@ -338,7 +338,6 @@ public final class Driver<R> implements Part, ProtocolRunner {
     }
 
     private void tick(long now) {
-        Raft raft = protocol.core();
         lastTickNanos = now;
         proposals.tick(now, commits.commitIndex());
         membership.changes().expire(now);
@@ -350,9 +349,7 @@ public final class Driver<R> implements Part, ProtocolRunner {
         proposals.expireSessions(now);
         snapshots.tick(now);
         commits.releaseCached(published.followers().view().matchIndexMin());
-        if (monitor.lag().update(protocol.coreTime(now), raft.status(), raft.durableTerm())
-                || monitor.isCutOff()
-                || repairs.state().stage().isPaused()) {
+        if (monitor.updateLag(now) || monitor.isCutOff() || repairs.state().stage().isPaused()) {
             reads.failAll(Reason.BEHIND);
         }
     }

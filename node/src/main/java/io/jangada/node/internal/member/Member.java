@@ -416,6 +416,11 @@ public final class Member<R> {
         return driver.commits().commitIndex() - applier.lastApplied() > config.applyLagMax();
     }
 
+    /** Whether another member gets work done that this one does not, or may do so unseen. */
+    public boolean isOutpaced() {
+        return driver.monitor().isOutpaced();
+    }
+
     /** See {@link Node#isBusy}. */
     public boolean isBusy() {
         return isApplierBehind() || context.budget().isHostOverloaded() || proposals.isBusy();

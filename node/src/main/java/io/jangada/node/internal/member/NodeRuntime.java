@@ -251,9 +251,14 @@ public final class NodeRuntime<R> extends Node<R> {
         return commands.peers();
     }
 
-    /** Whether the member is stalled only because its cluster cannot commit. */
-    public boolean isStalledWithCluster() {
-        return member.driver.monitor().isStalledWithCluster();
+    /** See {@link Member#isOutpaced}. */
+    public boolean isOutpaced() {
+        return member.isOutpaced();
+    }
+
+    /** Whether this member's disk is full, and another member's is not. */
+    public boolean isFullAlone() {
+        return member.driver.monitor().isFullAlone();
     }
 
     private void reportFailures() {

@@ -8,7 +8,10 @@ import io.jangada.raft.Status;
 
 import org.jspecify.annotations.Nullable;
 
-/** Watches a leader's commit index. Its followers learn of a stall from its reports. */
+/**
+ * Watches a leader's commit index. Whatever holds it up, even the leader's own disk, no write
+ * succeeds on any member, so the followers learn of a stall from the leader's reports.
+ */
 final class CommitStage {
     private final StallLimits limits;
     private long commitIndex;
@@ -67,11 +70,11 @@ final class CommitStage {
                     leaderStalledNanos,
                     "too few members store the leader's entries, so it has committed nothing");
         }
-        return hopelessNanos < limits.provenNanos()
+        return hopelessNanos < limits.provenNanos() && waitingNanos < limits.unprovenNanos()
                 ? null
                 : new Stall(
                         Readiness.Stage.REPLICATION,
                         waitingNanos,
-                        "this leader's followers store no entries, so it has committed nothing");
+                        "too few members store this leader's entries, so it has committed nothing");
     }
 }

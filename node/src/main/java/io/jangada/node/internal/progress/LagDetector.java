@@ -13,8 +13,8 @@ import java.util.List;
  *
  * <p>The follower lags if either of two conditions has lasted for an election timeout. It has not
  * applied what the leader had committed, whether because of its disk, the network or the state
- * machine. Or its current term is not durable, in which case it can neither respond to the leader
- * nor request a read index.
+ * machine, and another member has got further. Or its current term is not durable, in which case it
+ * can neither respond to the leader nor request a read index.
  *
  * <p>A burst of large commands can take a healthy follower that long, and would be as slow on any
  * other member. During a burst the follower therefore has {@value #BURST_TIMEOUTS} timeouts, as
@@ -81,8 +81,12 @@ public final class LagDetector {
         }
     }
 
-    /** Called at every tick. Returns whether this member lags. */
-    public boolean update(long now, Status status, long durableTerm) {
+    /**
+     * Called at every tick. Returns whether this member lags.
+     *
+     * @param othersAhead whether another member may have applied more
+     */
+    public boolean update(long now, Status status, long durableTerm, boolean othersAhead) {
         boolean termDurable = durableTerm == status.currentTerm();
         boolean caughtUp = status.lastApplied() >= awaitedIndex && termDurable;
         boolean follows = status.role() == Standing.FOLLOWER && status.leader() != null;
@@ -96,7 +100,7 @@ public final class LagDetector {
         }
         appliedIndex = status.lastApplied();
         int timeouts = termDurable && isWorkingThroughBurst(now) ? BURST_TIMEOUTS : 1;
-        lagging = now - caughtUpAtNanos >= timeouts * timeoutNanos;
+        lagging = now - caughtUpAtNanos >= timeouts * timeoutNanos && (othersAhead || !termDurable);
         recovering |= lagging;
         return lagging;
     }

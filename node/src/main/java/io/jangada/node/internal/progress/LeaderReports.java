@@ -4,6 +4,7 @@ import io.jangada.node.internal.context.MemberContext;
 import io.jangada.node.internal.protocol.Protocol;
 import io.jangada.node.internal.wire.PeerMessage;
 import io.jangada.node.internal.wire.ProgressMessage.LeaderReport;
+import io.jangada.node.internal.wire.ProgressMessage.PeerProgress;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Status;
 import io.jangada.raft.internal.PeerStatus;
@@ -18,13 +19,16 @@ final class LeaderReports {
     private final MemberContext<?> member;
     private final Protocol protocol;
     private final CommitStage commit;
+    private final ApplyStage apply;
 
     /** The time since the last report to each follower. */
     private final TreeMap<ServerId, Long> ageNanos = new TreeMap<>();
 
     private final TreeMap<ServerId, Long> probes = new TreeMap<>();
 
-    LeaderReports(MemberContext<?> member, Protocol protocol, CommitStage commit) {
+    LeaderReports(
+            MemberContext<?> member, Protocol protocol, CommitStage commit, ApplyStage apply) {
+        this.apply = apply;
         this.commit = commit;
         this.member = member;
         this.protocol = protocol;
@@ -56,6 +60,25 @@ final class LeaderReports {
         }
     }
 
+    /** Sums up what this leader knows of the voters other than {@code excluded}. */
+    PeerProgress progressBesides(ServerId excluded) {
+        Status status = protocol.core().status();
+        long appliedIndex = -1;
+        boolean anyKeepsUp = false;
+        if (!excluded.equals(status.self())) {
+            appliedIndex = member.applier().lastApplied();
+            anyKeepsUp = appliedIndex >= status.commitIndex() && !apply.isBehind();
+        }
+        for (PeerStatus peer : protocol.core().peers()) {
+            ServerId id = peer.peer();
+            if (peer.heard() && !id.equals(excluded) && protocol.core().members().isVoter(id)) {
+                appliedIndex = Math.max(appliedIndex, protocol.reportedIndex(id));
+                anyKeepsUp |= protocol.hasApplied(id, status.commitIndex());
+            }
+        }
+        return new PeerProgress(appliedIndex, anyKeepsUp, !member.isDiskFull());
+    }
+
     private void send(PeerStatus peer) {
         ServerId to = peer.peer();
         Status status = protocol.core().status();
@@ -67,7 +90,8 @@ final class LeaderReports {
                         arrivals,
                         peer.heard(),
                         protocol.needsSnapshot(peer),
-                        commit.stall() != null);
+                        commit.stall() != null,
+                        progressBesides(to));
         member.sender().send(to, new PeerMessage.Progress(report));
         ageNanos.put(to, 0L);
     }

@@ -44,6 +44,7 @@ public final class ProgressMonitor {
     private final ForwardStage forward;
     private final ControlStage control;
     private final LagDetector lag;
+    private final PeerComparison peers;
     private final LeaderReports leaderReports;
     private final RaftThreadStage raftThread;
     private final StallReporter diskReporter = new StallReporter();
@@ -63,7 +64,9 @@ public final class ProgressMonitor {
     private volatile Listener listener = new Listener() {};
     private volatile @Nullable Stall stall;
     private volatile boolean cutOff;
-    private volatile boolean stalledAlone;
+    private volatile boolean outpaced;
+    private volatile boolean othersHaveSpace;
+    private volatile boolean hasPeers;
 
     public ProgressMonitor(
             MemberContext<?> member, ProtocolRunner runner, DiskStage disk, long now) {
@@ -80,7 +83,8 @@ public final class ProgressMonitor {
         this.forward = new ForwardStage(limits, timeoutNanos);
         this.control = new ControlStage(limits, timeoutNanos);
         this.lag = new LagDetector(timeoutNanos);
-        this.leaderReports = new LeaderReports(member, protocol, commit);
+        this.peers = new PeerComparison(timeoutNanos);
+        this.leaderReports = new LeaderReports(member, protocol, commit, apply);
         this.lastTickNanos = now;
     }
 
@@ -118,8 +122,10 @@ public final class ProgressMonitor {
             control.update(elapsedNanos, followed != null && termDurable);
         }
         commit.update(elapsedNanos, protocol);
+        peers.update(elapsedNanos);
         if (isLeader) {
             leaderReports.update(elapsedNanos);
+            peers.observe(leaderReports.progressBesides(status.self()));
         }
         boolean storing =
                 !termDurable
@@ -152,7 +158,13 @@ public final class ProgressMonitor {
         Stall ofLinks = first(control.stall(), first(receive.stall(), forward.stall()));
         Stall ofReplication = first(commit.stall(), ofLinks);
         cutOff = ofLinks != null;
-        stalledAlone = cutOff || ofApply != null || disk.isOutrun();
+        outpaced =
+                disk.isOutrun()
+                        || (ofApply != null
+                                && peers.isAnyBetterThanStuckAt(member.applier().lastApplied()));
+        othersHaveSpace =
+                status.leader() != null && status.role() != Standing.LEADER && peers.hasAnySpace();
+        hasPeers = protocol.core().members().all().size() > 1;
         stall = first(ofDisk, first(ofApply, ofReplication));
         // A follower that restores a large snapshot, chunk by chunk, is no cause for a warning.
         boolean applyWarns = status.role() == Standing.LEADER || apply.isTurnStuck();
@@ -180,6 +192,7 @@ public final class ProgressMonitor {
             leaderCommit = report.commitIndex();
             needsSnapshot = report.needsSnapshot();
             commit.onLeaderReport(report.stalled());
+            peers.observe(report.others());
             if (needsSnapshot) {
                 lag.observeLeaderCommit(leaderCommit);
             }
@@ -213,6 +226,7 @@ public final class ProgressMonitor {
         forward.onLeaderChanged();
         control.onLeaderChanged();
         commit.onLeaderReport(false);
+        peers.observe(null);
         leaderReports.onLeaderChanged();
     }
 
@@ -246,11 +260,26 @@ public final class ProgressMonitor {
     }
 
     /**
-     * Whether this member is stalled only because the cluster cannot commit. No other member would
-     * serve its clients better, and reads may still work. Any thread.
+     * Whether another member gets work done that this one does not, or may do so unseen. If not, a
+     * stall is the cluster's, and clients gain nothing by leaving. Any thread.
      */
-    public boolean isStalledWithCluster() {
-        return stall != null && !stalledAlone && raftThread.stall() == null;
+    public boolean isOutpaced() {
+        return outpaced || cutOff || lag.isLagging() || (hasPeers && raftThread.stall() != null);
+    }
+
+    /** Whether this member's disk is full, and another member's is not. Any thread. */
+    public boolean isFullAlone() {
+        return member.isDiskFull() && othersHaveSpace;
+    }
+
+    /** Follows {@link #update}. Returns whether this member lags; see {@link LagDetector}. */
+    public boolean updateLag(long now) {
+        Status status = protocol.core().status();
+        return lag.update(
+                protocol.coreTime(now),
+                status,
+                protocol.core().durableTerm(),
+                peers.isAnyAheadOf(status.lastApplied()));
     }
 
     /** A leader's wait for its next commit, or null if it does not wait. */

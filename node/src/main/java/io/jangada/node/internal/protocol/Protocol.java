@@ -325,6 +325,11 @@ public final class Protocol {
         return state.reports.appliedIndex(peer);
     }
 
+    /** Whether {@code peer} last reported that it has applied {@code index} and is not behind. */
+    public boolean hasApplied(ServerId peer, long index) {
+        return state.reports.hasApplied(peer, index);
+    }
+
     /** Whether this leader has compacted the next entry that {@code follower} needs. */
     public boolean needsSnapshot(PeerStatus follower) {
         return state.needsSnapshot(follower);

@@ -3,6 +3,7 @@ package io.jangada.node.internal.wire;
 import io.jangada.node.Frame;
 import io.jangada.node.internal.wire.ProgressMessage.Activity;
 import io.jangada.node.internal.wire.ProgressMessage.LeaderReport;
+import io.jangada.node.internal.wire.ProgressMessage.PeerProgress;
 import io.jangada.node.internal.wire.ProgressMessage.Probe;
 import io.jangada.node.internal.wire.ProgressMessage.Report;
 import io.jangada.node.internal.wire.ProgressMessage.Request;
@@ -29,6 +30,9 @@ final class ProgressCodec {
     private static final int REPORT_BYTES = 11;
 
     private static final int LEADER_REPORT_BYTES = 12;
+
+    /** Appended to a leader's report. Release 0.7.0 neither sends nor reads it. */
+    private static final int PEER_PROGRESS_BYTES = 10;
 
     /** By their codes on the wire. */
     private static final List<Activity> ACTIVITIES =
@@ -59,13 +63,20 @@ final class ProgressCodec {
                         body);
             }
             case LeaderReport report -> {
-                byte[] body = new byte[LEADER_REPORT_BYTES];
-                ByteBuffer.wrap(body)
-                        .put(LEADER_REPORT)
+                PeerProgress others = report.others();
+                byte[] body =
+                        new byte[LEADER_REPORT_BYTES + (others == null ? 0 : PEER_PROGRESS_BYTES)];
+                ByteBuffer to = ByteBuffer.wrap(body);
+                to.put(LEADER_REPORT)
                         .putLong(report.arrivals())
                         .put(flag(report.heard()))
                         .put(flag(report.needsSnapshot()))
                         .put(flag(report.stalled()));
+                if (others != null) {
+                    to.putLong(others.appliedIndex())
+                            .put(flag(others.anyKeepsUp()))
+                            .put(flag(others.leaderHasSpace()));
+                }
                 yield frame(
                         group,
                         chunk(report.term(), report.commitIndex(), Sizes.of(body.length)),
@@ -122,7 +133,10 @@ final class ProgressCodec {
                     body.getLong(),
                     body.get() != 0,
                     body.get() != 0,
-                    body.get() != 0);
+                    body.get() != 0,
+                    body.remaining() < PEER_PROGRESS_BYTES
+                            ? null
+                            : new PeerProgress(body.getLong(), body.get() != 0, body.get() != 0));
         }
         return type == REPORT && size >= REPORT_BYTES ? decodeReport(chunk, body) : null;
     }

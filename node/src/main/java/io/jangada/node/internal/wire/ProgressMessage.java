@@ -1,5 +1,7 @@
 package io.jangada.node.internal.wire;
 
+import org.jspecify.annotations.Nullable;
+
 /** A message by which a leader and a follower learn whether the other's work advances. */
 public sealed interface ProgressMessage {
     /** The term of the leader. */
@@ -34,6 +36,7 @@ public sealed interface ProgressMessage {
      * @param heard whether this follower has responded within an election timeout
      * @param needsSnapshot whether the leader has compacted the entries that this follower lacks
      * @param stalled whether the leader cannot commit
+     * @param others null from a leader of release 0.7.0
      */
     record LeaderReport(
             long term,
@@ -41,8 +44,18 @@ public sealed interface ProgressMessage {
             long arrivals,
             boolean heard,
             boolean needsSnapshot,
-            boolean stalled)
+            boolean stalled,
+            @Nullable PeerProgress others)
             implements ProgressMessage {}
+
+    /**
+     * The best that the voters other than one member have to offer.
+     *
+     * @param appliedIndex the highest that one of them has applied; -1 if none is known
+     * @param anyKeepsUp whether one of them has applied all that is committed, and is not held up
+     * @param leaderHasSpace whether the leader's disk has room, as it has if any voter's has
+     */
+    record PeerProgress(long appliedIndex, boolean anyKeepsUp, boolean leaderHasSpace) {}
 
     /**
      * Tests the connection that carries a follower's proposals. It goes only to a leader that has

@@ -24,7 +24,7 @@ class LagDetectorTest {
             long now, @Nullable ServerId leader, long lastApplied, long durableTerm) {
         Standing standing = SELF.equals(leader) ? Standing.LEADER : Standing.FOLLOWER;
         Status status = new Status(SELF, standing, 2, leader, 1, 0, 9, 9, 9, lastApplied);
-        return lag.update(now, status, durableTerm);
+        return lag.update(now, status, durableTerm, true);
     }
 
     private boolean update(long now, long lastApplied) {

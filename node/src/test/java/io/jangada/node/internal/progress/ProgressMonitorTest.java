@@ -121,6 +121,57 @@ class ProgressMonitorTest {
     }
 
     @Test
+    void followerReportsThatItsLeadersHungDiskBlocksAllWrites() {
+        VirtualMember leader = start();
+        VirtualMember down = world.follower();
+        world.partitioned.add(down.id);
+        leader.disk.writeNanos = 60 * SECOND;
+        writeFor(leader, 8 * SECOND);
+
+        VirtualMember follower =
+                world.all().stream()
+                        .filter(each -> !each.id.equals(down.id) && !each.isLeader())
+                        .findAny()
+                        .orElseThrow();
+        assertStalled(follower, Readiness.Stage.REPLICATION);
+        assertThat(follower.member.isOutpaced()).isFalse();
+
+        leader.disk.writeNanos = 0;
+        world.until(() -> follower.member.readiness().isReady());
+    }
+
+    @Test
+    void commandThatHoldsUpAllMembersMakesNoneLagUntilOneHasFinished() {
+        VirtualMember leader = start();
+        VirtualMember follower = world.follower();
+        world.all().forEach(each -> each.applying = false);
+        var _ = leader.add(1);
+        for (int i = 0; i < 100; i++) {
+            world.run(ELECTION / 5);
+            assertThat(world.all()).noneMatch(each -> each.member.isOutpaced());
+        }
+        var write = follower.add(1);
+        assertThat(write).as("a write waits").isNotDone();
+
+        leader.applying = true;
+        world.run(2 * ELECTION);
+        assertThat(follower.member.isOutpaced()).isTrue();
+        assertThat(follower.add(1)).isCompletedWithValue(new Outcome.Refused<>(Reason.BEHIND));
+    }
+
+    @Test
+    void followerThatAloneAppliesNothingLagsAfterAnElectionTimeout() {
+        VirtualMember leader = start();
+        VirtualMember sick = world.follower();
+        sick.applying = false;
+        world.await(leader.add(1));
+        world.run(ELECTION + ELECTION / 2);
+
+        assertThat(sick.member.readiness().cause()).isEqualTo(Readiness.Cause.BEHIND);
+        assertThat(sick.member.isOutpaced()).isTrue();
+    }
+
+    @Test
     void stallDoesNotHideTheLackOfALeader() {
         VirtualMember leader = start();
         VirtualMember sick = world.follower();

@@ -115,7 +115,7 @@ class ReleasedBytesTest {
                 TrafficClass.CONTROL);
         assertFrame(
                 new PeerMessage.Progress(
-                        new ProgressMessage.LeaderReport(5, 7, 9, true, false, true)),
+                        new ProgressMessage.LeaderReport(5, 7, 9, true, false, true, null)),
                 frame(
                         new Message.SnapshotChunk(5, 0, 5, 7, Sizes.of(12)),
                         payload("23" + longs(9) + "010001")),
