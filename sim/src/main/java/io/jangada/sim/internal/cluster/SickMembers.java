@@ -41,9 +41,15 @@ public final class SickMembers implements Extension {
         this.choice = world.choice("sick members");
     }
 
+    /** Every fourth round of seeds takes the large work and the pauses. */
     public static Sickness sicknessOf(long seed) {
         List<Sickness> all = List.of(Sickness.values());
-        return all.get(Math.floorMod(seed, all.size()));
+        int round = all.indexOf(Sickness.LARGE_COMMANDS);
+        List<Sickness> drawn =
+                Math.floorMod(seed, 4 * round) < 3 * round
+                        ? all.subList(0, round)
+                        : all.subList(round, all.size());
+        return drawn.get(Math.floorMod(seed, drawn.size()));
     }
 
     /** The coverage counter of the episodes that were judged. */

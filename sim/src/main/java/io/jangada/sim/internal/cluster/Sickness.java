@@ -16,7 +16,14 @@ public enum Sickness {
     CONTROL_OUT_LOST,
     CONTROL_IN_LOST,
     ALL_OUT_LOST,
-    ALL_IN_LOST;
+    ALL_IN_LOST,
+    /** Commands take many election timeouts to apply, one after another. */
+    LARGE_COMMANDS,
+    PAUSED,
+    /** The disk hangs while a peer is paused, so a cluster of three cannot commit. */
+    DISK_HUNG_PEER_PAUSED;
+
+    private static final int LARGE_COMMAND_TIMEOUTS = 8;
 
     /** A write and its fsync then take up to two and a half election timeouts. */
     private static final double SLOW_OPERATION_TIMEOUTS = 1.25;
@@ -24,6 +31,15 @@ public enum Sickness {
     /** Whether all work still gets done. */
     boolean isMerelySlow() {
         return this == DISK_SLOW || this == LINK_SLOW;
+    }
+
+    /** Whether messages and votes pass in time, so that a member can tell if others do better. */
+    boolean sparesLinks() {
+        return switch (this) {
+            case DISK_HUNG, DISK_FULL, APPLY_STUCK, LARGE_COMMANDS, PAUSED, DISK_HUNG_PEER_PAUSED ->
+                    true;
+            default -> false;
+        };
     }
 
     /** Makes the member of {@code world} on the host {@code id} sick. */
@@ -46,7 +62,23 @@ public enum Sickness {
                 }
             }
             case APPLY_STUCK -> host.stallApplyUntil(until);
+            case LARGE_COMMANDS -> applyLargeCommands(world, host, until);
+            case PAUSED -> host.pauseUntil(until);
+            case DISK_HUNG_PEER_PAUSED -> {
+                DISK_HUNG.inflict(world, id, until);
+                world.peers(host).stream().findFirst().ifPresent(peer -> peer.pauseUntil(until));
+            }
             default -> world.peers(host).forEach(peer -> inflictOnLink(world, host, peer, until));
+        }
+    }
+
+    private static <R> void applyLargeCommands(SimWorld<R> world, SimHost<R> host, long until) {
+        long commandNanos = LARGE_COMMAND_TIMEOUTS * world.electionTimeout();
+        if (world.now() < until) {
+            host.stallApplyUntil(Math.min(until, world.now() + commandNanos));
+            world.after(
+                    commandNanos + world.electionTimeout() / 2,
+                    () -> applyLargeCommands(world, host, until));
         }
     }
 

@@ -17,7 +17,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Judges one episode of {@link SickMembers}: progress (PG1), health (PG2, PG3) and recovery (PG4).
+ * Judges one episode of {@link SickMembers}: progress (PG1), health (PG2, PG3, PG5, PG6) and
+ * recovery (PG4).
  */
 final class SicknessCheck {
     private static final long SECOND = 1_000_000_000;
@@ -26,6 +27,12 @@ final class SicknessCheck {
 
     /** With room for several split votes. */
     private static final int COMMIT_TIMEOUTS = 20;
+
+    /** A follower needs two reports of its leader to see that the others stand still. */
+    private static final int NOTICE_TIMEOUTS = 3;
+
+    /** The leader's limit without evidence, and its report. */
+    private static final int HEALTHY_WAIT_UNITS = 9;
 
     /** Measures for how long a value that should change has stood still. */
     private final class Standstill {
@@ -48,6 +55,8 @@ final class SicknessCheck {
         final Standstill applied = new Standstill();
 
         final Standstill forwardArrived = new Standstill();
+        final Standstill outpacedByNone = new Standstill();
+        final Standstill healthyWithoutCommit = new Standstill();
         CompletableFuture<?> read = CompletableFuture.completedFuture(true);
 
         /** For how long it has been ready since it last answered a read. */
@@ -78,7 +87,9 @@ final class SicknessCheck {
         this.untilNanos = untilNanos;
         this.timeoutNanos = world.electionTimeout();
         this.healthUnitNanos = Math.max(SECOND, timeoutNanos);
-        this.majorityIsWell = 2 * sick.size() < world.hosts().size();
+        this.majorityIsWell =
+                2 * (sick.size() + (sickness == Sickness.DISK_HUNG_PEER_PAUSED ? 1 : 0))
+                        < world.hosts().size();
         this.leadersBefore = world.leaders();
         this.observed = world.hosts().stream().map(host -> new Observed()).toList();
         this.clusterCommit = new Standstill();
@@ -97,11 +108,12 @@ final class SicknessCheck {
         boolean isLed = false;
         for (SimHost<?> host : world.hosts()) {
             Member<?> member = host.member();
-            if (member != null) {
+            if (member != null && !host.isPaused()) {
                 Status status = member.status();
                 isLed |= host.isLeader() && status.commitIndex() == status.lastLogIndex();
                 checkLeadership(host, status);
                 checkHealth(host, member);
+                checkClientsStay(host, member);
             }
         }
         long waitedNanos = clusterCommit.update(!isLed, world.oracle().committed());
@@ -111,6 +123,7 @@ final class SicknessCheck {
                         || waitedNanos < COMMIT_TIMEOUTS * timeoutNanos,
                 "PG1",
                 "a well majority commits nothing");
+        checkHealthyMembersWrite(!isLed);
         if (sickness.isMerelySlow()) {
             checkSlowIsNotStuck();
         }
@@ -169,6 +182,46 @@ final class SicknessCheck {
                                     seen.unansweredNanos = 0;
                                 }
                             });
+        }
+    }
+
+    private void checkClientsStay(SimHost<?> host, Member<?> member) {
+        boolean sendsAway =
+                member.readiness().cause() != Readiness.Cause.NO_LEADER && member.isOutpaced();
+        boolean inVain =
+                sendsAway && world.peers(host).stream().noneMatch(peer -> isBetter(peer, host));
+        require(
+                !sickness.sparesLinks()
+                        || observed.get(host.number).outpacedByNone.update(inVain, 0)
+                                < NOTICE_TIMEOUTS * timeoutNanos + 2 * POLL_NANOS,
+                "PG5",
+                host.id + " sends its clients away, and no member is better");
+    }
+
+    private static boolean isBetter(SimHost<?> peer, SimHost<?> host) {
+        Member<?> other = peer.member();
+        Member<?> own = host.member();
+        return other != null
+                && own != null
+                && !peer.isPaused()
+                && !peer.isApplyStalled()
+                && (host.isApplyStalled()
+                        || peer.monitor().appliedIndex() > host.monitor().appliedIndex()
+                        || other.status().durableIndex() > own.status().durableIndex());
+    }
+
+    private void checkHealthyMembersWrite(boolean writesWait) {
+        for (SimHost<?> host : world.hosts()) {
+            Member<?> member = host.member();
+            boolean healthy =
+                    member != null && !host.isPaused() && isReady(host) && !member.isDiskFull();
+            require(
+                    observed.get(host.number)
+                                    .healthyWithoutCommit
+                                    .update(healthy && writesWait, world.oracle().committed())
+                            < HEALTHY_WAIT_UNITS * healthUnitNanos,
+                    "PG6",
+                    host.id + " is healthy, and no write succeeds");
         }
     }
 
