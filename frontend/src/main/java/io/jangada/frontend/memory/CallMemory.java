@@ -82,6 +82,7 @@ public final class CallMemory {
     private @Nullable Reservation upload;
     private @Nullable Reservation request;
     private @Nullable Reservation unsent;
+    private boolean yieldsToOthers = true;
 
     /**
      * @param headerBytes the heap of the request's headers
@@ -437,8 +438,16 @@ public final class CallMemory {
 
     /** Returns whether other calls lack memory that this one holds. */
     public synchronized boolean isContended() {
-        return reservations.stream().anyMatch(this::isContended)
-                || (shared != null && shared.isContended());
+        return yieldsToOthers
+                && (reservations.stream().anyMatch(this::isContended)
+                        || (shared != null && shared.isContended()));
+    }
+
+    /**
+     * A call whose service limits what such calls hold together need not yield. Event loop only.
+     */
+    public void setYieldsToOthers(boolean yields) {
+        yieldsToOthers = yields;
     }
 
     /** Call this when the call is dropped because it has stalled while it {@link #isContended}. */

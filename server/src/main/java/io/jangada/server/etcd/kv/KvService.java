@@ -19,6 +19,7 @@ import io.jangada.api.etcdserverpb.TxnRequest;
 import io.jangada.api.etcdserverpb.TxnResponse;
 import io.jangada.frontend.call.CallContext;
 import io.jangada.frontend.call.ResponseStream;
+import io.jangada.frontend.memory.MemoryKind;
 import io.jangada.kv.Command;
 import io.jangada.kv.Compact;
 import io.jangada.kv.Operation;
@@ -34,8 +35,18 @@ import io.jangada.server.etcd.state.EtcdError;
  * etcd's KV service. Writes go through the Raft log. Reads bypass it, and are linearizable unless
  * the request asks for a serializable read.
  */
-public record KvService(RequestExecutor executor, CompactionProgress compactions)
-        implements KVGrpc.AsyncService {
+public final class KvService implements KVGrpc.AsyncService {
+    private final RequestExecutor executor;
+    private final CompactionProgress compactions;
+    private final RangeStreamQuota streamQuota;
+
+    public KvService(RequestExecutor executor, CompactionProgress compactions) {
+        this.executor = executor;
+        this.compactions = compactions;
+        this.streamQuota =
+                new RangeStreamQuota(
+                        () -> executor.memory().attainableBytes(MemoryKind.RESPONSES) / 2);
+    }
 
     @Override
     public void put(PutRequest request, StreamObserver<PutResponse> out) {
@@ -79,7 +90,8 @@ public record KvService(RequestExecutor executor, CompactionProgress compactions
             throw unimplemented("RangeStream does not support revision filters");
         }
         RangeStream stream =
-                new RangeStream(executor, range, (ResponseStream<RangeStreamResponse>) out);
+                new RangeStream(
+                        executor, streamQuota, range, (ResponseStream<RangeStreamResponse>) out);
         if (request.getSerializable()) {
             stream.start();
         } else {

@@ -4,6 +4,7 @@ import io.jangada.api.etcdserverpb.RangeResponse;
 import io.jangada.api.etcdserverpb.RangeStreamResponse;
 import io.jangada.frontend.call.CallContext;
 import io.jangada.frontend.call.ResponseStream;
+import io.jangada.frontend.memory.CallMemory;
 import io.jangada.frontend.streaming.MessageLayout;
 import io.jangada.frontend.streaming.StreamedMessage;
 import io.jangada.kv.Key;
@@ -33,9 +34,9 @@ import java.util.List;
 final class RangeStream {
     /**
      * The size of a chunk, counting keys, values and 256 bytes per key. A single value may exceed
-     * it.
+     * it. It is small, because a paused stream holds one chunk.
      */
-    static final long CHUNK_BYTES = 512 << 10;
+    static final long CHUNK_BYTES = 64 << 10;
 
     private final RequestExecutor executor;
     private final Range range;
@@ -43,6 +44,8 @@ final class RangeStream {
     private final CallContext call = CallContext.current();
 
     private final ResponseReservation reservation;
+    private final RangeStreamQuota quota;
+    private final RangeStreamQuota.Share share;
 
     private Span remainingSpan;
     private long remainingLimit;
@@ -61,14 +64,21 @@ final class RangeStream {
     /**
      * @param range a range in key order, without filters
      */
-    RangeStream(RequestExecutor executor, Range range, ResponseStream<RangeStreamResponse> out) {
+    RangeStream(
+            RequestExecutor executor,
+            RangeStreamQuota quota,
+            Range range,
+            ResponseStream<RangeStreamResponse> out) {
         this.executor = executor;
         this.range = range;
         this.out = out;
         this.reservation = new ResponseReservation(call, out, this::startRead);
+        this.quota = quota;
+        this.share = quota.newShare(() -> call.execute(this::startRead));
         this.remainingSpan = range.span();
         this.remainingLimit = range.limit() > 0 ? range.limit() : Long.MAX_VALUE;
         this.revision = range.revision();
+        call.whenEnded(share::close);
         out.setOnReadyHandler(() -> call.execute(this::readNextIfReady));
         out.setOnCancelHandler(() -> call.execute(() -> ended = true));
     }
@@ -112,8 +122,10 @@ final class RangeStream {
         MessageLayout layout = layout(chunk);
         long bytes =
                 ResultMemory.heapBytes(pairs) + StreamedMessage.workingBytes(layout, call.isJson());
-        if (reservation.reserveOrReadAgain(bytes)) {
-            call.execute(() -> send(chunk, layout));
+        if (!share.resizeOrWait(bytes)) {
+            call.memory().response().clear();
+        } else if (reservation.reserveOrReadAgain(bytes)) {
+            call.execute(() -> send(chunk, layout, bytes));
         }
     }
 
@@ -174,21 +186,27 @@ final class RangeStream {
     }
 
     /** The call reports that it is ready long before the client has read a streamed message. */
-    private void send(Chunk chunk, MessageLayout layout) {
+    private void send(Chunk chunk, MessageLayout layout, long heldBytes) {
         if (ended) {
             return;
         }
+        call.memory().setYieldsToOthers(!quota.covers(heldBytes));
+        long unsentBytes =
+                CallMemory.RESPONSE_COPIES * Math.min(layout.bytes(), StreamedMessage.PIECE_BYTES);
         StreamedMessage message =
                 new StreamedMessage(
                         layout,
                         executor.readers().executor(),
                         StoreReaders::statusOf,
-                        () -> call.execute(this::onChunkEncoded));
+                        () -> call.execute(() -> onChunkEncoded(unsentBytes)));
         message.sendTo(out);
         chunk.advance.run();
     }
 
-    private void onChunkEncoded() {
+    /** From now on, the stream holds only the last piece. */
+    private void onChunkEncoded(long unsentBytes) {
+        call.memory().response().forceResize(unsentBytes);
+        share.resizeOrWait(unsentBytes);
         reading = false;
         readNextIfReady();
     }

@@ -4,7 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.Status;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import io.jangada.api.etcdserverpb.CompactionRequest;
@@ -13,7 +18,12 @@ import io.jangada.api.etcdserverpb.PutRequest;
 import io.jangada.api.etcdserverpb.RangeRequest;
 import io.jangada.api.etcdserverpb.RangeResponse;
 import io.jangada.api.etcdserverpb.RangeStreamResponse;
+import io.jangada.frontend.memory.MemoryAccount;
+import io.jangada.frontend.memory.MemoryKind;
+import io.jangada.frontend.memory.Reservation;
+import io.jangada.frontend.streaming.StreamedMessage;
 import io.jangada.server.support.TestMember;
+import io.jangada.testing.Await;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -83,7 +93,7 @@ final class RangeStreamTest {
         List<RangeResponse> pieces = pieces(ALL);
         assertThat(pieces).hasSizeGreaterThan(KEYS * VALUE / (1 << 20));
         for (RangeResponse piece : pieces.subList(0, pieces.size() - 1)) {
-            assertThat(piece.getSerializedSize()).isLessThan((512 << 10) + VALUE + 100);
+            assertThat(piece.getSerializedSize()).isLessThan((64 << 10) + VALUE + 100);
             assertThat(piece.toBuilder().clearKvs().build())
                     .isEqualTo(RangeResponse.getDefaultInstance());
         }
@@ -162,6 +172,49 @@ final class RangeStreamTest {
         @Override
         public void onCompleted() {
             end.complete(Status.OK);
+        }
+    }
+
+    @Test
+    void pausedStreamOutlastsTheShortageThatResetsAPausedRange() throws Exception {
+        MemoryAccount account = member.memory();
+        ManagedChannel channel =
+                NettyChannelBuilder.forAddress(member.address())
+                        .usePlaintext()
+                        .flowControlWindow(1 << 16)
+                        .build();
+        try (Reservation others = account.newClient().newReservation(MemoryKind.RESPONSES)) {
+            ManualObserver paused = new ManualObserver();
+            KVGrpc.newStub(channel).rangeStream(ALL, paused);
+            List<RangeResponse> pieces = new ArrayList<>(List.of(paused.pieces.take()));
+            CompletableFuture<Metadata> begun = new CompletableFuture<>();
+            var range = channel.newCall(KVGrpc.getRangeMethod(), CallOptions.DEFAULT);
+            range.start(
+                    new ClientCall.Listener<>() {
+                        @Override
+                        public void onHeaders(Metadata headers) {
+                            begun.complete(headers);
+                        }
+                    },
+                    new Metadata());
+            range.sendMessage(ALL);
+            range.halfClose();
+            var _ = begun.join();
+
+            long heldBytes = account.usedBytes(MemoryKind.RESPONSES);
+            assertThat(others.resizeOrWait(account.totalBytes(), () -> {})).isFalse();
+            Await.until(() ->
+                    account.usedBytes(MemoryKind.RESPONSES)
+                                    < heldBytes - 2 * StreamedMessage.PIECE_BYTES
+                            || others.bytes() > 0);
+            others.clear();
+
+            paused.call.join().request(KEYS * 2);
+            assertThat(paused.end.get(2, TimeUnit.MINUTES).getCode()).isEqualTo(Status.Code.OK);
+            paused.pieces.drainTo(pieces);
+            assertThat(merged(pieces)).isEqualTo(kv.range(ALL));
+        } finally {
+            channel.shutdownNow();
         }
     }
 
