@@ -428,6 +428,38 @@ tests:
 
   - interval: 30s
     input_series:
+      - series: jangada_ready{job="jangada", instance="a"}
+        values: 1x10 0x30
+      - series: jangada_ready{job="jangada", instance="b"}
+        values: 1x10 0x6 1x24
+    alert_rule_test:
+      - {alertname: JangadaMemberNotReady, eval_time: 10m, exp_alerts: []}
+      - alertname: JangadaMemberNotReady
+        eval_time: 13m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: jangada, instance: a}
+            exp_annotations:
+              summary: Member a is not ready. Its /readyz gives the reason.
+              runbook: docs/operate/readiness.md#find-out-why-a-member-is-not-ready
+
+  - interval: 1m
+    input_series:
+      - series: jangada_disk_full{job="jangada", instance="a"}
+        values: 0x5 1x10
+      - series: jangada_disk_full{job="jangada", instance="b"}
+        values: 0x15
+    alert_rule_test:
+      - {alertname: JangadaDiskFull, eval_time: 6m, exp_alerts: []}
+      - alertname: JangadaDiskFull
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: jangada, instance: a}
+            exp_annotations:
+              summary: Member a rejects writes, because its disk is full.
+              runbook: docs/operate/limits.md#the-disk-is-full
+
+  - interval: 30s
+    input_series:
       - series: jangada_stalled{job="jangada", instance="a", stage="disk"}
         values: 0x10 1x20
       - series: jangada_stalled{job="jangada", instance="b", stage="apply"}

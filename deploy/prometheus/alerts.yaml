@@ -50,6 +50,24 @@ groups:
           summary: Member {{ $labels.instance }} knows no leader, although other members do.
           runbook: docs/operate/recovery.md#failure-modes
 
+      - alert: JangadaMemberNotReady
+        expr: avg_over_time(jangada_ready{job=~".*jangada.*"}[2m]) < 0.5
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: Member {{ $labels.instance }} is not ready. Its /readyz gives the reason.
+          runbook: docs/operate/readiness.md#find-out-why-a-member-is-not-ready
+
+      - alert: JangadaDiskFull
+        expr: max_over_time(jangada_disk_full{job=~".*jangada.*"}[2m]) == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: Member {{ $labels.instance }} rejects writes, because its disk is full.
+          runbook: docs/operate/limits.md#the-disk-is-full
+
       - alert: JangadaMemberStalled
         # A stage that stalls again and again is not seen by every scrape.
         expr: avg_over_time(jangada_stalled{job=~".*jangada.*"}[2m]) >= 0.5

@@ -73,7 +73,7 @@ public record MemberReport(
     static MemberReport of(Replica replica, @Nullable BackupStatus backup) {
         Status status = replica.status();
         ServerId leader = status.leader();
-        Readiness readiness = replica.readiness().current();
+        Readiness readiness = replica.health().readiness();
         return new MemberReport(
                 status.role().name(),
                 status.currentTerm(),

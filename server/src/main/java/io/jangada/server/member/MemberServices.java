@@ -374,7 +374,7 @@ final class MemberServices implements AutoCloseable {
         health.setServing(
                 ready
                         && !stopping
-                        && replica.readiness().admitsCalls()
+                        && replica.health().takesTraffic()
                         && !replica.standby().isFenced());
     }
 

@@ -9,6 +9,7 @@ import io.jangada.node.ReadOutcome;
 import io.jangada.node.Readiness;
 import io.jangada.node.Reason;
 import io.jangada.server.etcd.state.EtcdError;
+import io.jangada.server.etcd.state.MemberHealth;
 import io.jangada.server.etcd.state.ReadinessText;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.etcd.state.ReportedVersions;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -72,37 +74,27 @@ public record HealthEndpoints(Replica replica, MemberMetrics metrics, RouteHandl
     }
 
     /**
-     * A member is healthy if it has no alarm, knows a leader and can serve a linearizable read.
-     * With {@code serializable=true}, only the alarm counts.
+     * Shows {@link MemberHealth}, and confirms it with a linearizable read. With {@code
+     * serializable=true}, only the alarms count.
      */
     private void health(HttpExchange exchange, RequestTarget target) {
-        Readiness state = replica.readiness().current();
-        String missingCopy = replica.standby().missingCopy();
-        String historyAlarm = replica.historyAlarms().describeUnhealthy();
-        if (replica.isCorrupt() && !target.parameter("exclude").contains("CORRUPT")) {
-            respondHealth(exchange, "ALARM CORRUPT");
-        } else if (replica.isFull() && !target.parameter("exclude").contains("NOSPACE")) {
-            respondHealth(exchange, "ALARM NOSPACE");
-        } else if (historyAlarm != null) {
-            respondHealth(exchange, "ALARM " + historyAlarm);
+        MemberHealth health = replica.health();
+        List<String> excluded = target.parameter("exclude");
+        Optional<String> alarm =
+                health.alarms().stream().filter(each -> !excluded.contains(each)).findFirst();
+        String unready = health.describeUnready();
+        if (alarm.isPresent()) {
+            respondHealth(exchange, "ALARM " + alarm.get());
         } else if (target.parameter("serializable").indexOf("true") == 0) {
             respondHealth(exchange, "");
-        } else if (state.cause() == Readiness.Cause.NO_LEADER) {
+        } else if (health.readiness().cause() == Readiness.Cause.NO_LEADER) {
             respondHealth(exchange, "RAFT NO LEADER");
-        } else if (!isReadyBesidesAlarm(state)) {
-            respondHealth(exchange, "NOT READY: " + ReadinessText.describe(state));
-        } else if (missingCopy != null) {
-            respondHealth(exchange, "NOT READY: " + missingCopy);
+        } else if (unready != null) {
+            respondHealth(exchange, "NOT READY: " + unready);
         } else {
             afterRead(readError ->
                     respondHealth(exchange, readError == null ? "" : "RANGE ERROR:" + readError));
         }
-    }
-
-    /** The CORRUPT alarm has a check of its own, which a probe can exclude. */
-    private boolean isReadyBesidesAlarm(Readiness state) {
-        return state.isReady()
-                || (state.cause() == Readiness.Cause.UNVERIFIED && replica.isCorrupt());
     }
 
     private void respondHealth(HttpExchange exchange, String reason) {
@@ -163,9 +155,10 @@ public record HealthEndpoints(Replica replica, MemberMetrics metrics, RouteHandl
             boolean verbose,
             @Nullable String readError) {
         StringBuilder text = new StringBuilder();
+        MemberHealth health = replica.health();
         boolean healthy = true;
         for (String name : names) {
-            String failure = failure(probe, name, readError);
+            String failure = failure(health, probe, name, readError);
             healthy &= failure == null;
             replica.counters().recordHealthCheck(probe, name, failure == null);
             text.append(
@@ -182,19 +175,17 @@ public record HealthEndpoints(Replica replica, MemberMetrics metrics, RouteHandl
         }
     }
 
-    private @Nullable String failure(String probe, String name, @Nullable String readError) {
+    private @Nullable String failure(
+            MemberHealth health, String probe, String name, @Nullable String readError) {
         return switch (name) {
             case LINEARIZABLE_READ -> readError;
             // A member that is catching up is alive: restarting it would only set it back.
-            case SERIALIZABLE_READ -> {
-                Readiness state = replica.readiness().current();
-                boolean served = isReadyBesidesAlarm(state) || replica.readiness().admitsCalls();
-                if (!probe.equals(READYZ)) {
-                    yield null;
-                }
-                yield served ? replica.standby().missingCopy() : ReadinessText.describe(state);
-            }
-            case DATA_CORRUPTION -> replica.isCorrupt() ? "alarm activated: CORRUPT" : null;
+            case SERIALIZABLE_READ ->
+                    probe.equals(READYZ) && !health.readable() ? health.describeUnready() : null;
+            case DATA_CORRUPTION ->
+                    health.alarms().contains(MemberHealth.CORRUPT)
+                            ? "alarm activated: CORRUPT"
+                            : null;
             case NON_LEARNER ->
                     replica.memberView().isLearner(replica.self())
                             ? "not supported for learner"
@@ -208,14 +199,10 @@ public record HealthEndpoints(Replica replica, MemberMetrics metrics, RouteHandl
      * election.
      */
     private void afterRead(Consumer<@Nullable String> handler) {
-        Readiness state = replica.readiness().current();
-        boolean electing =
-                state.stage().isEmpty()
-                        && replica.readiness().admitsCalls()
-                        && replica.readiness().isAboutToServe()
-                        && !replica.readiness().isQuorumLost();
-        if (!isReadyBesidesAlarm(state) && !electing) {
-            handler.accept(ReadinessText.describe(state));
+        MemberHealth health = replica.health();
+        String unready = health.describeUnready();
+        if (unready != null && !health.electing()) {
+            handler.accept(unready);
             return;
         }
         replica.read(outcome ->

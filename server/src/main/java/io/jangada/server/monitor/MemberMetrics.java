@@ -10,6 +10,7 @@ import io.jangada.raft.Standing;
 import io.jangada.raft.Status;
 import io.jangada.server.etcd.session.SessionMetrics;
 import io.jangada.server.etcd.state.HistoryAlarms;
+import io.jangada.server.etcd.state.MemberHealth;
 import io.jangada.server.etcd.state.ReadinessText;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.etcd.state.ReportedVersions;
@@ -47,7 +48,7 @@ public record MemberMetrics(
         writeStore(out);
         writeJangada(out);
         writeFollowers(out);
-        writeStalls(out);
+        writeHealth(out);
         writeHistoryAlarms(out);
         RepairMetrics.write(replica.node().metrics(), out);
         out.gauge(
@@ -134,12 +135,25 @@ public record MemberMetrics(
                 stats.proposalsFailed());
     }
 
-    private void writeStalls(PrometheusWriter out) {
+    private void writeHealth(PrometheusWriter out) {
+        MemberHealth health = replica.health();
+        out.gauge(
+                "jangada_healthy",
+                "Whether this member is ready and has no alarm, so that a write would succeed.",
+                health.isHealthy() ? 1 : 0);
+        out.gauge(
+                "jangada_ready",
+                "Whether this member has caught up, knows a leader, and keeps up with it.",
+                health.readiness().isReady() ? 1 : 0);
+        out.gauge(
+                "jangada_disk_full",
+                "Whether this member rejects writes because its disk is full.",
+                replica.isDiskFull() ? 1 : 0);
         out.beginGauge(
                 "jangada_stalled",
                 "Whether this member is not ready because the stage has work and makes no"
                         + " progress.");
-        Optional<Readiness.Stage> stalled = replica.node().readiness().stage();
+        Optional<Readiness.Stage> stalled = health.readiness().stage();
         for (Readiness.Stage stage : Readiness.Stage.ALL) {
             out.sample(
                     labels("stage", ReadinessText.nameOf(stage)),

@@ -40,6 +40,7 @@ import io.jangada.client.Watch;
 import io.jangada.client.Watcher;
 import io.jangada.node.LatencyListener;
 import io.jangada.node.Readiness;
+import io.jangada.server.etcd.ClientCommandsTest;
 import io.jangada.server.support.RawCalls;
 import io.jangada.server.support.RecordedStream;
 import io.jangada.server.support.TestMember;
@@ -50,6 +51,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -58,6 +61,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -203,11 +207,18 @@ final class ClientSteeringTest {
                             == Readiness.Cause.STALLED;
                 });
 
-        assertThat(follower.replica().readiness().current().stage()).contains(Readiness.Stage.DISK);
+        Await.until(() ->
+                follower.replica()
+                        .readiness()
+                        .current()
+                        .stage()
+                        .equals(Optional.of(Readiness.Stage.DISK)));
         for (TestMember member : members) {
             assertThat(member.replica().readiness().cannotServe()).isFalse();
             assertThat(call(member, GO, "etcdserverpb.KV/Range", RANGE).join().isOk()).isTrue();
         }
+        assertThat(ClientCommandsTest.run(leader, "endpoint health").err())
+                .contains("is unhealthy", "(stage: replication)");
     }
 
     @Test
@@ -323,19 +334,26 @@ final class ClientSteeringTest {
         }
     }
 
-    @Test
-    void soleMemberKeepsItsWatchesWhileItAppliesNothing() throws Exception {
-        TestMember member = start(1);
-        var go = watch(connect(member, GO), 0, false);
-        member.stallApply(resumed);
-        Await.until(() -> member.replica().readiness().unreadyNanos() > 4 * TIMEOUT_NANOS);
-        resumed.complete(true);
+    /** As during a very large delete. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void keepsWatchesWhileNoMemberAppliesAnything(int size) throws Exception {
+        TestMember first = start(size);
+        var watches = members.stream().map(each -> watch(connect(each, GO), 0, false)).toList();
+        members.forEach(each -> each.stallApply(resumed));
+        var _ = call(first, UNKNOWN, "etcdserverpb.KV/Put", PUT);
+        for (TestMember member : members) {
+            Await.until(() -> member.replica().health().readiness().stage().isPresent());
+        }
+        Await.until(
+                () -> members.stream().noneMatch(each -> each.replica().readiness().cannotServe()));
+        assertThat(watches).noneMatch(RecordedStream::hasEnded);
 
-        Await.sparingly(
-                "a put succeeds",
-                () -> call(member, UNKNOWN, "etcdserverpb.KV/Put", PUT).join().isOk());
-        Await.until(() -> go.hasEnded() || go.responses().size() > 1);
-        assertThat(go.hasEnded()).isFalse();
+        resumed.complete(true);
+        for (var watch : watches) {
+            Await.until(() -> watch.hasEnded() || watch.responses().size() > 1);
+            assertThat(watch.hasEnded()).isFalse();
+        }
     }
 
     /** The answer for an unknown lease waits for the leader's state machine. */

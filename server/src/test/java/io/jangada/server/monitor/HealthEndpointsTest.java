@@ -125,6 +125,9 @@ final class HealthEndpointsTest {
             assertThat(health.statusCode()).isEqualTo(503);
             assertThat(health.body())
                     .isEqualTo("{\"health\":\"false\",\"reason\":\"ALARM NOSPACE\"}");
+            assertThat(member.body("/metrics").lines())
+                    .contains("jangada_healthy 0", "jangada_ready 1", "jangada_disk_full 0");
+            assertThat(member.replica().health().takesTraffic()).isTrue();
             assertThat(member.http("GET", "/health?exclude=NOSPACE").statusCode()).isEqualTo(200);
             var status =
                     MaintenanceGrpc.newBlockingStub(member.channel())

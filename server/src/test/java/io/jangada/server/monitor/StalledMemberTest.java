@@ -4,6 +4,9 @@ import static io.jangada.server.etcd.ClientCommandsTest.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.api.health.HealthCheckRequest;
+import io.jangada.api.health.HealthCheckResponse;
+import io.jangada.api.health.HealthGrpc;
 import io.jangada.server.support.CommandResult;
 import io.jangada.server.support.TestMember;
 import io.jangada.testing.Await;
@@ -136,6 +139,14 @@ final class StalledMemberTest {
             assertThat(http.send(state, HttpResponse.BodyHandlers.ofString()).body())
                     .contains("\"stage\":\"apply\"");
         }
+        assertThat(get(sick, "/metrics").body().lines())
+                .contains("jangada_healthy 0", "jangada_ready 0", "jangada_disk_full 0");
+        var grpc = HealthGrpc.newBlockingStub(sick.channel());
+        Await.sparingly(
+                "gRPC's health",
+                () ->
+                        grpc.check(HealthCheckRequest.getDefaultInstance()).getStatus()
+                                == HealthCheckResponse.ServingStatus.NOT_SERVING);
         assertThat(get(sick, "/livez").statusCode()).isEqualTo(200);
         Await.sparingly("the status", () -> run(sick, "endpoint status").out().contains(stage));
         Await.sparingly(

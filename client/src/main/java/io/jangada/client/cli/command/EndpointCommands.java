@@ -23,7 +23,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -175,34 +174,32 @@ public record EndpointCommands(Client client, List<String> endpoints, CommandCon
                                 problem.isEmpty() ? null : problem));
     }
 
-    /** The alarm list has only etcd's alarms; those about histories are in the status. */
+    /**
+     * A read may succeed while no write does. Only the status has what is not an alarm of etcd's.
+     */
     private CompletableFuture<String> findAlarms(Client pinned, String endpoint) {
         return pinned.async()
                 .alarms()
                 .handle(EndpointCommands::describeAlarms)
-                .thenCombine(
-                        statusErrors(endpoint, EndpointReport::isHistoryAlarm),
-                        EndpointCommands::join);
+                .thenCombine(statusErrors(endpoint), EndpointCommands::join);
     }
 
     /** A read's error is the same for every cause, so this adds the reason from the status. */
     private CompletableFuture<String> withReason(String endpoint, String problem) {
-        return statusErrors(
-                        endpoint,
-                        error ->
-                                error.startsWith("not ready: ")
-                                        || EndpointReport.isHistoryAlarm(error))
+        return statusErrors(endpoint)
                 .thenApply(reasons -> join(problem, reasons))
                 .completeOnTimeout(problem, REASON_WAIT_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /** Returns the empty string if the call fails, as it does for lack of a login. */
-    private CompletableFuture<String> statusErrors(String endpoint, Predicate<String> filter) {
+    private CompletableFuture<String> statusErrors(String endpoint) {
         return client.async()
                 .status(endpoint)
                 .thenApply(status ->
                         status.errors().stream()
-                                .filter(filter)
+                                .filter(error ->
+                                        error.startsWith("not ready: ")
+                                                || EndpointReport.isHistoryAlarm(error))
                                 .map(ByteText::of)
                                 .collect(Collectors.joining("; ")))
                 .exceptionally(ignored -> "");

@@ -33,7 +33,6 @@ import io.jangada.kv.Disarm;
 import io.jangada.kv.Histories;
 import io.jangada.kv.History;
 import io.jangada.kv.auth.Caller;
-import io.jangada.node.Readiness;
 import io.jangada.node.Reason;
 import io.jangada.node.TransferOutcome;
 import io.jangada.raft.Refusal;
@@ -44,6 +43,7 @@ import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.state.BackupDiskLimit;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.HistoryAlarms;
+import io.jangada.server.etcd.state.MemberHealth;
 import io.jangada.server.etcd.state.ReadinessText;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.etcd.state.ReportedVersions;
@@ -156,17 +156,16 @@ public final class MaintenanceService implements MaintenanceGrpc.AsyncService {
                                 .formatted(unapplied));
             }
         }
-        Readiness readiness = replica.readiness().current();
+        MemberHealth health = replica.health();
         List<String> alarms =
                 replica.historyAlarms().current().stream().map(HistoryAlarms.Alarm::text).toList();
         answer.addAllErrors(alarms);
-        if (readiness.stage().isPresent()
-                || (!readiness.isReady()
-                        && !alarms.contains(readiness.reason())
-                        && replica.readiness().turnsClientsAway())) {
-            answer.addErrors("not ready: " + ReadinessText.describe(readiness));
+        String unready =
+                health.readiness().isReady() ? null : ReadinessText.describe(health.readiness());
+        if (unready != null && !health.electing() && !alarms.contains(unready)) {
+            answer.addErrors("not ready: " + unready);
         }
-        if (replica.isFull()) {
+        if (health.alarms().contains(MemberHealth.NOSPACE)) {
             // The trailing space is part of etcd's text, which operators match in full.
             String self = Long.toUnsignedString(replica.self().value());
             answer.addErrors("memberID:" + self + " alarm:NOSPACE ");

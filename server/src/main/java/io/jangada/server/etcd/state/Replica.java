@@ -239,6 +239,10 @@ public final class Replica implements TimerHost {
                 : null;
     }
 
+    public MemberHealth health() {
+        return MemberHealth.of(this);
+    }
+
     public ServerReadiness readiness() {
         return readiness;
     }
@@ -353,9 +357,11 @@ public final class Replica implements TimerHost {
      */
     public boolean isFull() {
 
-        return isOverQuota(store(), quotaBytes())
-                || node.isDiskFull()
-                || store().engine().isDiskFull();
+        return isOverQuota(store(), quotaBytes()) || isDiskFull();
+    }
+
+    public boolean isDiskFull() {
+        return node.isDiskFull() || store().engine().isDiskFull();
     }
 
     static boolean isOverQuota(Store store, long quotaBytes) {

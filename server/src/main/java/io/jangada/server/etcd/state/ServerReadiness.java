@@ -111,8 +111,8 @@ public final class ServerReadiness {
     }
 
     /**
-     * Whether this member is not ready, for another reason than a short election or a stall of all
-     * members.
+     * Whether this member is not ready, and another may serve better. A short election is no
+     * reason.
      */
     public boolean cannotServe() {
         Readiness state = current();
@@ -120,10 +120,13 @@ public final class ServerReadiness {
                 && (state.cause() != Cause.NO_LEADER || !admitsCalls() || hasOutlastedElection());
     }
 
-    /** While the whole cluster cannot commit, its watches are current, and its reads may work. */
+    /** If no member gets further, this one's watches are current, and its reads may work. */
     private boolean isAsGoodAsAny(Readiness state) {
+        Cause cause = state.cause();
         return state.isReady()
-                || (state.cause() == Cause.STALLED && admitsCalls() && node.isStalledWithCluster());
+                || ((cause == Cause.STALLED || cause == Cause.BEHIND)
+                        && admitsCalls()
+                        && !node.isOutpaced());
     }
 
     /** Whether this member has been not ready for longer than an ordinary election takes. */
@@ -131,18 +134,22 @@ public final class ServerReadiness {
         return unreadyNanos() >= FAILOVER_ELECTION_TIMEOUTS * electionTimeoutNanos;
     }
 
-    /** For how long {@link #observe} has found this member not ready; 0 if it is ready. */
+    /**
+     * For how long {@link #observe} has found this member not ready and worse than another, or 0.
+     */
     public long unreadyNanos() {
         Observation seen = last;
         return seen.ready() || isAsGoodAsAny(current()) ? 0 : clock.now() - seen.readyNanos();
     }
 
-    /** Whether this member's disk is full while another leads, which has room if any member has. */
+    /** Whether this member's disk is full, and its leader's is not. */
     public boolean isFullFollower() {
-        Status status = node.status();
-        return node.isDiskFull()
-                && status.leader() != null
-                && !status.self().equals(status.leader());
+        return node.isFullAlone();
+    }
+
+    /** Whether {@code state} is only an election that will probably end soon. */
+    boolean isElecting(Readiness state) {
+        return state.stage().isEmpty() && admitsCalls() && isAboutToServe() && !isQuorumLost();
     }
 
     /** Like {@link #current}, and notes since when it holds. One thread calls it regularly. */

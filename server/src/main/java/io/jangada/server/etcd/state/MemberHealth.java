@@ -1,0 +1,73 @@
+package io.jangada.server.etcd.state;
+
+import io.jangada.node.Readiness;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The one judgement of a member at one moment, which the probes, the status, the metrics and the
+ * console show. A member is healthy if it knows no reason why a write would fail: it is ready, and
+ * has no alarm.
+ *
+ * @param readiness the {@link ServerReadiness}, and in a standby also whether it has its copy
+ * @param electing whether the member is unready only for an election that will probably end soon
+ * @param readable whether the member serves serializable reads
+ * @param alarms the most serious first
+ */
+public record MemberHealth(
+        Readiness readiness, boolean electing, boolean readable, List<String> alarms) {
+    public static final String CORRUPT = "CORRUPT";
+    public static final String NOSPACE = "NOSPACE";
+
+    /** Any thread. */
+    public static MemberHealth of(Replica replica) {
+        ServerReadiness member = replica.readiness();
+        Readiness state = member.current();
+        String missingCopy = replica.standby().missingCopy();
+        boolean hasCopy = missingCopy == null;
+        return new MemberHealth(
+                state.isReady() && missingCopy != null
+                        ? Readiness.notReady(Readiness.Cause.CATCHING_UP, missingCopy)
+                        : state,
+                hasCopy && !state.isReady() && member.isElecting(state),
+                hasCopy && (state.isReady() || member.admitsCalls()),
+                alarmsOf(replica));
+    }
+
+    private static List<String> alarmsOf(Replica replica) {
+        List<String> alarms = new ArrayList<>();
+        if (replica.isCorrupt()) {
+            alarms.add(CORRUPT);
+        }
+        if (replica.isFull()) {
+            alarms.add(NOSPACE);
+        }
+        String history = replica.historyAlarms().describeUnhealthy();
+        if (history != null) {
+            alarms.add(history);
+        }
+        return List.copyOf(alarms);
+    }
+
+    public boolean isHealthy() {
+        return readiness.isReady() && alarms.isEmpty();
+    }
+
+    /**
+     * Whether traffic should be routed here. A lack of space does not count: all members usually
+     * share it, and clients must still read, delete and compact.
+     */
+    public boolean takesTraffic() {
+        return (readiness.isReady() || electing) && !alarms.contains(CORRUPT);
+    }
+
+    /** Returns why the member is not ready, or null. It leaves out what CORRUPT already says. */
+    public @Nullable String describeUnready() {
+        boolean isAlarm =
+                readiness.cause() == Readiness.Cause.UNVERIFIED && alarms.contains(CORRUPT);
+        return readiness.isReady() || isAlarm ? null : ReadinessText.describe(readiness);
+    }
+}
