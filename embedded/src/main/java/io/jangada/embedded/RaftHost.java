@@ -117,10 +117,14 @@ public final class RaftHost<R> implements AutoCloseable {
     }
 
     /**
-     * Moves a replica: {@linkplain #addReplica adds one} on {@code to}, and then removes and
-     * deletes the one on {@code from}. That host may be dead, and deletes its replica when it
-     * returns. It fails with {@link FailureReason#INVALID} if the state machine on {@code to}
-     * cannot read what the group may hold.
+     * Moves a replica: a learner on {@code to} catches up, and then takes the vote of the one on
+     * {@code from} in one change. That host may be dead or hung, and deletes its replica when it
+     * can.
+     *
+     * <p>The call replaces an unfinished move of the same replica, so moving it back cancels one.
+     * It times out if the learner needs over a minute; call it again to keep waiting. It fails with
+     * {@link FailureReason#INVALID} if the state machine on {@code to} cannot read what the group
+     * may hold.
      */
     public CompletableFuture<Void> moveReplica(long group, String from, String to) {
         String source = settings.toUrl("from", from);
@@ -148,8 +152,9 @@ public final class RaftHost<R> implements AutoCloseable {
      * dead. Each goes to one of {@code targets} that has no replica of its group, and they are
      * spread evenly. The groups are those that this host, the named ones or their peers know.
      *
-     * <p>It fails at once unless all targets respond. A group that fails stops no other, and fails
-     * the call at its end.
+     * <p>It replaces an unfinished evacuation of that host. It fails at once unless all targets
+     * respond, or if the groups know the host by another name. A group that fails stops no other,
+     * and fails the call at its end.
      *
      * @param targets 1 to 64 addresses
      */
@@ -172,6 +177,18 @@ public final class RaftHost<R> implements AutoCloseable {
         String target = settings.toUrl("host", host);
         Arguments.requireNonNull("progress", progress);
         return runtime.gate.submit(() -> evacuation.refill(target, progress));
+    }
+
+    /**
+     * Cancels the unfinished moves from and to {@code host}, which may be dead: their learners are
+     * removed, and the voters stay where they are. An {@linkplain #evacuate evacuation} from or to
+     * that host that was called here starts no further move. It finds groups and fails as an
+     * evacuation does.
+     */
+    public CompletableFuture<Void> cancelMoves(String host, GroupProgress progress) {
+        String url = settings.toUrl("host", host);
+        Arguments.requireNonNull("progress", progress);
+        return runtime.gate.submit(() -> evacuation.cancelMoves(url, progress));
     }
 
     private CompletableFuture<Void> coordinate(long group, Supplier<CompletableFuture<Void>> work) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.raft.Bytes;
 import io.jangada.testing.Await;
+import io.jangada.testing.FreePorts;
 import io.jangada.tls.internal.Authority;
 
 import org.junit.jupiter.api.Tag;
@@ -47,6 +48,98 @@ class HostMoveTest extends HostTestBase {
         }
         first.join();
         assertThat(members(a, 7)).containsOnly(a, c);
+    }
+
+    /** Returns an evacuation of c whose learner on d is stuck until {@code release}. */
+    private CompletableFuture<Void> beginStuckEvacuation(CompletableFuture<Void> release)
+            throws IOException {
+        start(a, b, c);
+        host(a).createGroup(7, abc).join();
+        add(a, 7, 5);
+        stop(c);
+        CompletableFuture<Void> applying = new CompletableFuture<>();
+        ReplicaFactory<Long> stuck =
+                _ ->
+                        RaftNode.builder(
+                                new Counter() {
+                                    @Override
+                                    public Long apply(long index, Bytes command) {
+                                        applying.complete(null);
+                                        release.join();
+                                        return super.apply(index, command);
+                                    }
+                                });
+        hosts.put(d, builder(d, stuck).start());
+        CompletableFuture<Void> evacuation = host(a).evacuate(c, List.of(d), GroupProgress.NONE);
+        CompletableFuture.anyOf(applying, evacuation).join();
+        return evacuation;
+    }
+
+    @Test
+    void evacuationChangesItsTargetWhileItRuns() throws IOException {
+        String e = "127.0.0.1:" + FreePorts.free();
+        start(e);
+        CompletableFuture<Void> release = new CompletableFuture<>();
+        try {
+            CompletableFuture<Void> first = beginStuckEvacuation(release);
+            host(b).evacuate(c, List.of(e), GroupProgress.NONE).join();
+            assertFails(first, "1 of 1 groups (7)", "another goal");
+        } finally {
+            release.complete(null);
+        }
+        assertThat(members(e, 7)).containsOnly(a, b, e);
+        Await.until(() -> host(d).groups().isEmpty());
+    }
+
+    @Test
+    void cancellationRemovesTheLearnerOfADeadSource() throws IOException {
+        CompletableFuture<Void> release = new CompletableFuture<>();
+        try {
+            CompletableFuture<Void> first = beginStuckEvacuation(release);
+            host(a).cancelMoves(c, GroupProgress.NONE).join();
+            assertFails(first, "another goal");
+        } finally {
+            release.complete(null);
+        }
+        assertThat(members(a, 7)).containsOnly(a, b, c);
+        Await.until(() -> host(d).groups().isEmpty());
+    }
+
+    @Test
+    void moveDoesNotWaitForAHungSource() throws IOException {
+        start(a, b, c, d);
+        host(a).createGroup(7, abc).join();
+        CompletableFuture<Boolean> release = new CompletableFuture<>();
+        var _ = host(c).runtime.replicas.submit(7, release::join);
+        try {
+            host(a).evacuate(c, List.of(d), GroupProgress.NONE).join();
+            assertThat(members(d, 7)).containsOnly(a, b, d);
+        } finally {
+            release.complete(true);
+        }
+        Await.until(() -> host(c).groups().isEmpty());
+    }
+
+    @Test
+    void anotherNameOfAHostIsRefused() throws IOException {
+        start(a, b, c);
+        host(a).createGroup(7, abc).join();
+        String alias = c.replace("127.0.0.1", "localhost");
+
+        assertFails(host(a).evacuate(alias, List.of(b), GroupProgress.NONE), c, "must be named");
+        assertFails(host(a).cancelMoves(alias, GroupProgress.NONE), c, "must be named");
+        assertFails(host(a).moveReplica(7, alias, b), c, "must be named");
+        stop(c);
+        assertFails(host(a).evacuate(alias, List.of(b), GroupProgress.NONE), c, "must be named");
+    }
+
+    @Test
+    void hostWithoutGroupsCannotVouchForADeadOrEmptyOne() throws IOException {
+        start(a, b);
+
+        assertFails(host(a).evacuate(c, List.of(b), GroupProgress.NONE), "may not know");
+        assertFails(host(a).refill(a, GroupProgress.NONE), "may not know");
+        host(a).evacuate(b, List.of(a), GroupProgress.NONE).join();
     }
 
     @Test

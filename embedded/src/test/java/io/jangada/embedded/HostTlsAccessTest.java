@@ -88,7 +88,8 @@ final class HostTlsAccessTest extends HostTestBase {
                         Step.REMOVE,
                         Step.DELETE,
                         Step.MOVE,
-                        Step.RELOCATE)) {
+                        Step.RELOCATE,
+                        Step.CANCEL_MOVE)) {
             assertFails(
                     RawRequests.send(
                             host(z).runtime,

@@ -181,6 +181,17 @@ abstract class RaftHostCommands {
         relocate(endpoint, Kind.REFILL, List.of(host));
     }
 
+    @Command(
+            name = "cancel-moves",
+            description = "Cancels the unfinished moves from and to a RaftHost, which may be dead.")
+    void cancelMoves(
+            @Mixin RaftEndpoint endpoint,
+            @Parameters(paramLabel = "HOST", description = "Peer address of that host.")
+                    String host)
+            throws StartupException {
+        relocate(endpoint, Kind.CANCEL_MOVES, List.of(host));
+    }
+
     private static void relocate(RaftEndpoint endpoint, Kind kind, List<String> hosts)
             throws StartupException {
         if (endpoint.follow(kind, hosts) == 0 && !endpoint.printsJson()) {

@@ -211,6 +211,7 @@ final class RaftCommandTest {
                 Await.until(() -> first.status().isHealthy() && second.status().isHealthy());
                 assertThat(atA(0, "host-status")).contains("healthy true\n", "groups 1\n");
                 assertThat(atA(0, "refill " + b + " -w json")).contains("\"result\":\"ok\"");
+                assertThat(atA(0, "cancel-moves " + b)).isEqualTo("[1/1] group 7: ok\n");
                 assertThat(atA(1, "force --group 7 --yes")).contains("has a working majority");
                 assertThat(atA(1, "remove-replica --group 7")).contains("as a member");
                 assertThat(atA(0, "backup-host @backups")).isEqualTo("[1/1] group 7: ok\n");

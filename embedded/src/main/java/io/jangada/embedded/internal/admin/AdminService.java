@@ -116,6 +116,7 @@ record AdminService(ServedGroups served, Authorizer authorizer, AdminLog log)
             case HOST_STATUS -> host(request).status();
             case EVACUATE -> host(request).evacuate(responses);
             case REFILL -> host(request).refill(responses);
+            case CANCEL_MOVES -> host(request).cancelMoves(responses);
             case RESTORE_HOST -> host(request).restore(responses);
             case CREATE_GROUP -> host(request).create();
             case REOPEN_GROUP -> host(request).reopen();

@@ -74,32 +74,19 @@ record HostCommands(RaftHost<?> host, GroupLookup lookup, AdminRequest request) 
     List<AdminRow> evacuate(AdminCallService.ResponseSink responses)
             throws IOException, InterruptedException, ExecutionException {
         List<String> targets = request.arguments().stream().skip(1).toList();
-        boolean isOwn = request.argument(0).equals(host.address());
-        return relocate(
-                progress -> host.evacuate(request.argument(0), targets, progress),
-                isOwn,
-                responses);
+        follow(progress -> host.evacuate(request.argument(0), targets, progress), responses);
+        return List.of();
     }
 
     List<AdminRow> refill(AdminCallService.ResponseSink responses)
             throws IOException, InterruptedException, ExecutionException {
-        return relocate(
-                progress -> host.refill(request.argument(0), progress),
-                /* knowsAll= */ false,
-                responses);
+        follow(progress -> host.refill(request.argument(0), progress), responses);
+        return List.of();
     }
 
-    /** A host without groups may find none only because it knows no other host to ask. */
-    private List<AdminRow> relocate(
-            Function<GroupProgress, CompletableFuture<Void>> start,
-            boolean knowsAll,
-            AdminCallService.ResponseSink responses)
+    List<AdminRow> cancelMoves(AdminCallService.ResponseSink responses)
             throws IOException, InterruptedException, ExecutionException {
-        if (follow(start, responses) == 0 && !knowsAll && host.groups().isEmpty()) {
-            throw new IOException(
-                    "no group of host %s was found, but the called host has no group and may not know; call one that shared a group with it"
-                            .formatted(request.argument(0)));
-        }
+        follow(progress -> host.cancelMoves(request.argument(0), progress), responses);
         return List.of();
     }
 
@@ -141,8 +128,8 @@ record HostCommands(RaftHost<?> host, GroupLookup lookup, AdminRequest request) 
         return List.of();
     }
 
-    /** Sends a row for each group, and counts them. The job continues if the caller goes away. */
-    private static int follow(
+    /** Sends a row for each group. The job continues if the caller goes away. */
+    private static void follow(
             Function<GroupProgress, CompletableFuture<Void>> start,
             AdminCallService.ResponseSink responses)
             throws IOException, InterruptedException, ExecutionException {
@@ -159,13 +146,11 @@ record HostCommands(RaftHost<?> host, GroupLookup lookup, AdminRequest request) 
                                                         done,
                                                         total))))
                         .whenComplete((none, failure) -> rows.add(Optional.empty()));
-        int count = 0;
+
         for (Optional<AdminRow> row = rows.take(); row.isPresent(); row = rows.take()) {
             responses.accept(row.get().encode());
-            count++;
         }
         job.get();
-        return count;
     }
 
     List<AdminRow> delete(AdminCallService.ResponseSink responses)

@@ -11,7 +11,6 @@ import io.jangada.transport.Addresses;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -91,35 +90,19 @@ public record GroupCoordinator(HostSettings settings, HostCalls calls) {
      * @param from empty to only add a replica
      */
     public CompletableFuture<Void> move(long group, String from, String to) {
-        return runBesideReplica(Step.MOVE, group, List.of(settings.url(), from, to), from, to);
+        MovePlan plan = new MovePlan(group, from, List.of(to), /* onlyIfListed= */ false);
+        return reconcile(plan, List.of(settings.url(), from, to));
     }
 
     /**
-     * Has a host with a running replica move the member on {@code from}, if there is one.
+     * Has a host with a running replica pursue a goal.
      *
-     * @param witnesses the hosts that have listed the group
-     * @param targets in the order of preference; only {@code from} to replace its replica in place
+     * @param leads the hosts at which the search for such a replica begins
      */
-    CompletableFuture<Void> relocate(
-            long group, List<String> witnesses, String from, List<String> targets) {
-        return runBesideReplica(Step.RELOCATE, group, witnesses, from, String.join(" ", targets));
-    }
-
-    private CompletableFuture<Void> runBesideReplica(
-            Step step, long group, List<String> leads, String from, String to) {
-        List<String> known =
-                new ArrayList<>(leads.stream().filter(url -> !url.isEmpty()).distinct().toList());
-        return new ReplicaSearch(calls, group, known, List.of(from, to))
+    CompletableFuture<Void> reconcile(MovePlan plan, List<String> leads) {
+        return new ReplicaSearch(calls, plan, leads)
                 .run()
-                .thenCompose(host ->
-                        calls.call(
-                                new HostRequest(
-                                        step,
-                                        settings.url(),
-                                        host,
-                                        CatalogEntry.absent(group),
-                                        from,
-                                        to)))
+                .thenCompose(host -> calls.call(plan.toRequest(settings.url(), host)))
                 .thenAccept(moved -> {});
     }
 

@@ -20,6 +20,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.LongFunction;
+import java.util.stream.Collectors;
 
 /**
  * Does one operation for each of many groups. A group that fails stops no other. It never blocks,
@@ -27,6 +28,9 @@ import java.util.function.LongFunction;
  */
 final class GroupJob {
     private static final System.Logger LOG = System.getLogger(RaftHost.class.getName());
+
+    /** The progress listener hears of all. */
+    private static final int NAMED_GROUPS_MAX = 100;
 
     private final String name;
     private final GroupProgress progress;
@@ -93,6 +97,15 @@ final class GroupJob {
         }
     }
 
+    private synchronized String nameFailedGroups() {
+        return failures.keySet().stream()
+                .limit(NAMED_GROUPS_MAX)
+                .map(String::valueOf)
+                .collect(
+                        Collectors.joining(
+                                ", ", "", failures.size() > NAMED_GROUPS_MAX ? " and more" : ""));
+    }
+
     private synchronized void requireNoFailure(int total) {
         if (failures.isEmpty()) {
             return;
@@ -100,11 +113,12 @@ final class GroupJob {
         Map.Entry<Long, RaftException> first = failures.firstEntry();
         throw RaftExceptions.of(
                 first.getValue().reason(),
-                "%s has failed for %d of %d groups; remove the cause and repeat it. Group %d: %s"
+                "%s has failed for %d of %d groups (%s); remove the cause and repeat it. Group %d: %s"
                         .formatted(
                                 name,
                                 failures.size(),
                                 total,
+                                nameFailedGroups(),
                                 first.getKey(),
                                 first.getValue().getMessage()),
                 failures.size() < total

@@ -40,6 +40,9 @@ public record HostCalls(
     /** Together they outlast the pause before a link to a restarted host is tried again. */
     private static final Duration RECONNECT_WAIT = Duration.ofSeconds(3);
 
+    /** A host whose disk hangs keeps its connections, and may never respond to a question. */
+    static final Duration QUESTION_TIMEOUT = Duration.ofSeconds(10);
+
     private static final int ATTEMPTS_MIN = 3;
     private static final long RETRY_MILLIS = 100;
 
@@ -49,7 +52,19 @@ public record HostCalls(
 
     /** For a host that may well be dead, which then counts as having no replica. */
     CompletableFuture<Response> describeIfReachable(String host, long group) {
-        return describeOnce(host, group).exceptionally(unreachable -> Response.absent(group));
+        return limit(describeOnce(host, group), QUESTION_TIMEOUT)
+                .exceptionally(unreachable -> Response.absent(group));
+    }
+
+    /** Stops waiting for a call after {@code timeout}. The receiver may still carry it out. */
+    CompletableFuture<Response> limit(CompletableFuture<Response> call, Duration timeout) {
+        CompletableFuture<Response> limited = call.copy();
+        gate.environment()
+                .scheduleUnlessDone(
+                        limited,
+                        timeout.toNanos(),
+                        () -> limited.completeExceptionally(gate.noResponse(timeout)));
+        return limited;
     }
 
     /** Like {@link #describe}, without a second attempt. */

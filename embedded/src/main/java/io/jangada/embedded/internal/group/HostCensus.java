@@ -2,9 +2,13 @@ package io.jangada.embedded.internal.group;
 
 import io.jangada.embedded.FailureReason;
 import io.jangada.embedded.RaftException;
+import io.jangada.embedded.internal.PeerUrls;
 import io.jangada.embedded.internal.group.HostRequest.Response;
 import io.jangada.embedded.internal.group.HostRequest.Step;
 import io.jangada.embedded.internal.host.RetryLoop;
+import io.jangada.embedded.internal.member.RaftExceptions;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -13,7 +17,6 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
@@ -28,6 +31,10 @@ final class HostCensus {
     private final String subject;
     private final Set<String> asked = ConcurrentHashMap.newKeySet();
     private final SortedMap<Long, SortedSet<String>> witnesses = new ConcurrentSkipListMap<>();
+
+    private volatile @Nullable RaftException subjectRefusal;
+    private volatile boolean isSubjectSilent;
+    private volatile boolean callerHasGroups;
 
     private HostCensus(HostCalls calls, String subject) {
         this.calls = calls;
@@ -46,7 +53,33 @@ final class HostCensus {
                         Stream.concat(required.stream(), Stream.of(calls.settings().url(), subject))
                                 .toList(),
                         required)
+                .thenCompose(done -> census.requireEvidence(required.contains(subject)))
                 .thenApply(done -> census.witnesses);
+    }
+
+    /**
+     * A census that finds no group may have asked the wrong hosts, or for a wrong name.
+     *
+     * @param isRefill whether the subject may have lost its own list
+     */
+    private CompletableFuture<Void> requireEvidence(boolean isRefill) {
+        if (!witnesses.isEmpty()) {
+            return CompletableFuture.allOf();
+        }
+        RaftException refusal = subjectRefusal;
+        if (refusal != null) {
+            throw refusal;
+        }
+        if (!callerHasGroups && (isRefill || isSubjectSilent)) {
+            throw RaftExceptions.of(
+                    FailureReason.INVALID,
+                    "no group of host %s was found, but the called host has no group and may not know; call one that shared a group with it"
+                            .formatted(PeerUrls.toAddress(subject)));
+        }
+        return HostAliases.requireNone(
+                calls,
+                subject,
+                asked.stream().filter(host -> !host.equals(subject)).sorted().toList());
     }
 
     /** The asked host's side. */
@@ -71,28 +104,43 @@ final class HostCensus {
     }
 
     private CompletableFuture<Boolean> ask(String host, boolean required) {
-        return calls.call(
+        CompletableFuture<Response> call =
+                calls.call(
                         new HostRequest(
                                 Step.LIST,
                                 calls.settings().url(),
                                 host,
                                 CatalogEntry.absent(0),
                                 subject,
-                                ""))
-                .exceptionally(thrown -> {
-                    // The groups of a host that runs but cannot tell would be missed.
-                    if (required
-                            || (RetryLoop.unwrap(thrown) instanceof RaftException raft
-                                    && raft.reason() == FailureReason.UNSUPPORTED)) {
-                        throw new CompletionException(RetryLoop.unwrap(thrown));
-                    }
-                    return Response.ofListing(List.of());
-                })
+                                ""));
+        return (required
+                        ? call
+                        : calls.limit(call, HostCalls.QUESTION_TIMEOUT)
+                                .exceptionally(thrown -> skip(host, thrown)))
                 .thenCompose(response -> follow(host, response.listing()))
                 .thenApply(done -> true);
     }
 
+    /** Only a silent host is skipped: the groups of one that runs but refuses would be missed. */
+    private Response skip(String host, Throwable thrown) {
+        if (RetryLoop.unwrap(thrown) instanceof RaftException refusal
+                && !calls.gate().isTransient(refusal)) {
+            if (!host.equals(subject) || refusal.reason() != FailureReason.INVALID) {
+                throw refusal;
+            }
+            // If groups list this name, another host has taken over the address of the dead one.
+            subjectRefusal = refusal;
+        }
+        if (host.equals(subject)) {
+            isSubjectSilent = true;
+        }
+        return Response.ofListing(List.of());
+    }
+
     private CompletableFuture<List<Boolean>> follow(String host, List<String> listing) {
+        if (host.equals(calls.settings().url())) {
+            callerHasGroups = !listing.isEmpty();
+        }
         List<String> hosts = new ArrayList<>();
         for (String word : listing) {
             if (word.contains("://")) {

@@ -49,6 +49,8 @@ public record HostRequest(
         LIST,
         /** Moves the member on {@code from}, if there is one, to the first target that fits. */
         RELOCATE,
+        /** Removes the learners of an unfinished move from or to the host {@code from}. */
+        CANCEL_MOVE,
         /** Succeeds only if the entry's member is the receiver's, and has lost writes. */
         CONFIRM_LOST_WRITES;
 
@@ -65,7 +67,8 @@ public record HostRequest(
      * The group on the asked host after the step.
      *
      * @param entry with the latest members that the replica knows
-     * @param listing the result of {@code LIST}: group ids and URLs
+     * @param listing the result of {@code LIST}: group ids and URLs. After another step, {@link
+     *     #LEARNER} if the replica has no vote
      */
     record Response(
             CatalogEntry entry,
@@ -73,6 +76,8 @@ public record HostRequest(
             boolean hasLeader,
             CodecSupport codec,
             List<String> listing) {
+        static final String LEARNER = "learner";
+
         static Response ofListing(List<String> listing) {
             return new Response(
                     CatalogEntry.absent(0), false, false, CodecSupport.UNKNOWN, listing);

@@ -2,14 +2,15 @@ package io.jangada.embedded.internal.group;
 
 import io.jangada.embedded.internal.group.HostRequest.Response;
 import io.jangada.embedded.internal.group.HostRequest.Step;
+import io.jangada.embedded.internal.member.RunningMember;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.function.Supplier;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Carries out the {@link HostRequest}s that a host receives. Thread-safe, and never blocks. */
 final class HostRequestExecutor {
@@ -18,8 +19,14 @@ final class HostRequestExecutor {
     private final ReplicaReadmissions readmissions;
     private final Executor blocking;
 
-    /** The last unfinished move of each group. */
-    private final Map<Long, CompletableFuture<Void>> moves = new ConcurrentHashMap<>();
+    /** The latest unfinished move of each replica. */
+    private final Map<Source, Turn> moves = new ConcurrentHashMap<>();
+
+    /** A goal that only fills a host's place contradicts no other, so it has a key of its own. */
+    private record Source(long group, String from, List<String> filled) {}
+
+    /** The moves for one goal share {@code replaced}. */
+    private record Turn(MovePlan plan, AtomicBoolean replaced, CompletableFuture<Void> ended) {}
 
     /** Refuses a request. It runs in the group's step, so the replica cannot change after it. */
     @FunctionalInterface
@@ -63,26 +70,41 @@ final class HostRequestExecutor {
             case CONFIRM_REMOVAL ->
                     StaleReplicaCheck.confirmRemoval(
                             replicas.require(own.group()), own, request.entry());
-            case MOVE -> inTurn(own.group(), moveOf(request, own)::run);
-            case RELOCATE -> inTurn(own.group(), moveOf(request, own)::relocate);
+            case MOVE, RELOCATE, CANCEL_MOVE -> move(MovePlan.of(request), own);
             case DESCRIBE, CHECK, RESERVE, START, REMOVE, DELETE, LIST, CONFIRM_LOST_WRITES ->
                     CompletableFuture.allOf();
         };
     }
 
-    private ReplicaMove moveOf(HostRequest request, CatalogEntry own) {
-        return new ReplicaMove(
-                calls, replicas.require(own.group()), own, request.from(), request.to());
-    }
-
-    /** A sender that loses its connection repeats a move that may still be running. */
-    private CompletableFuture<Void> inTurn(long group, Supplier<CompletableFuture<Void>> move) {
-        CompletableFuture<Void> ended = new CompletableFuture<>();
-        return Objects.requireNonNullElse(moves.put(group, ended), CompletableFuture.allOf())
-                .thenCompose(none -> move.get())
+    /**
+     * A sender that loses its connection repeats a move that may still be running, so the same goal
+     * waits for its turn. Another goal for the same replica starts at once, and the earlier one
+     * gives way.
+     */
+    private CompletableFuture<Void> move(MovePlan plan, CatalogEntry own) {
+        RunningMember<?> node = replicas.require(own.group());
+        Source source =
+                new Source(
+                        plan.group(), plan.from(), plan.hasSource() ? List.of() : plan.targets());
+        CompletableFuture<Void> ahead = CompletableFuture.allOf();
+        Turn turn;
+        synchronized (moves) {
+            Turn last = moves.get(source);
+            AtomicBoolean replaced = new AtomicBoolean();
+            if (last != null && last.plan().equals(plan)) {
+                replaced = last.replaced();
+                ahead = last.ended();
+            } else if (last != null) {
+                last.replaced().set(true);
+            }
+            turn = new Turn(plan, replaced, new CompletableFuture<>());
+            moves.put(source, turn);
+        }
+        return ahead.thenCompose(
+                        none -> new ReplicaMove(calls, node, own, plan, turn.replaced()::get).run())
                 .whenComplete((none, failure) -> {
-                    moves.remove(group, ended);
-                    ended.complete(null);
+                    moves.remove(source, turn);
+                    turn.ended().complete(null);
                 });
     }
 }

@@ -81,7 +81,8 @@ record HostService(
             case DESCRIBE, LIST, AWAIT_READY, CONFIRM_REMOVAL, CONFIRM_LOST_WRITES, READMIT ->
                     HostRequestExecutor.Guard.NONE;
             case CHECK, RESERVE, START -> admitting(caller, () -> hostsOfAllGroups(group));
-            case REMOVE, DELETE, MOVE, RELOCATE -> admitting(caller, () -> ownersOf(group));
+            case REMOVE, DELETE, MOVE, RELOCATE, CANCEL_MOVE ->
+                    admitting(caller, () -> ownersOf(group));
         };
     }
 

@@ -144,7 +144,14 @@ public final class HostedReplicas<R> {
         CatalogEntry entry = request.entry();
         long group = entry.group();
         switch (step) {
-            case DESCRIBE, AWAIT_READY, READMIT, MOVE, CONFIRM_REMOVAL, LIST, RELOCATE -> {}
+            case DESCRIBE,
+                    AWAIT_READY,
+                    READMIT,
+                    MOVE,
+                    CONFIRM_REMOVAL,
+                    LIST,
+                    RELOCATE,
+                    CANCEL_MOVE -> {}
             case CONFIRM_LOST_WRITES -> readmissions.confirmLostWrites(entry);
             case CHECK -> check(entry);
             case RESERVE -> {
@@ -176,7 +183,7 @@ public final class HostedReplicas<R> {
                         isRunning(group),
                         hasLeader(group),
                         codecOf(step, entry),
-                        List.of());
+                        isLearner(group) ? List.of(Response.LEARNER) : List.of());
         // A replica that closes with its host must not be taken for a failed one.
         requireHostOpen();
         return response;
@@ -247,6 +254,11 @@ public final class HostedReplicas<R> {
     private boolean isRunning(long group) {
         RunningMember<R> node = nodes.get(group);
         return node != null && node.stopReason() == null;
+    }
+
+    private boolean isLearner(long group) {
+        RunningMember<R> node = nodes.get(group);
+        return node != null && !node.node().members().isVoter(node.self());
     }
 
     boolean hasLeader(long group) {

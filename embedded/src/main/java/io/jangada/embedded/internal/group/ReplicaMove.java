@@ -1,103 +1,234 @@
 package io.jangada.embedded.internal.group;
 
+import io.jangada.embedded.RaftException;
 import io.jangada.embedded.internal.PeerUrls;
 import io.jangada.embedded.internal.group.HostRequest.Response;
 import io.jangada.embedded.internal.group.HostRequest.Step;
+import io.jangada.embedded.internal.group.MovePlan.Action;
 import io.jangada.embedded.internal.host.ClusterRecord;
+import io.jangada.embedded.internal.member.ConfigurationChanges;
 import io.jangada.embedded.internal.member.Memberships;
 import io.jangada.embedded.internal.member.RunningMember;
-import io.jangada.embedded.internal.membership.MembershipChange;
-import io.jangada.node.internal.codec.CodecSupport;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.transport.Addresses;
 
 import org.jspecify.annotations.Nullable;
 
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalLong;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 
 /**
- * Gives one host a working voter, and then removes the member on another, as a {@link MovePlan}
- * allows. It runs beside a replica of the group, takes its progress from the membership, and never
- * blocks.
- *
- * @param own the catalog entry of {@code node}
- * @param from the source's URL; empty to only add a replica
+ * The reconciler behind every move, evacuation and refill: it takes the steps of a {@link MovePlan}
+ * until the goal is reached. It runs beside a replica of the group, never blocks, and is used once.
  */
-public record ReplicaMove(
-        HostCalls calls, RunningMember<?> node, CatalogEntry own, String from, String to) {
+public final class ReplicaMove {
+    private static final Duration CATCH_UP_TIMEOUT = Duration.ofMinutes(1);
+
+    /** How long the host of a removed replica may take for each response. */
+    private static final Duration NOTICE_TIMEOUT = Duration.ofSeconds(2);
+
+    /** A goal takes at most five steps, and one more for each change that others make meanwhile. */
+    private static final int STEPS_MAX = 16;
+
+    private final HostCalls calls;
+    private final RunningMember<?> node;
+    private final ConfigurationChanges changes;
+    private final CatalogEntry own;
+    private final MovePlan plan;
+    private final BooleanSupplier isReplaced;
+
+    // The steps run one after the other.
+    private @Nullable ServerId running;
+    private boolean hasChanged;
+    private int steps;
+
     /**
-     * The membership is read first: a voter that it lists was started before the target responds.
+     * @param own the catalog entry of {@code node}
+     * @param isReplaced whether a later goal has arrived; this move then makes no further change
      */
-    public CompletableFuture<Void> run() {
-        return awaitReady().thenCompose(ready -> begin(node.node().members()));
+    ReplicaMove(
+            HostCalls calls,
+            RunningMember<?> node,
+            CatalogEntry own,
+            MovePlan plan,
+            BooleanSupplier isReplaced) {
+        this.calls = calls;
+        this.node = node;
+        this.changes = new ConfigurationChanges(node.changer(), node.requestTimeout());
+        this.own = own;
+        this.plan = plan;
+        this.isReplaced = isReplaced;
     }
 
-    private CompletableFuture<Void> awaitReady() {
-        return node.facade().awaitReady(node.requestTimeout());
-    }
-
-    private CompletableFuture<Void> begin(Members members) {
-        MovePlan plan = new MovePlan(own.group(), members, from, to);
-        plan.requirePossible();
-        return calls.describe(to, own.group()).thenCompose(target -> run(plan, target));
-    }
-
-    /**
-     * Like {@link #run}, with the first of the targets in {@code to} that fits. A group without a
-     * member on {@code from} stays as it is. If that host is the target, it gets a working voter.
-     */
-    CompletableFuture<Void> relocate() {
-        return awaitReady()
-                .thenCompose(ready -> {
-                    Members members = node.node().members();
-                    if (MovePlan.memberAt(members, from) == null) {
-                        return deleteRemoved(from, null).thenAccept(deleted -> {});
-                    }
-                    if (to.equals(from)) {
-                        return new ReplicaMove(calls, node, own, "", to).begin(members);
-                    }
-                    String target =
-                            MovePlan.chooseTarget(
-                                    own.group(), members, from, List.of(to.split(" ", -1)));
-                    return new ReplicaMove(calls, node, own, from, target).begin(members);
+    CompletableFuture<Void> run() {
+        return changes.awaitCommitted()
+                .thenCompose(members ->
+                        HostAliases.requireNone(calls, plan.from(), urlsOf(members).values())
+                                .thenCompose(none -> reconcile(members, members)))
+                .exceptionallyCompose(thrown -> {
+                    CompletableFuture<Void> failed = CompletableFuture.failedFuture(thrown);
+                    return hasChanged ? GroupCoordinator.withEffect(failed) : failed;
                 });
     }
 
-    private CompletableFuture<Void> run(MovePlan plan, Response target) {
-        CatalogEntry entry = target.entry();
+    private CompletableFuture<Void> reconcile(Members before, Members members) {
+        if (++steps > STEPS_MAX
+                || (running != null && MovePlan.isOverridden(before, members, running))) {
+            throw overridden(own.group());
+        }
+        return switch (plan.next(members, running)) {
+            case Action.Done() -> CompletableFuture.allOf();
+            case Action.Provide(String host) ->
+                    calls.describe(host, own.group())
+                            .thenCompose(found -> provide(members, host, found));
+            case Action.Change(Members next) ->
+                    change(members, next).thenCompose(after -> reconcile(members, after));
+            case Action.Finish(Members next) ->
+                    change(members, next)
+                            .thenCompose(after ->
+                                    after.equals(next)
+                                            ? CompletableFuture.allOf()
+                                            : reconcile(members, after));
+        };
+    }
+
+    static RaftException overridden(long group) {
+        return GroupCoordinator.invalid(group, "was given another goal by a later call");
+    }
+
+    /** {@code members} was read first, so a voter that it lists was started before the response. */
+    private CompletableFuture<Void> provide(Members members, String host, Response found) {
+        CatalogEntry entry = found.entry();
         if (entry.hasReplica() && entry.hasRecord() && !entry.isOf(own.record().clusterId())) {
             throw GroupCoordinator.invalid(
                     own.group(),
                     "has a namesake with another history on host %s; call deleteGroup there first"
-                            .formatted(PeerUrls.toAddress(to)));
+                            .formatted(PeerUrls.toAddress(host)));
         }
-        ServerId present = entry.record().memberId();
-        if (target.running() && present.equals(plan.listed())) {
-            if (!plan.isComplete()) {
-                requireFit(target.codec());
+        ServerId listed = MovePlan.memberAt(members, host);
+        if (listed != null && found.running() && entry.record().memberId().equals(listed)) {
+            if (!members.isVoter(listed)) {
+                requireFit(host, found);
             }
-            return GroupCoordinator.withEffect(finish(plan, present));
+            running = listed;
+            return reconcile(members, members);
         }
-        MembershipChange.Join join =
-                plan.newJoin(calls.gate().environment().clock().newChance()::bits);
-        ServerId id = join.id();
-        CatalogEntry wanted = CatalogEntry.wanted(own.group(), entry.key(), recordOf(id, plan));
-        return calls.call(to, Step.CHECK, wanted)
-                .thenAccept(checked -> requireFit(checked.codec()))
-                .thenCompose(checked ->
-                        node.changeIf(join, current -> plan.requireJoinable(id, current)))
-                .thenCompose(joined ->
-                        GroupCoordinator.withEffect(
-                                start(plan, entry, wanted)
-                                        .thenCompose(started -> finish(plan, id))));
+        ServerId id =
+                plan.newId(members, host, calls.gate().environment().clock().newChance()::bits);
+        Members next = plan.withNewMember(members, host, id);
+        CatalogEntry wanted = CatalogEntry.wanted(own.group(), entry.key(), recordOf(id, next));
+        return calls.call(host, Step.CHECK, wanted)
+                .thenAccept(checked -> requireFit(host, checked))
+                .thenCompose(checked -> change(members, next))
+                .thenCompose(after -> {
+                    if (!after.all().contains(id)) {
+                        return reconcile(members, after);
+                    }
+                    running = id;
+                    return start(host, entry, wanted)
+                            .exceptionallyCompose(failure ->
+                                    (listed == null ? revoke(id) : CompletableFuture.allOf())
+                                            .thenCompose(none ->
+                                                    CompletableFuture.failedFuture(failure)))
+                            .thenCompose(started -> changes.awaitCommitted())
+                            .thenCompose(latest -> reconcile(next, latest));
+                });
     }
 
-    private void requireFit(CodecSupport target) {
-        CodecFit.require(own.group(), node, calls.settings().url(), to, target);
+    private void requireFit(String host, Response target) {
+        CodecFit.require(own.group(), node, calls.settings().url(), host, target.codec());
+    }
+
+    private ClusterRecord recordOf(ServerId target, Members members) {
+        ClusterRecord group = own.record();
+        return ClusterRecord.of(
+                group.name(),
+                group.clusterId(),
+                target,
+                group.initialCluster(),
+                ClusterRecord.Mode.JOINED,
+                Memberships.addressesOf(members).with(target, List.of()));
+    }
+
+    /** The group lists {@code wanted} at that host by now, so {@code previous} is no member. */
+    private CompletableFuture<Response> start(
+            String host, CatalogEntry previous, CatalogEntry wanted) {
+        return calls.call(host, Step.REMOVE, previous)
+                .thenCompose(removed -> calls.call(host, Step.RESERVE, wanted))
+                .thenCompose(reserved -> calls.call(host, Step.START, wanted));
+    }
+
+    /** If this fails too, the learner stays until the next goal. */
+    private CompletableFuture<Void> revoke(ServerId id) {
+        return changes.awaitCommitted()
+                .thenCompose(members -> change(members, plan.withoutNewMember(members, id)))
+                .handle((after, failure) -> true)
+                .thenAccept(ended -> {});
+    }
+
+    /**
+     * Completes with the configuration that follows {@code members}, which may not be {@code next}.
+     */
+    private CompletableFuture<Members> change(Members members, Members next) {
+        if (next.equals(members)) {
+            return CompletableFuture.completedFuture(members);
+        }
+        Duration timeout =
+                members.voters().containsAll(next.voters())
+                        ? node.requestTimeout()
+                        : CATCH_UP_TIMEOUT;
+        return changes.compareAndSet(
+                        members,
+                        next,
+                        timeout,
+                        () -> {
+                            if (isReplaced.getAsBoolean()) {
+                                throw overridden(own.group());
+                            }
+                        })
+                .thenCompose(after -> {
+                    hasChanged = true;
+                    return notifyRemoved(members, after).thenApply(notified -> after);
+                });
+    }
+
+    /** A host that misses the notice finds the proof of the removal itself. */
+    private CompletableFuture<?> notifyRemoved(Members before, Members after) {
+        List<CompletableFuture<Boolean>> notices = new ArrayList<>();
+        urlsOf(before)
+                .forEach((id, host) -> {
+                    if (!after.all().contains(id) && MovePlan.memberAt(after, host) == null) {
+                        notices.add(notifyRemoved(id, host).handle((done, failure) -> true));
+                    }
+                });
+        return GroupCoordinator.all(notices);
+    }
+
+    private CompletableFuture<Response> notifyRemoved(ServerId member, String host) {
+        return calls.limit(calls.describeOnce(host, own.group()), NOTICE_TIMEOUT)
+                .thenCompose(found -> {
+                    CatalogEntry entry = found.entry();
+                    boolean isThatMember =
+                            entry.hasRecord()
+                                    ? entry.isOf(own.record().clusterId())
+                                            && entry.record().memberId().equals(member)
+                                    : entry.hasReplica();
+                    return isThatMember
+                            ? calls.limit(calls.call(host, Step.REMOVE, entry), NOTICE_TIMEOUT)
+                            : CompletableFuture.completedFuture(found);
+                });
+    }
+
+    private static Map<ServerId, String> urlsOf(Members members) {
+        Map<ServerId, String> urls = new TreeMap<>();
+        Memberships.addressesOf(members).urls().forEach((id, all) -> urls.put(id, all.getFirst()));
+        return urls;
     }
 
     /** Returns the id of the member at {@code url}, or 0. */
@@ -107,94 +238,5 @@ public record ReplicaMove(
                 .mapToLong(member -> member.getKey().value())
                 .findFirst()
                 .orElse(0);
-    }
-
-    private ClusterRecord recordOf(ServerId target, MovePlan plan) {
-        ClusterRecord group = own.record();
-        Addresses peers = Memberships.addressesOf(plan.seen());
-        ServerId replaced = plan.listed();
-        return ClusterRecord.of(
-                group.name(),
-                group.clusterId(),
-                target,
-                group.initialCluster(),
-                ClusterRecord.Mode.JOINED,
-                replaced == null ? peers : peers.with(replaced, List.of()));
-    }
-
-    /**
-     * The group lists {@code wanted} at the target's address by now, so {@code previous} is no
-     * member.
-     */
-    private CompletableFuture<Response> start(
-            MovePlan plan, CatalogEntry previous, CatalogEntry wanted) {
-        return calls.call(to, Step.REMOVE, previous)
-                .thenCompose(removed -> calls.call(to, Step.RESERVE, wanted))
-                .thenCompose(reserved -> calls.call(to, Step.START, wanted))
-                .exceptionallyCompose(failure ->
-                        revoke(wanted.record().memberId(), plan::requireRevocable)
-                                .thenCompose(revoked -> CompletableFuture.failedFuture(failure)));
-    }
-
-    /** If this fails too, the learner stays until the move is repeated. */
-    private CompletableFuture<Boolean> revoke(
-            ServerId target, BiConsumer<ServerId, Members> precondition) {
-        return node.changeIf(
-                        new MembershipChange.Remove(target),
-                        current -> precondition.accept(target, current))
-                .thenCompose(removed -> deleteRemoved(to, target))
-                .handle((deleted, failure) -> failure == null);
-    }
-
-    private CompletableFuture<?> finish(MovePlan plan, ServerId target) {
-        CompletableFuture<?> promoted = node.facade().promoteLearner(target.value());
-        ServerId source = plan.source();
-        if (source == null) {
-            return from.isEmpty()
-                    ? promoted
-                    : promoted.thenCompose(voter -> deleteRemoved(from, null));
-        }
-        return promoted.thenCompose(voter -> handOver(source.value()))
-                .thenCompose(none ->
-                        node.changeIf(
-                                new MembershipChange.Remove(source),
-                                current -> plan.requireVoter(target, current)))
-                .thenCompose(removed -> deleteRemoved(from, source));
-    }
-
-    /** A leader can also remove itself, so a failure costs only a pause. */
-    private CompletableFuture<?> handOver(long source) {
-        return node.facade().status().leader().equals(OptionalLong.of(source))
-                ? node.facade().transferLeadership().exceptionally(failure -> source)
-                : CompletableFuture.completedFuture(source);
-    }
-
-    /**
-     * A host that does not respond learns of the removal from its peers when it returns.
-     *
-     * @param member null unless this move has removed it
-     */
-    private CompletableFuture<?> deleteRemoved(String host, @Nullable ServerId member) {
-        return calls.describeIfReachable(host, own.group())
-                .thenCompose(found -> {
-                    CatalogEntry entry = found.entry();
-                    ServerId id = entry.record().memberId();
-                    boolean removed =
-                            entry.hasRecord()
-                                    ? entry.isOf(own.record().clusterId())
-                                            && (id.equals(member) || node.node().isRemoved(id))
-                                    : entry.hasReplica() && member != null;
-                    HostRequest removal =
-                            new HostRequest(
-                                    Step.REMOVE,
-                                    calls.settings().url(),
-                                    host,
-                                    entry,
-                                    member == null ? host : "",
-                                    "");
-                    return removed
-                            ? calls.call(removal).exceptionally(failure -> found)
-                            : CompletableFuture.completedFuture(found);
-                });
     }
 }

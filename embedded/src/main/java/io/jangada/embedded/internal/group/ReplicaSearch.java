@@ -3,9 +3,14 @@ package io.jangada.embedded.internal.group;
 import io.jangada.embedded.internal.PeerUrls;
 import io.jangada.embedded.internal.group.HostRequest.Response;
 
-import org.jspecify.annotations.Nullable;
-
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -13,66 +18,78 @@ import java.util.concurrent.CompletableFuture;
  * they name. It never blocks, and is used once.
  */
 final class ReplicaSearch {
+    /** How well a running replica suits, from worst to best. */
+    private enum Fit {
+        /** The move may remove it before its end. */
+        LEARNER,
+        END_WITHOUT_LEADER,
+        /** It may be stale, or in an election. */
+        WITHOUT_LEADER,
+        /** It is on the source or a target, and may be outside the group. */
+        END,
+        BEST
+    }
+
     private final HostCalls calls;
-    private final long group;
-    private final List<String> known;
-    private final List<String> ends;
-
-    /** One end of the move. Its replica may be outside the group. */
-    private @Nullable String endWithLeader;
-
-    /** Its replica may be stale, or in an election. */
-    private @Nullable String withoutLeader;
+    private final MovePlan plan;
+    private final Set<String> known;
+    private final Set<String> asked = new HashSet<>();
+    private final NavigableMap<Fit, String> candidates = new TreeMap<>();
 
     /**
-     * @param known the hosts to begin with, to which the search adds
+     * @param leads the hosts to begin with
      */
-    ReplicaSearch(HostCalls calls, long group, List<String> known, List<String> ends) {
+    ReplicaSearch(HostCalls calls, MovePlan plan, List<String> leads) {
         this.calls = calls;
-        this.group = group;
-        this.known = known;
-        this.ends = ends;
+        this.plan = plan;
+        this.known = new LinkedHashSet<>(leads);
+        known.remove("");
     }
 
+    /** The source is asked last, because it is often dead or hung. */
     CompletableFuture<String> run() {
-        return ask(0);
-    }
-
-    private CompletableFuture<String> ask(int next) {
-        if (next == known.size()) {
-            String fallback = endWithLeader != null ? endWithLeader : withoutLeader;
-            if (fallback == null) {
-                throw GroupCoordinator.invalid(
-                        group,
-                        "is unknown or not running on the hosts "
-                                + PeerUrls.toAddresses(known)
-                                + "; call a host on which it runs");
-            }
-            return CompletableFuture.completedFuture(fallback);
+        Optional<String> next =
+                known.stream()
+                        .filter(host -> !asked.contains(host))
+                        .min(Comparator.comparing(plan.from()::equals));
+        if (next.isPresent() && !candidates.containsKey(Fit.BEST)) {
+            String host = next.get();
+            asked.add(host);
+            return calls.describeIfReachable(host, plan.group())
+                    .thenAccept(found -> note(host, found))
+                    .thenCompose(none -> run());
         }
-        String host = known.get(next);
-        return calls.describeIfReachable(host, group)
-                .thenCompose(found ->
-                        accepts(host, found)
-                                ? CompletableFuture.completedFuture(host)
-                                : ask(next + 1));
+        if (candidates.isEmpty()) {
+            throw GroupCoordinator.invalid(
+                    plan.group(),
+                    "is unknown or not running on the hosts "
+                            + PeerUrls.toAddresses(List.copyOf(known))
+                            + "; call a host on which it runs");
+        }
+        return CompletableFuture.completedFuture(candidates.lastEntry().getValue());
     }
 
-    private boolean accepts(String host, Response found) {
+    private void note(String host, Response found) {
         List<String> members = found.entry().hosts();
+        known.addAll(members);
         if (found.running() && members.contains(host)) {
-            // The only member is taken at once, or the search could reach a group that it was
-            // forced out of.
-            if (members.size() == 1 || (found.hasLeader() && !ends.contains(host))) {
-                return true;
-            }
-            if (found.hasLeader() && endWithLeader == null) {
-                endWithLeader = host;
-            } else if (withoutLeader == null || ends.contains(withoutLeader)) {
-                withoutLeader = host;
-            }
+            candidates.putIfAbsent(fitOf(host, found), host);
         }
-        known.addAll(members.stream().filter(url -> !known.contains(url)).toList());
-        return false;
+    }
+
+    private Fit fitOf(String host, Response found) {
+        // The only member is taken at once, or the search could reach a group that it was forced
+        // out of.
+        if (found.entry().hosts().size() == 1) {
+            return Fit.BEST;
+        }
+        if (found.listing().contains(Response.LEARNER)) {
+            return Fit.LEARNER;
+        }
+        boolean isEnd = plan.from().equals(host) || plan.targets().equals(List.of(host));
+        if (found.hasLeader()) {
+            return isEnd ? Fit.END : Fit.BEST;
+        }
+        return isEnd ? Fit.END_WITHOUT_LEADER : Fit.WITHOUT_LEADER;
     }
 }

@@ -24,7 +24,6 @@ import io.jangada.transport.Addresses;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 
 /**
  * {@link RaftNode}'s rules and errors for the {@link MembershipChanger}. A request is repeated
@@ -39,15 +38,7 @@ public record MembershipRequests(
     private static final String NOT_A_MEMBER = "is not in the cluster";
 
     public CompletableFuture<Membership> execute(MembershipChange change, Duration timeout) {
-        return execute(change, current -> {}, timeout);
-    }
-
-    /**
-     * @param precondition throws unless the change may follow that very configuration
-     */
-    public CompletableFuture<Membership> execute(
-            MembershipChange change, Consumer<Members> precondition, Duration timeout) {
-        Execution execution = new Execution(change, precondition);
+        Execution execution = new Execution(change);
         CompletableFuture<Members> result = execution.run(timeout, gate);
         if (execution.removesSelf()) {
             // The leader may close its connections to this member before it has responded.
@@ -93,7 +84,7 @@ public record MembershipRequests(
         return RaftExceptions.of(FailureReason.INVALID, "member " + id.value() + " " + why);
     }
 
-    private ServerId self() {
+    ServerId self() {
         return node.status().self();
     }
 
@@ -102,18 +93,41 @@ public record MembershipRequests(
                 || host.isConnectedSince(member, gate.environment().clock().now());
     }
 
+    /** A removal takes effect when it is appended, so one that leaves no quorum is final. */
+    void requireQuorum(Members next, ServerId removed) {
+        List<Long> down =
+                next.voters().stream()
+                        .filter(voter -> !isConnected(voter))
+                        .map(ServerId::value)
+                        .toList();
+        if (2 * down.size() >= next.voters().size()) {
+            throw RaftExceptions.of(
+                    FailureReason.TIMED_OUT,
+                    ("without member %d the cluster would have no majority, because the voters"
+                                    + " %s are not connected; start or remove those first")
+                            .formatted(removed.value(), down));
+        }
+    }
+
+    /** A forwarded change that a new leader never saw would use up the whole timeout. */
+    CompletableFuture<ChangeOutcome> limitWait(CompletableFuture<ChangeOutcome> proposal) {
+        ChangeOutcome lost = new ChangeOutcome.Unknown(Reason.TIMED_OUT);
+        CompletableFuture<ChangeOutcome> answer = proposal.copy();
+        gate.environment()
+                .scheduleUnlessDone(answer, 2 * electionTimeoutNanos, () -> answer.complete(lost));
+        return answer;
+    }
+
     /** The attempts of one change. */
     private final class Execution extends MembershipChanger {
         private final ServerId id;
-        private final Consumer<Members> precondition;
 
         /** Whether an attempt has seen the member in a committed configuration. */
         private volatile boolean wasMember;
 
-        Execution(MembershipChange change, Consumer<Members> precondition) {
+        Execution(MembershipChange change) {
             super(node, change, /* acceptsRepeat= */ true);
             this.id = change.id();
-            this.precondition = precondition;
         }
 
         boolean removesSelf() {
@@ -139,13 +153,7 @@ public record MembershipRequests(
         @Override
         protected CompletableFuture<Members> resultOf(
                 CompletableFuture<ChangeOutcome> proposal, Members next) {
-            // A forwarded change that a new leader never saw would use up the whole timeout.
-            ChangeOutcome lost = new ChangeOutcome.Unknown(Reason.TIMED_OUT);
-            CompletableFuture<ChangeOutcome> answer = proposal.copy();
-            gate.environment()
-                    .scheduleUnlessDone(
-                            answer, 2 * electionTimeoutNanos, () -> answer.complete(lost));
-            return answer.thenApply(outcome -> onAnswer(outcome, next));
+            return limitWait(proposal).thenApply(outcome -> onAnswer(outcome, next));
         }
 
         /** Ids are never reused, so a removal is final and a wrong id must not pass as removed. */
@@ -160,9 +168,7 @@ public record MembershipRequests(
                 throw invalid(id, "was removed, and an id cannot be used again");
             }
             wasMember |= listed && (removes || events.committed().all().contains(id));
-            if (!change.isInEffect(current, this::addresses)) {
-                precondition.accept(current);
-            }
+
             switch (change.findConflict(current, this::addresses)) {
                 case Conflict.NotAMember() -> throw invalid(id, NOT_A_MEMBER);
                 case Conflict.UrlTaken(ServerId owner) ->
@@ -176,7 +182,10 @@ public record MembershipRequests(
             }
             ServerId removed = change.removed();
             if (removed != null && current.voters().contains(removed)) {
-                checkQuorum(current, removed);
+                if (current.voters().size() == 1) {
+                    throw invalid(removed, "is the only voter");
+                }
+                requireQuorum(current.without(removed), removed);
             }
         }
 
@@ -188,26 +197,6 @@ public record MembershipRequests(
                 if (!add.voter() && (current.isVoter(id) || current.joining().contains(id))) {
                     throw invalid(id, "was already added as a voter");
                 }
-            }
-        }
-
-        /** A removal takes effect when it is appended, so one that leaves no quorum is final. */
-        private void checkQuorum(Members current, ServerId removed) {
-            if (current.voters().size() == 1) {
-                throw invalid(removed, "is the only voter");
-            }
-            Members next = current.without(removed);
-            List<Long> down =
-                    next.voters().stream()
-                            .filter(voter -> !isConnected(voter))
-                            .map(ServerId::value)
-                            .toList();
-            if (2 * down.size() >= next.voters().size()) {
-                throw RaftExceptions.of(
-                        FailureReason.TIMED_OUT,
-                        ("without member %d the cluster would have no majority, because the voters"
-                                        + " %s are not connected; start or remove those first")
-                                .formatted(removed.value(), down));
             }
         }
 

@@ -1,12 +1,10 @@
 package io.jangada.embedded.internal.member;
 
-import io.jangada.embedded.Membership;
 import io.jangada.embedded.RaftNode;
 import io.jangada.embedded.internal.CallbackExecutor;
 import io.jangada.embedded.internal.ClientPortRequest;
 import io.jangada.embedded.internal.PeerUrls;
 import io.jangada.embedded.internal.host.Host;
-import io.jangada.embedded.internal.membership.MembershipChange;
 import io.jangada.embedded.internal.stopcheck.StopCheck;
 import io.jangada.node.Config;
 import io.jangada.node.StateMachine;
@@ -26,7 +24,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -232,12 +229,6 @@ public final class RunningMember<R> {
                             .formatted(member, new Advice(host.wording()).readmitCommand(member));
         }
         return reason;
-    }
-
-    /** Makes a change only in a configuration for which {@code precondition} does not throw. */
-    public CompletableFuture<Membership> changeIf(
-            MembershipChange change, Consumer<Members> precondition) {
-        return gate.submit(() -> changer.execute(change, precondition, requestTimeout));
     }
 
     public void close() {

@@ -55,7 +55,8 @@ public record AdminRequest(Kind kind, String cluster, long group, List<String> a
         REOPEN_GROUP,
         DELETE_GROUP,
         REMOVE_REPLICA,
-        FORCE_GROUP;
+        FORCE_GROUP,
+        CANCEL_MOVES;
 
         public boolean onlyReports() {
             return this == GROUPS || this == STATUS || this == MEMBERS || this == HOST_STATUS;
@@ -77,7 +78,15 @@ public record AdminRequest(Kind kind, String cluster, long group, List<String> a
 
         public boolean isForAllGroups() {
             return switch (this) {
-                case GROUPS, DRAIN, END_DRAIN, HOST_STATUS, EVACUATE, REFILL, RESTORE_HOST -> true;
+                case GROUPS,
+                        DRAIN,
+                        END_DRAIN,
+                        HOST_STATUS,
+                        EVACUATE,
+                        REFILL,
+                        RESTORE_HOST,
+                        CANCEL_MOVES ->
+                        true;
                 default -> false;
             };
         }
