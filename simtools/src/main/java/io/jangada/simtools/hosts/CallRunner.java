@@ -19,6 +19,7 @@ record CallRunner(HostWorld world) {
         CRASHED,
         STOPPED,
         PAUSED,
+        HUNG,
         ISOLATED,
         BROKEN,
         DISK_FULL
@@ -31,6 +32,7 @@ record CallRunner(HostWorld world) {
             case CRASHED -> machine.crash();
             case STOPPED -> machine.stop();
             case PAUSED -> machine.setPaused(true);
+            case HUNG -> machine.setHung(true);
             case ISOLATED -> machine.setIsolated(true);
             case BROKEN -> machine.isBroken = true;
             case DISK_FULL -> machine.files.isFull = true;

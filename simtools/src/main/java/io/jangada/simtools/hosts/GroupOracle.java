@@ -21,7 +21,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
 /**
- * Knows each group's members and acknowledged commands, and checks GL2 to GL4 of
+ * Knows each group's members and acknowledged commands, and checks GL2 to GL5 of
  * docs/reference/rules.md.
  */
 final class GroupOracle {
@@ -127,16 +127,23 @@ final class GroupOracle {
 
     /** GL2, for the groups whose voters are mostly on hosts that are well. */
     void requireCommits() {
-        groups.forEach((id, group) -> {
-            long startNanos = world.run.now();
-            while (hasWellMajority(id) && !commits(id, group)) {
-                require(
-                        world.run.now() - startNanos < SETTLE_TIME_MAX.toNanos(),
-                        "GL2",
-                        "group " + id + " commits nothing; " + describeHosts());
-                world.run(HostWorld.ELECTION_TIMEOUT);
-            }
-        });
+        groups.keySet().forEach(id -> requireCommits(id, "GL2", () -> hasWellMajority(id)));
+    }
+
+    /** GL5: the hosts that a move leaves alone are a majority before, during and after it. */
+    void requireMajorityKept(long id) {
+        requireCommits(id, "GL5", () -> true);
+    }
+
+    private void requireCommits(long id, String rule, BooleanSupplier isDue) {
+        long startNanos = world.run.now();
+        while (isDue.getAsBoolean() && !commits(id, group(id))) {
+            require(
+                    world.run.now() - startNanos < SETTLE_TIME_MAX.toNanos(),
+                    rule,
+                    "group " + id + " commits nothing; " + describeHosts());
+            world.run(HostWorld.ELECTION_TIMEOUT);
+        }
     }
 
     private boolean commits(long id, Group group) {

@@ -52,6 +52,8 @@ public final class HostOperator {
                         this::move,
                         this::move,
                         this::evacuate,
+                        this::changeGoal,
+                        this::changeGoal,
                         this::drain,
                         this::delete,
                         this::wipeAndRefill,
@@ -158,14 +160,16 @@ public final class HostOperator {
     private void evacuate() {
         SimMachine from = world.pick(world.machines);
         List<SimMachine> targets = draw(3, world.machinesWhere(other -> !other.equals(from)));
+        SimMachine caller = world.pick(world.machines);
         world.run.record("evacuation");
         calls.runUnderFault(
                 new OperatorCall(
                         "evacuate " + from + " to " + targets,
-                        world.pick(world.machines),
+                        caller,
                         host -> host.evacuate(from.address, addresses(targets), GroupProgress.NONE),
                         () ->
                                 areWell(targets)
+                                        && (from.isWell() || !groupsOn(caller).isEmpty())
                                         && groupsOn(from).stream()
                                                 .allMatch(oracle::hasWellMajority),
                         codecRefusalOf(targets),
@@ -174,6 +178,17 @@ public final class HostOperator {
                                         groupsOn(from).isEmpty(),
                                         "GL1",
                                         from + " keeps the groups " + groupsOn(from))));
+    }
+
+    private void changeGoal() {
+        long group = world.pick(oracle.groups());
+        List<SimMachine> spares = draw(2, outside(group));
+        boolean fits =
+                codecRefusalOf(spares) == null
+                        || oracle.hostsOf(group).stream().noneMatch(host -> host.isUpgraded);
+        if (oracle.hostsOf(group).size() == 3 && fits) {
+            new GoalChange(world, calls, group, draw(3, oracle.hostsOf(group)), spares).play();
+        }
     }
 
     private void drain() {

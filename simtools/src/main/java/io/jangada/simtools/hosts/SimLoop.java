@@ -50,7 +50,7 @@ final class SimLoop extends AbstractExecutorService implements ScheduledExecutor
     }
 
     private void run(Runnable task) {
-        if (!process.isAlive() || process.holdIfPaused(() -> execute(task))) {
+        if (!process.isAlive() || process.holdIfStalled(this, () -> execute(task))) {
             return;
         }
         SimLoop outer = world.currentLoop;

@@ -56,6 +56,7 @@ final class SimMachine {
     boolean isWell() {
         return isUp()
                 && !requireNonNull(process).isPaused()
+                && !requireNonNull(process).isHung()
                 && !isIsolated
                 && !isBroken
                 && !files.isFull;
@@ -127,6 +128,10 @@ final class SimMachine {
         requireNonNull(process).setPaused(paused);
     }
 
+    void setHung(boolean hung) {
+        requireNonNull(process).setHung(hung);
+    }
+
     void setIsolated(boolean isolated) {
         isIsolated = isolated;
         world.network.onChanged();
@@ -154,6 +159,7 @@ final class SimMachine {
         setIsolated(false);
         start();
         setPaused(false);
+        setHung(false);
         if (wasSick) {
             world.run(HostWorld.ELECTION_TIMEOUT);
             host().failedGroups()

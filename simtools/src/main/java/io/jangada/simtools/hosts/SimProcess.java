@@ -46,6 +46,7 @@ final class SimProcess implements HostPlatform, HostEnvironment.Timer {
     private final List<Runnable> held = new ArrayList<>();
     private boolean alive = true;
     private boolean paused;
+    private boolean hung;
 
     SimProcess(HostWorld world, SimMachine machine, Choice choice) {
         this.world = world;
@@ -72,15 +73,28 @@ final class SimProcess implements HostPlatform, HostEnvironment.Timer {
 
     void setPaused(boolean next) {
         paused = next;
-        if (!paused) {
-            held.forEach(Runnable::run);
-            held.clear();
-        }
+        resumeHeld();
         world.network.onChanged();
     }
 
-    boolean holdIfPaused(Runnable onResume) {
-        return paused && held.add(onResume);
+    boolean isHung() {
+        return hung;
+    }
+
+    /** The threads that may wait for the disk stand still, while the connections stay up. */
+    void setHung(boolean next) {
+        hung = next;
+        resumeHeld();
+    }
+
+    /** A task that still cannot run is held again. */
+    private void resumeHeld() {
+        held.forEach(Runnable::run);
+        held.clear();
+    }
+
+    boolean holdIfStalled(SimLoop loop, Runnable onResume) {
+        return (paused || (hung && loop.equals(blockingLoop))) && held.add(onResume);
     }
 
     void onUncaught(RuntimeException thrown) {

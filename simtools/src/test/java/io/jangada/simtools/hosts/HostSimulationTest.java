@@ -29,6 +29,9 @@ final class HostSimulationTest {
                         List.of(
                                 "move",
                                 "evacuation",
+                                "loss of a move's target",
+                                "new target of a move",
+                                "cancellation of a move",
                                 "return of a stale replica",
                                 "crash within a step"))
                 .allMatch(count -> total.of(count) > 0);
