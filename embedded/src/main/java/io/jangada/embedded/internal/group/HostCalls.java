@@ -41,7 +41,10 @@ public record HostCalls(
     private static final Duration RECONNECT_WAIT = Duration.ofSeconds(3);
 
     /** A host whose disk hangs keeps its connections, and may never respond to a question. */
-    static final Duration QUESTION_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration QUESTION_TIMEOUT = Duration.ofSeconds(30);
+
+    /** How long a call waits for a host that it can do without. */
+    static final Duration OPTIONAL_TIMEOUT = Duration.ofSeconds(10);
 
     private static final int ATTEMPTS_MIN = 3;
     private static final long RETRY_MILLIS = 100;
@@ -52,7 +55,7 @@ public record HostCalls(
 
     /** For a host that may well be dead, which then counts as having no replica. */
     CompletableFuture<Response> describeIfReachable(String host, long group) {
-        return limit(describeOnce(host, group), QUESTION_TIMEOUT)
+        return limit(describeOnce(host, group), OPTIONAL_TIMEOUT)
                 .exceptionally(unreachable -> Response.absent(group));
     }
 
@@ -91,8 +94,10 @@ public record HostCalls(
                         throw refusal;
                     }
                     HostEnvironment environment = gate.environment();
-                    if (attempts >= ATTEMPTS_MIN
-                            && environment.clock().now() - startNanos > RECONNECT_WAIT.toNanos()) {
+                    long elapsedNanos = environment.clock().now() - startNanos;
+                    if (elapsedNanos >= timeoutOf(request).toNanos()
+                            || (attempts >= ATTEMPTS_MIN
+                                    && elapsedNanos > RECONNECT_WAIT.toNanos())) {
                         throw RaftExceptions.of(
                                 FailureReason.TIMED_OUT,
                                 "host %s does not respond%s; call again once it does: %s"
@@ -117,6 +122,12 @@ public record HostCalls(
                 });
     }
 
+    private static Duration timeoutOf(HostRequest request) {
+        return request.step() == Step.DESCRIBE || request.step() == Step.LIST
+                ? QUESTION_TIMEOUT
+                : CALL_TIMEOUT;
+    }
+
     private CompletableFuture<Response> attempt(HostRequest request) {
         RaftException stopped = gate.stopped();
         if (stopped != null) {
@@ -130,7 +141,7 @@ public record HostCalls(
         }
         Address receiver = PeerUrls.parse(request.receiver());
         Bytes encoded = request.encode();
-        return network.ask(receiver, encoded, CALL_TIMEOUT)
+        return network.ask(receiver, encoded, timeoutOf(request))
                 .thenCompose(response -> {
                     String challenge = Response.challengeOf(response);
                     return challenge == null

@@ -115,7 +115,7 @@ final class HostCensus {
                                 ""));
         return (required
                         ? call
-                        : calls.limit(call, HostCalls.QUESTION_TIMEOUT)
+                        : calls.limit(call, HostCalls.OPTIONAL_TIMEOUT)
                                 .exceptionally(thrown -> skip(host, thrown)))
                 .thenCompose(response -> follow(host, response.listing()))
                 .thenApply(done -> true);
