@@ -72,9 +72,9 @@ public interface DurableStateMachine<R> extends StateMachine<R> {
 
     /**
      * Whether the machine lacks the disk space for more commands. The member then acts as if its
-     * log were full: it rejects proposals with {@link Reason#NO_SPACE} and hands over leadership.
-     * It also takes no snapshot for a follower, and does not flush when it closes. Committed
-     * commands still arrive, so return true while there is room left for a flush.
+     * log were full: it rejects proposals that {@linkplain #spaceEffect grow the state}, and hands
+     * over leadership. It also takes no snapshot for a follower, and does not flush when it closes.
+     * Committed commands still arrive, so return true while there is room left for a flush.
      *
      * <p>Any thread may call this, for every proposal, so it must be cheap and must not throw.
      */

@@ -389,7 +389,8 @@ public abstract class Node<R> implements AutoCloseable {
 
     /**
      * Returns whether the disk has no room for the next segment of the write-ahead log. Until it
-     * has, proposals fail with {@link Reason#NO_SPACE}; everything else keeps working.
+     * has, proposals that {@linkplain StateMachine#spaceEffect grow the state} fail with {@link
+     * Reason#NO_SPACE}; everything else keeps working.
      */
     public abstract boolean isDiskFull();
 

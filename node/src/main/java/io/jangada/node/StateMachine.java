@@ -148,6 +148,17 @@ public interface StateMachine<R> {
     }
 
     /**
+     * Says whether a member whose disk is full may take {@code command}, so that clients can make
+     * room. By default it takes none.
+     *
+     * <p>The proposing thread calls this, and only on a full disk. It must be thread-safe and must
+     * not throw, whatever the bytes are. The answer need not be the same on all members.
+     */
+    default SpaceEffect spaceEffect(Bytes command) {
+        return SpaceEffect.GROWS;
+    }
+
+    /**
      * Starts restoring a snapshot that {@link #snapshot} produced on this or another member. The
      * snapshot replaces the whole state at {@link Loader#end}, and no command is applied until
      * then. Called at startup before the first command, and later if this member falls so far

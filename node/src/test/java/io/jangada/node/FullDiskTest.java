@@ -9,6 +9,7 @@ import io.jangada.raft.Bytes;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** Members whose disk has no room for the next segment, on virtual time (R15). */
@@ -150,6 +151,68 @@ class FullDiskTest {
         world.until(() -> full.member.status().durableIndex() == last);
         world.until(() -> full.counter.sum == sum);
         assertThat(full.counter.indexes).isEqualTo(world.leader().counter.indexes);
+    }
+
+    @Test
+    @DisplayName("R15: a log write that finds no room is acknowledged only once it was repeated")
+    void repeatsLogWriteThatFoundNoRoom() {
+        VirtualMember leader = world.leader();
+        propose(leader, 0);
+        world.all().forEach(each -> each.disk.refusesOverwrites = true);
+        CompletableFuture<Outcome<Long>> waiting = leader.add(1);
+        world.run(3 * SECOND);
+
+        assertThat(waiting).isCompletedWithValue(new Outcome.Refused<>(Reason.TIMED_OUT));
+        assertThat(leader.add(-1)).as("the log has no room at all").isCompletedWithValue(NO_SPACE);
+        CompletableFuture<ReadOutcome> read = leader.member.read(ReadMode.READ_INDEX);
+        world.until(read::isDone);
+        assertThat(read.join()).isInstanceOf(ReadOutcome.Ready.class);
+
+        world.all().forEach(each -> each.disk.refusesOverwrites = false);
+        world.until(() -> world.all().stream().noneMatch(each -> each.member.isDiskFull()));
+        world.all().forEach(each -> assertThat(each.fatal).isEmpty());
+        world.all().forEach(world::restart);
+        world.until(() -> world.all().stream().allMatch(each -> each.counter.sum == 2));
+    }
+
+    @Test
+    @DisplayName("R15: a vote that finds no room is given only once it was written again")
+    void repeatsVoteThatFoundNoRoom() {
+        VirtualMember old = world.leader();
+        world.run(SECOND);
+        List<VirtualMember> others = world.all().stream().filter(each -> each != old).toList();
+        others.forEach(each -> each.disk.refusesOverwrites = true);
+        world.partitioned.add(old.id);
+        world.run(20 * SECOND);
+        assertThat(others).allMatch(each -> each.fatal.isEmpty() && !each.isLeader());
+        assertThat(others).anyMatch(each -> each.member.isDiskFull());
+
+        others.forEach(each -> each.disk.refusesOverwrites = false);
+        world.until(() -> others.stream().anyMatch(VirtualMember::isLeader));
+    }
+
+    @Test
+    @DisplayName("R15: the end of the log is kept for commands that free space")
+    void keepsTheLastRoomForCommandsThatFreeSpace() {
+        world.all().forEach(each -> each.disk.full = true);
+        fill();
+        VirtualMember follower = world.follower();
+        assertThat(outcomeOf(follower, "1")).isEqualTo(NO_SPACE);
+        assertThat(outcomeOf(follower, "+0")).isInstanceOf(Outcome.Applied.class);
+
+        Outcome<Long> outcome;
+        do {
+            outcome = outcomeOf(follower, "+0");
+        } while (outcome instanceof Outcome.Applied<Long>);
+
+        assertThat(outcome).isEqualTo(NO_SPACE);
+        assertThat(outcomeOf(follower, "-1")).isInstanceOf(Outcome.Applied.class);
+    }
+
+    private Outcome<Long> outcomeOf(VirtualMember proposer, String command) {
+        CompletableFuture<Outcome<Long>> result = proposer.member.propose(Bytes.utf8(command));
+        world.until(result::isDone);
+        return result.join();
     }
 
     /** Proposes until every full disk has used up its preallocated segments. */

@@ -2,6 +2,7 @@ package io.jangada.node.support;
 
 import io.jangada.node.Image;
 import io.jangada.node.Loader;
+import io.jangada.node.SpaceEffect;
 import io.jangada.node.StateMachine;
 import io.jangada.node.session.ResultCodec;
 import io.jangada.raft.Bytes;
@@ -28,6 +29,16 @@ public final class Counter implements StateMachine<Long> {
         indexes.add(index);
         sum += Long.parseLong(command.text());
         return sum;
+    }
+
+    /** A negative amount frees space, and one with a plus sign is neutral. */
+    @Override
+    public SpaceEffect spaceEffect(Bytes command) {
+        String text = command.text();
+        if (text.startsWith("-")) {
+            return SpaceEffect.FREES;
+        }
+        return text.startsWith("+") ? SpaceEffect.NEUTRAL : SpaceEffect.GROWS;
     }
 
     public final List<Long> indexesWithoutResult = new ArrayList<>();

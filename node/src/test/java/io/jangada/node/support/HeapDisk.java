@@ -25,6 +25,9 @@ public final class HeapDisk implements Disk {
     /** If set, creating a file fails for lack of space. */
     public boolean full;
 
+    /** Whether a write to the log or the vote finds no room, as on a copy-on-write disk. */
+    public boolean refusesOverwrites;
+
     /** The latency of every write, including those already in flight. */
     public long writeNanos;
 
@@ -168,6 +171,10 @@ public final class HeapDisk implements Disk {
             }
             switch (operation) {
                 case Operation.Write(String file, List<Piece> pieces) -> {
+                    if (refusesOverwrites) {
+                        pieces.forEach(piece -> piece.bytes().position(piece.bytes().limit()));
+                        throw new NoSpace("no space left", null);
+                    }
                     for (Piece piece : pieces) {
                         write(file, piece.position(), piece.bytes());
                     }

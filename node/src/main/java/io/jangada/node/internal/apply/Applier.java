@@ -2,6 +2,7 @@ package io.jangada.node.internal.apply;
 
 import io.jangada.node.DurableStateMachine;
 import io.jangada.node.DurableStateMachine.Position;
+import io.jangada.node.SpaceEffect;
 import io.jangada.node.StateMachine;
 import io.jangada.node.internal.apply.ApplyQueue.EntryBatch;
 import io.jangada.node.internal.apply.ApplyQueue.Rebase;
@@ -15,6 +16,7 @@ import io.jangada.node.internal.queue.SnapshotImport;
 import io.jangada.node.internal.runtime.Clock;
 import io.jangada.node.internal.runtime.Part;
 import io.jangada.node.storage.Payload;
+import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
 
 import org.jspecify.annotations.Nullable;
@@ -147,6 +149,11 @@ public final class Applier<R> implements Part {
     /** See {@link DurableStateMachine#isDiskFull}. Any thread. */
     public boolean isDiskFull() {
         return adapter.isDiskFull();
+    }
+
+    /** See {@link StateMachine#spaceEffect}. Any thread. */
+    public SpaceEffect spaceEffect(Bytes command) {
+        return machine.spaceEffect(command);
     }
 
     public SnapshotCapture capture() {

@@ -6,6 +6,7 @@ import io.jangada.node.DurableStateMachine.Position;
 import io.jangada.node.Image;
 import io.jangada.node.Loader;
 import io.jangada.node.Patcher;
+import io.jangada.node.SpaceEffect;
 import io.jangada.node.StateMachine;
 import io.jangada.node.internal.queue.SnapshotChunkQueue;
 import io.jangada.node.internal.session.SavedResults;
@@ -206,6 +207,11 @@ public final class DurableMachineAdapter<R> implements StateMachine<R>, MachineA
     @Override
     public boolean isBatchFull() {
         return machine.isBatchFull();
+    }
+
+    @Override
+    public SpaceEffect spaceEffect(Bytes command) {
+        return machine.spaceEffect(command);
     }
 
     @Override

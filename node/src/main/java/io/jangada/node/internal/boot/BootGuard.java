@@ -3,6 +3,7 @@ package io.jangada.node.internal.boot;
 import io.jangada.node.boot.LogPosition;
 import io.jangada.node.internal.advice.ServerWording;
 import io.jangada.node.internal.advice.Wording;
+import io.jangada.node.internal.disk.NoSpaceBackoff;
 import io.jangada.node.internal.protocol.admission.BootRules;
 import io.jangada.node.internal.protocol.admission.BootRules.Committed;
 import io.jangada.node.internal.protocol.admission.BootRules.ConnectedBoot;
@@ -51,6 +52,8 @@ import java.util.function.UnaryOperator;
  */
 public final class BootGuard {
 
+    private static final long RETRY_NANOS_MAX = 4_000_000_000L;
+
     private final Identity identity;
     private final BootFile file;
     private final LongSupplier random;
@@ -64,6 +67,9 @@ public final class BootGuard {
 
     /** Replaced after the write, so that no hello relies on a value that is not durable. */
     private volatile BootState state;
+
+    /** Refused while {@link #state} has a restriction for which the disk had no room. */
+    private final NoSpaceBackoff unstored;
 
     private volatile @Nullable UncheckedIOException diskFailure;
     private volatile Runnable onDiskFailure = () -> {};
@@ -94,6 +100,7 @@ public final class BootGuard {
         this.random = random;
         this.clock = clock;
         this.divergence = state.divergence();
+        this.unstored = new NoSpaceBackoff(clock, RETRY_NANOS_MAX);
         this.rivals = new RivalClusters(clock);
         this.founding = new FoundingGuard(identity.memberId(), this, clock);
     }
@@ -287,15 +294,41 @@ public final class BootGuard {
             return false;
         }
         state = next;
-        store(next);
+        storeRestriction();
         return true;
+    }
+
+    /** A crash before the next attempt is like one before the first. */
+    private synchronized void storeRestriction() {
+        try {
+            file.write(state.encode());
+            unstored.onSucceeded();
+        } catch (Disk.NoSpace full) {
+            unstored.onRefused();
+        } catch (IOException failure) {
+            throw fail(failure);
+        }
+    }
+
+    /** Repeats the write of a restriction that found the disk full. For the Raft thread. */
+    public void retryWriteIfDue() {
+        if (unstored.isRefused() && unstored.nanosUntilRetry() == 0) {
+            unstored.onRefused(); // The next turn must not queue another attempt.
+            writeExecutor.execute(this::storeRestriction);
+        }
     }
 
     /** Makes a change that holds once it is durable. */
     synchronized void update(BootState next) {
-        if (!next.equals(state)) {
-            store(next);
+        if (next.equals(state)) {
+            return;
         }
+        try {
+            file.write(next.encode());
+        } catch (IOException failure) {
+            throw fail(failure);
+        }
+        state = next;
     }
 
     /** Like {@link #update}, for a change that the peer asks for again. A full disk only throws. */
@@ -307,15 +340,6 @@ public final class BootGuard {
             file.write(next.encode());
         } catch (Disk.NoSpace full) {
             throw unwritten(full);
-        } catch (IOException failure) {
-            throw fail(failure);
-        }
-        state = next;
-    }
-
-    private void store(BootState next) {
-        try {
-            file.write(next.encode());
         } catch (IOException failure) {
             throw fail(failure);
         }

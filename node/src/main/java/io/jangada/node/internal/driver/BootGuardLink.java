@@ -96,6 +96,11 @@ final class BootGuardLink {
     void update(Status status) {
         guard.updateStatus(status.lastLogIndex() == 0, status.role() == Standing.LEADER);
         guard.updateLeaderKnown(status.leader() != null);
+        try {
+            guard.retryWriteIfDue();
+        } catch (UncheckedIOException ignored) {
+            // The driver finds it in diskFailure, and stops the member.
+        }
         long index = status.commitIndex();
         if (index >= status.snapshotIndex()) { // otherwise the snapshot is lost
             Members members = raft.members(index);

@@ -66,6 +66,7 @@ import io.jangada.node.internal.storage.Opening;
 import io.jangada.node.internal.timing.PhaseListeners;
 import io.jangada.node.internal.wire.Fragment;
 import io.jangada.node.internal.wire.ProposalId;
+import io.jangada.node.internal.wire.SessionCommand;
 import io.jangada.node.session.RequestId;
 import io.jangada.node.session.SessionId;
 import io.jangada.node.session.SessionStats;
@@ -368,6 +369,7 @@ public final class Member<R> {
     /** Queues the proposals, or fails them at once. All proposals enter the member here. */
     void submit(List<PendingProposal<R>> batch) {
         long deadline = clock.now() + config.requestTimeout();
+        boolean diskFull = isDiskFull();
         Reason refused = rejectionReason();
         List<PendingProposal<R>> admitted = new ArrayList<>(batch.size());
         for (PendingProposal<R> pending : batch) {
@@ -380,6 +382,8 @@ public final class Member<R> {
                             && clusterVersion() >= Fragment.CLUSTER_VERSION;
             if (isTooLarge(pending)) {
                 pending.fail(Reason.TOO_LARGE);
+            } else if (diskFull && !mayUseReserve(pending)) {
+                pending.fail(Reason.NO_SPACE);
             } else if (refused != null) {
                 pending.fail(refused);
             } else {
@@ -401,11 +405,25 @@ public final class Member<R> {
                 || (!pending.fragmented && pending.command.size() > entryCommandBytesMax());
     }
 
+    /** Whether a proposal may use the room that the log has left on a full disk. */
+    private boolean mayUseReserve(PendingProposal<R> pending) {
+        Bytes command = pending.command;
+        if (pending.inSession) {
+            if (!(SessionCommand.decode(command) instanceof SessionCommand.Request request)) {
+                return false;
+            }
+            command = request.command();
+        }
+        return switch (applier.spaceEffect(command)) {
+            case GROWS -> false;
+            case NEUTRAL -> !journal.isWaitingForSpace() && !journal.isReserveLow();
+            case FREES -> !journal.isWaitingForSpace();
+        };
+    }
+
     /** Why this member takes no proposal now, or null if it takes them. */
     private @Nullable Reason rejectionReason() {
-        if (isDiskFull()) {
-            return Reason.NO_SPACE;
-        }
+
         if (driver.isBehind()) {
             return Reason.BEHIND;
         }

@@ -35,8 +35,7 @@ import java.util.function.LongSupplier;
  *
  * <p>The journal is fail-stop. After the first failed write or fsync, or a read of damage that the
  * listener does not repair, it calls {@link Listener#failed} once and neither writes nor reports
- * anything more. It retries only work that a full disk has refused and on which nothing depends yet
- * (R15).
+ * anything more. It retries only work that a full disk has refused (R15).
  */
 public final class Journal implements AutoCloseable {
     private final Disk disk;
@@ -428,13 +427,23 @@ public final class Journal implements AutoCloseable {
     }
 
     /**
-     * Whether the disk is too full to preallocate the next segment or to compact. The caller should
-     * then reject proposals; appends that are already queued may still fit. {@link Lane#PREPARE}
-     * retries with a backoff of up to 4 s, so drive that lane about once a second while this is
-     * true.
+     * Whether the disk is too full to write, to preallocate the next segment or to compact. The
+     * caller should then reject proposals; appends that are already queued may still fit. {@link
+     * Lane#PREPARE} retries with a backoff of up to 4 s, so drive that lane about once a second
+     * while this is true.
      */
     public boolean isDiskFull() {
         return lanes().isDiskFull();
+    }
+
+    /** Whether a new append would wait for free space, because the log's last room is used up. */
+    public boolean isWaitingForSpace() {
+        return lanes().appender.isWaitingForSpace();
+    }
+
+    /** Whether the disk is full and less than a quarter of the active segment is left. */
+    public boolean isReserveLow() {
+        return isDiskFull() && lanes().appender.isSegmentNearlyFull();
     }
 
     /** {@link Disk#usableBytes} as of the last turn of {@link Lane#PREPARE}. */
@@ -462,6 +471,8 @@ public final class Journal implements AutoCloseable {
             if (lanes != null && lanes.appender.isUnproven()) {
                 opened.identity().writeWatermark(lanes.appender.durableOrdinal());
             }
+        } catch (Disk.NoSpace ignored) {
+            // The next start recovers as after a crash.
         }
     }
 

@@ -3,6 +3,7 @@ package io.jangada.node.internal.wal;
 import io.jangada.node.internal.disk.DualCopyFile;
 import io.jangada.node.internal.disk.FileLayout;
 import io.jangada.node.internal.disk.MetadataBlock;
+import io.jangada.node.internal.disk.NoSpaceBackoff;
 import io.jangada.node.internal.disk.StorageId;
 import io.jangada.node.internal.disk.WriteTimer;
 import io.jangada.node.internal.storage.Lane;
@@ -23,6 +24,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
  * Persists the current term and vote in two copies. Runs on {@link Lane#VOTE}. It writes and fsyncs
  * one copy, then the other, and only then reports, so losing either copy loses nothing.
  *
+ * <p>A copy that finds the disk full is written again before the other is touched (R15).
+ *
  * <p>The queue is concurrent because the Raft thread fills it.
  */
 public final class VoteFile {
@@ -30,13 +33,19 @@ public final class VoteFile {
 
     private final WalContext wal;
     private final WriteTimer writeTimer;
+    private final NoSpaceBackoff backoff;
     private final Queue<HardState> queue = new ConcurrentLinkedQueue<>();
     private List<HardState> saving = List.of();
+
+    /** Repeats the write that found the disk full; null unless one waits for its next attempt. */
+    private @Nullable Runnable retry;
+
     private volatile long durableSequence;
 
     VoteFile(WalContext wal) {
         this.wal = wal;
         this.writeTimer = new WriteTimer(wal.nanoTime());
+        this.backoff = new NoSpaceBackoff(wal.nanoTime(), WalSegmentPreallocator.BACKOFF_MAX_NANOS);
         this.durableSequence = wal.opened().voteSequence();
     }
 
@@ -77,9 +86,14 @@ public final class VoteFile {
         wal.listener().due(Lane.VOTE);
     }
 
-    /** How long queued states have waited without any becoming durable. */
+    /** How long queued states have seen no progress, other than for lack of space. */
     long writeInFlightNanos(long now) {
-        return writeTimer.elapsedNanos(now);
+        return backoff.isRefused() ? 0 : writeTimer.elapsedNanos(now);
+    }
+
+    /** Whether a copy waits for free space. Any thread. */
+    boolean isDiskFull() {
+        return backoff.isRefused();
     }
 
     /** The last sequence number of which both copies were fsynced. */
@@ -88,6 +102,12 @@ public final class VoteFile {
     }
 
     public boolean doWork(long durable) {
+        Runnable refused = retry;
+        if (refused != null && backoff.nanosUntilRetry() == 0 && !wal.hasFailed()) {
+            retry = null;
+            refused.run();
+            return true;
+        }
         if (!saving.isEmpty() || queue.isEmpty() || wal.hasFailed()) {
             return false;
         }
@@ -113,6 +133,11 @@ public final class VoteFile {
         if (wal.hasFailed()) {
             return;
         }
+        if (failure instanceof Disk.NoSpace) {
+            retry = () -> write(copy, content);
+            backoff.onRefused();
+            return;
+        }
         if (failure != null) {
             wal.fail("write or fsync of " + FILE + " failed", failure);
             return;
@@ -122,6 +147,7 @@ public final class VoteFile {
             return;
         }
         writeTimer.onProgress(saving.size());
+        backoff.onSucceeded();
         durableSequence = durableSequence() + 1;
         List<HardState> saved = saving;
         saving = List.of();

@@ -1,6 +1,7 @@
 package io.jangada.node.internal.wal;
 
 import io.jangada.node.internal.budget.MemoryShare;
+import io.jangada.node.internal.disk.NoSpaceBackoff;
 import io.jangada.node.internal.disk.WriteTimer;
 import io.jangada.node.internal.storage.Lane;
 import io.jangada.node.storage.Disk;
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -23,6 +25,9 @@ import java.util.concurrent.atomic.AtomicLong;
  *
  * <p>If no other batch follows soon, it appends a MARK record, which proves to recovery that the
  * last batch was fsynced.
+ *
+ * <p>A batch that finds the disk full is written again, whole and in the same place, because a
+ * failed fsync may have dropped its pages (R15).
  *
  * <p>The queue and its byte count are concurrent because the Raft thread fills them. The volatile
  * fields are read by the other lanes.
@@ -39,6 +44,7 @@ public final class WalAppender {
     private final WalBatch batch;
     private final MemoryShare account;
     private final WriteTimer writeTimer;
+    private final NoSpaceBackoff backoff;
 
     private final Queue<WriteRequest> requests = new ConcurrentLinkedQueue<>();
     private final AtomicLong queuedBytes = new AtomicLong();
@@ -51,6 +57,9 @@ public final class WalAppender {
     private final long bootEpoch;
     private long recordedVoteSequence;
     private boolean writing;
+
+    /** The encoded batch until it is durable. The disk gets copies of the buffers' positions. */
+    private List<Disk.Piece> pieces = List.of();
 
     /** Whether the last batch was fsynced and nothing on disk proves that yet. */
     private boolean unproven;
@@ -65,6 +74,7 @@ public final class WalAppender {
     private volatile long durableOrdinal;
     private volatile long persistedWrite;
     private volatile long activeBytes;
+    private volatile boolean nearlyFull;
 
     /** Whether the next request waits for the prepare lane, which may wait for free space. */
     private volatile boolean awaitsPrepareLane;
@@ -83,6 +93,7 @@ public final class WalAppender {
         this.compactor = compactor;
         this.boundaries = opened.boundaries();
         this.writeTimer = new WriteTimer(wal.nanoTime());
+        this.backoff = new NoSpaceBackoff(wal.nanoTime(), WalSegmentPreallocator.BACKOFF_MAX_NANOS);
         this.account = wal.budget().unwritten;
         this.batch = new WalBatch(wal.storageId(), wal.limits().batchBytesMax());
         if (!account.isShared()) {
@@ -93,7 +104,7 @@ public final class WalAppender {
         this.durableOrdinal = opened.end().ordinal();
         this.bootEpoch = opened.identity().content().identity().bootEpoch();
         this.recordedVoteSequence = opened.voteSequence();
-        this.activeBytes = segment.usedBytes();
+        publishUsage();
         OpenedWal.Resumed resumed = opened.resumed();
         this.unproven = resumed != null && resumed.needsMark();
         this.syncedAtNanos = wal.now();
@@ -191,7 +202,24 @@ public final class WalAppender {
                 awaitsPrepareLane
                         ? Math.min(preallocator.nanosWithRoom(), compactor.nanosWithRoom())
                         : Long.MAX_VALUE;
-        return Math.min(withRoomNanos, writeTimer.elapsedNanos(now));
+        return backoff.isRefused() ? 0 : Math.min(withRoomNanos, writeTimer.elapsedNanos(now));
+    }
+
+    /** Whether less than a quarter of the active segment is left, and no other is ready. */
+    public boolean isSegmentNearlyFull() {
+        return nearlyFull && !preallocator.hasReadySegment();
+    }
+
+    /** Whether a batch waits to be written again. Any thread. */
+    boolean isDiskFull() {
+        return backoff.isRefused();
+    }
+
+    /** Whether a new request would wait for free space. Any thread. */
+    public boolean isWaitingForSpace() {
+        return backoff.isRefused()
+                || preallocator.isSpaceExhausted()
+                || (awaitsPrepareLane && (preallocator.isDiskFull() || compactor.isDiskFull()));
     }
 
     /** The ordinal of the last fsynced record. */
@@ -206,7 +234,7 @@ public final class WalAppender {
 
     /** If false, only a new request gives this lane work, and each request wakes it. */
     boolean hasUnfinishedWork() {
-        return writing || unproven || sealRequested || !taken.isEmpty();
+        return writing || backoff.isRefused() || unproven || sealRequested || !taken.isEmpty();
     }
 
     public boolean doWork() {
@@ -218,6 +246,13 @@ public final class WalAppender {
         }
         if (preallocator.isSpaceExhausted()) {
             return false;
+        }
+        if (backoff.isRefused()) {
+            boolean due = backoff.nanosUntilRetry() == 0;
+            if (due) {
+                submit();
+            }
+            return due;
         }
         boolean sealed = sealRequested && rollSegment();
         proving = taken.isEmpty();
@@ -237,10 +272,19 @@ public final class WalAppender {
             writeTimer.onProgress(0);
             awaitsPrepareLane = false;
         }
+        pieces = batch.pieces();
+        submit();
+        return true;
+    }
+
+    private void submit() {
         writing = true;
         submittedAtNanos = wal.now();
-        wal.disk().submit(new Disk.Operation.Write(segment.file, batch.pieces()), this::onWritten);
-        return true;
+        List<Disk.Piece> unread = new ArrayList<>(pieces.size());
+        for (Disk.Piece piece : pieces) {
+            unread.add(new Disk.Piece(piece.position(), piece.bytes().duplicate()));
+        }
+        wal.disk().submit(new Disk.Operation.Write(segment.file, unread), this::onWritten);
     }
 
     private void encode() {
@@ -317,13 +361,23 @@ public final class WalAppender {
                 next.number, new ChainPosition(durableOrdinal, chain), segment.usedBytes());
         segment = next;
         sealRequested = false;
-        activeBytes = segment.usedBytes();
+        publishUsage();
         return true;
+    }
+
+    private void publishUsage() {
+        activeBytes = segment.usedBytes();
+        nearlyFull = segment.isNearlyFull();
     }
 
     private void onWritten(@Nullable IOException failure) {
         writing = false;
         if (wal.hasFailed()) {
+            return;
+        }
+        if (failure instanceof Disk.NoSpace) {
+            backoff.onRefused();
+            wal.listener().due(Lane.PREPARE); // It may be asleep, and can free segments.
             return;
         }
         if (failure != null) {
@@ -333,11 +387,13 @@ public final class WalAppender {
         batch.onWritten(wal.opened().entryIndex(), boundaries);
         chain = batch.chain();
         durableOrdinal = batch.lastOrdinal();
+        pieces = List.of();
         batch.trim(proving);
         unproven = !proving;
         syncedAtNanos = wal.now();
         writeTimer.onProgress(encodedRequests);
-        activeBytes = segment.usedBytes();
+        backoff.onSucceeded();
+        publishUsage();
         account.release(encodedBytes);
         queuedBytes.addAndGet(-encodedBytes);
         wal.listener().fsynced(syncedAtNanos - submittedAtNanos);
@@ -357,6 +413,6 @@ public final class WalAppender {
      * Whether the last batch was fsynced and nothing on disk proves that yet. Used when closing.
      */
     public boolean isUnproven() {
-        return unproven && !wal.hasFailed();
+        return unproven && !backoff.isRefused() && !wal.hasFailed();
     }
 }

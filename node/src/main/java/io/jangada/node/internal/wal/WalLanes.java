@@ -63,14 +63,18 @@ public final class WalLanes {
                                     ? Math.clamp(
                                             scrubber.nanosUntilPass(), POLL_NANOS, idlePollNanos())
                                     : POLL_NANOS;
-                    case VOTE, FETCH -> usualNanos;
+                    case VOTE -> votes.isDiskFull() ? POLL_NANOS : usualNanos;
+                    case FETCH -> usualNanos;
                 };
         return Math.min(usualNanos, nanos);
     }
 
-    /** Whether the log's upkeep waits for free space. Any thread. */
+    /** Whether the log, its upkeep or the vote waits for free space. Any thread. */
     public boolean isDiskFull() {
-        return preallocator.isDiskFull() || compactor.isDiskFull();
+        return preallocator.isDiskFull()
+                || compactor.isDiskFull()
+                || appender.isDiskFull()
+                || votes.isDiskFull();
     }
 
     /** The longer time for which the log or the vote has been stalled. Any thread. */

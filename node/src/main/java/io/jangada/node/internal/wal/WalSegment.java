@@ -55,6 +55,12 @@ public final class WalSegment {
         identifiersAt = FileLayout.align(identifiersEnd, FileLayout.SECTOR);
     }
 
+    /** Whether less than a quarter of the room for records or for identifiers is left. */
+    boolean isNearlyFull() {
+        return bytes - recordsAt < (bytes - recordsStart()) / 4
+                || recordsStart() - identifiersAt < identifierBytes / 4;
+    }
+
     /** The disk bytes in use. */
     long usedBytes() {
         return (long) recordsAt - recordsStart() + identifiersAt;

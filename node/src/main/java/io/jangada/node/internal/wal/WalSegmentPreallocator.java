@@ -66,6 +66,10 @@ public final class WalSegmentPreallocator {
         return segment;
     }
 
+    boolean hasReadySegment() {
+        return ready.get() != null;
+    }
+
     public boolean isDiskFull() {
         return backoff.isRefused() || (sparse != null && sparse.isSpaceLow());
     }

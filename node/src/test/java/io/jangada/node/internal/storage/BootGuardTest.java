@@ -86,6 +86,21 @@ final class BootGuardTest {
     }
 
     @Test
+    void refusalHoldsOnAFullDiskAndIsStoredOnceThereIsRoom() throws IOException {
+        BootGuard member = boot(disk);
+        disk.full = label -> label.startsWith("force");
+        assertThat(member.markRefused()).isTrue();
+        assertThat(member.isRefused()).isTrue();
+        assertThat(member.diskFailure()).isNull();
+
+        disk.full = _ -> false;
+        now += SECOND;
+        member.retryWriteIfDue();
+        assertThat(boot(disk.afterPowerFailure(_ -> MemoryDisk.SectorState.OLD)).isRefused())
+                .isTrue();
+    }
+
+    @Test
     void fullDiskOnlyPostponesTheAcceptanceOfAPeer() throws IOException {
         BootGuard member = boot(disk);
         peerDisk.full = label -> label.startsWith("force");

@@ -275,13 +275,21 @@ final class DiskRulesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"submit segment-.*", "submit vote at .*"})
-    @DisplayName("R15: a full disk stops the member if durable state depends on the write")
-    void fullDiskElsewhereStopsMember(String where) {
+    @DisplayName("R15: a write of the log or the vote waits for room")
+    void fullDiskPostponesWrite(String where) {
         MemoryDisk disk = new MemoryDisk();
         WalHarness harness = WalHarness.create(disk, false).drain();
         disk.full = label -> label.matches(where);
-        work(harness);
-        assertThat(harness.model.failure).contains("no space left");
+        harness.vote(9, 9).append(1, 9, 5, 700);
+        for (Lane lane : Lane.values()) {
+            harness.journal.turn(lane);
+        }
+        assertThat(harness.journal.isDiskFull()).isTrue();
+
+        disk.full = _ -> false;
+        harness.now += 4_000_000_000L;
+        harness.drain();
+        assertThat(harness.model.failure).isNull();
         assertThat(harness.journal.isDiskFull()).isFalse();
     }
 
