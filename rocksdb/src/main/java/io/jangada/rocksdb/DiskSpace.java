@@ -30,13 +30,18 @@ final class DiskSpace {
     /** Room for the small files of the engine and of its owner. */
     static final long MARGIN_BYTES = 2L * RESERVE_BYTES;
 
+    /** Space is low below this much beyond the headroom, since the owner's files are large too. */
+    static final long LOW_BYTES = 128L << 20;
+
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final Path root;
     private final long headroomBytes;
     private final LongSupplier usableBytes;
 
+    private final FlushReserve flushReserve;
     private volatile boolean full;
+    private volatile boolean low;
 
     private boolean refusalLogged;
 
@@ -44,6 +49,7 @@ final class DiskSpace {
         this.root = root;
         this.headroomBytes = writeBufferBytes + MARGIN_BYTES;
         this.usableBytes = usableBytes;
+        this.flushReserve = new FlushReserve(root);
     }
 
     /** The free space at {@code path}, or unlimited if it is unknown, as before the path exists. */
@@ -62,14 +68,42 @@ final class DiskSpace {
         return full;
     }
 
-    /** Updates {@link #isFull}, and returns the free space. */
+    boolean isLow() {
+        return low;
+    }
+
+    /** Grows the reserve to hold a flush of {@code bufferedBytes}, while space is not low. */
+    void reserveFor(long bufferedBytes) {
+        long wanted = Math.min(headroomBytes, bufferedBytes + MARGIN_BYTES);
+        boolean grown = true;
+        while (grown && flushReserve.bytes() < wanted) {
+            grown = measure() >= headroomBytes + LOW_BYTES && flushReserve.grow();
+        }
+    }
+
+    /** Gives up as much of the reserve as it takes to have {@code bytes} free, if it can. */
+    boolean tryMakeRoom(long bytes) {
+        long missing = bytes - measure();
+        if (missing > 0) {
+            flushReserve.release(missing);
+        }
+        return missing <= 0 || measure() >= bytes;
+    }
+
+    /** Gives up one file of the reserve, whatever the file system reports as free. */
+    void releaseSome() {
+        flushReserve.release(FlushReserve.FILE_BYTES);
+    }
+
+    /** Updates {@link #isFull} and {@link #isLow}, and returns the free space. */
     synchronized long measure() {
         long usable = usableBytes.getAsLong();
+        low = usable < headroomBytes + LOW_BYTES;
         if (!full && usable < headroomBytes) {
             full = true;
             LOG.log(
                     Level.WARNING,
-                    "the disk is full: the store in %s needs %d free bytes, but has only %d; writes are refused until there is room: free space on the disk, or enlarge it"
+                    "the disk is full: the store in %s needs %d free bytes, but has only %d; writes are refused until there is room: delete keys and compact, free space on the disk, or enlarge it"
                             .formatted(root, headroomBytes, usable));
         } else if (full && usable >= headroomBytes + MARGIN_BYTES) {
             full = false;

@@ -173,6 +173,16 @@ public final class RocksDbDirectory implements EngineDirectory {
         return space.headroomBytes();
     }
 
+    /**
+     * Frees 4 MiB of the space that is reserved for a flush, if any is left, for a write of the
+     * owner that cannot wait. Thread-safe.
+     */
+    public void releaseReserve() {
+        if (!readOnly) {
+            space.releaseSome();
+        }
+    }
+
     /** Whether an engine or an import of this directory lacks disk space. Thread-safe. */
     public synchronized boolean isDiskFull() {
         return space.isFull() || engines.stream().anyMatch(RocksDbEngine::isDiskFull);

@@ -103,9 +103,24 @@ final class RocksDbEngine implements StorageEngine {
         updateKeyLimit();
         space.measure();
         pollError();
+        growReserve();
         if (isDiskFull()) {
             poller.onActivity(); // Writes are refused until a poll finds room.
         }
+    }
+
+    private void growReserve() {
+        if (!owner.isReadOnly() && !isDiskFull() && database.tryAcquire()) {
+            try {
+                space.reserveFor(bufferedBytes());
+            } finally {
+                database.release();
+            }
+        }
+    }
+
+    private long bufferedBytes() {
+        return property("rocksdb.size-all-mem-tables");
     }
 
     private void updateKeyLimit() {
@@ -220,7 +235,7 @@ final class RocksDbEngine implements StorageEngine {
 
     /** Waits for room first, so that small writes still succeed on a full disk. */
     void flushNow() {
-        while (space.measure() < property("rocksdb.size-all-mem-tables") + FLUSH_OVERHEAD_BYTES) {
+        while (!space.tryMakeRoom(bufferedBytes() + FLUSH_OVERHEAD_BYTES)) {
             pause();
         }
         awaitResume();
@@ -240,6 +255,8 @@ final class RocksDbEngine implements StorageEngine {
                 () -> {
                     flushNow();
                     verifyBeforeCompaction();
+                    // A compaction deletes its input only after it has written its output.
+                    space.tryMakeRoom(Math.min(diskBytes(), RocksDbOptions.COMPACTION_BYTES_MAX));
                     database.families.forEach(this::compact);
                     refillCache();
                 });
@@ -334,7 +351,7 @@ final class RocksDbEngine implements StorageEngine {
     private void awaitResume() {
         for (pollError(); diskFull; pollError()) {
             pause();
-            space.measure();
+            space.tryMakeRoom(space.headroomBytes());
         }
     }
 
@@ -428,6 +445,16 @@ final class RocksDbEngine implements StorageEngine {
     @Override
     public boolean isDiskFull() {
         return diskFull || space.isFull();
+    }
+
+    @Override
+    public boolean isSpaceLow() {
+        return diskFull || space.isLow();
+    }
+
+    @Override
+    public boolean tryMakeRoom() {
+        return !diskFull && space.tryMakeRoom(bufferedBytes() + FLUSH_OVERHEAD_BYTES);
     }
 
     @Override

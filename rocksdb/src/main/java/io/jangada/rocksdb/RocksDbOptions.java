@@ -38,7 +38,7 @@ final class RocksDbOptions implements AutoCloseable {
     private static final long WRITE_BUFFER_BYTES_MAX = 128L << 20;
 
     /** Bounds the extra disk space that one compaction takes. */
-    private static final long COMPACTION_BYTES_MAX = 256L << 20;
+    static final long COMPACTION_BYTES_MAX = 256L << 20;
 
     private final List<AbstractNativeReference> resources = new ArrayList<>();
     private final List<ColumnFamilyDescriptor> families = new ArrayList<>();

@@ -29,6 +29,8 @@ final class DiskSpaceTest {
 
     private final AtomicLong usableBytes = new AtomicLong(Long.MAX_VALUE);
 
+    private volatile long heldBytes;
+
     @TempDir Path root = Path.of("");
     RocksDbDirectory directory;
     StorageEngine engine;
@@ -36,11 +38,15 @@ final class DiskSpaceTest {
     @BeforeEach
     void activateEngine() {
         directory =
-                new RocksDbDirectory(
-                        root, RocksDbDirectory.MEMORY_BYTES_MIN, false, usableBytes::get);
+                new RocksDbDirectory(root, RocksDbDirectory.MEMORY_BYTES_MIN, false, this::measure);
         engine = directory.create();
         put(engine, "key", "value");
         directory.activate(engine);
+    }
+
+    /** While {@link #heldBytes} is set, a deleted file of the reserve becomes free space. */
+    private long measure() {
+        return heldBytes == 0 ? usableBytes.get() : heldBytes - new FlushReserve(root).bytes();
     }
 
     @AfterEach
@@ -76,6 +82,37 @@ final class DiskSpaceTest {
         assertThat(flush).succeedsWithin(TIMEOUT);
         directory.close();
         assertThat(contents(requireNonNull(directory.open()))).contains("KEYS before=1");
+    }
+
+    @Test
+    void flushUsesTheReserveWhenAnotherProgramHasTakenTheLastByte() {
+        directory.close();
+        new DiskSpace(root, 1 << 20, usableBytes::get).reserveFor(1 << 20);
+        long reserved = new FlushReserve(root).bytes();
+        heldBytes = reserved;
+        directory =
+                new RocksDbDirectory(root, RocksDbDirectory.MEMORY_BYTES_MIN, false, this::measure);
+        engine = requireNonNull(directory.open());
+        put(engine, "key", "other");
+        assertThat(measure()).as("a write leaves the reserve alone").isZero();
+
+        assertThat(engine.flush()).succeedsWithin(TIMEOUT);
+
+        assertThat(measure()).as("only what the flush needs").isEqualTo(FlushReserve.FILE_BYTES);
+        assertThat(engine.isDiskFull()).isTrue();
+        assertThat(engine.tryMakeRoom()).isTrue();
+    }
+
+    @Test
+    void reserveDoesNotGrowWhileSpaceIsLow(@TempDir Path other) {
+        DiskSpace space = new DiskSpace(other, 1 << 20, usableBytes::get);
+        usableBytes.set(space.headroomBytes() + DiskSpace.LOW_BYTES - 1);
+        space.reserveFor(0);
+        assertThat(other).isEmptyDirectory();
+
+        usableBytes.incrementAndGet();
+        space.reserveFor(0);
+        assertThat(new FlushReserve(other).bytes()).isEqualTo(DiskSpace.MARGIN_BYTES);
     }
 
     @Test

@@ -80,6 +80,9 @@ class RocksDbDirectoryTest {
         List<String> lines = new ArrayList<>();
         try (Stream<Path> tree = Files.walk(root, depth)) {
             for (Path path : tree.skip(1).sorted().toList()) {
+                if (path.toString().contains(FlushReserve.PREFIX)) {
+                    continue; // An engine writes these in the background.
+                }
                 lines.add(
                         root.relativize(path)
                                 + (depth > 1 ? " " + Files.getLastModifiedTime(path) : ""));

@@ -61,6 +61,21 @@ public interface StorageEngine extends EngineReader, AutoCloseable {
      */
     boolean isDiskFull();
 
+    /** Whether the disk is full or nearly so, so that every byte is worth reclaiming. Cheap. */
+    default boolean isSpaceLow() {
+        return isDiskFull();
+    }
+
+    /**
+     * Makes sure that a small write, and the flush after it, would not wait for disk space. On a
+     * full disk the engine gives up its reserve for that, so call this only in order to free space.
+     *
+     * @return false if there is no room even so
+     */
+    default boolean tryMakeRoom() {
+        return !isDiskFull();
+    }
+
     /**
      * Whether the engine has run out of disk space, so that {@link #write} would wait until there
      * is more. Cheap, and never throws.

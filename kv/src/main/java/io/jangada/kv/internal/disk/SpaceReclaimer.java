@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Asks the engine to give freed space back to the file system. That may rewrite all data, so it
  * waits until the garbage is a good share of the rest, which bounds the bytes rewritten for each
- * byte freed. Accessed only by the writer.
+ * byte freed, unless the disk is nearly full. Accessed only by the writer.
  */
 final class SpaceReclaimer {
 
@@ -46,8 +46,8 @@ final class SpaceReclaimer {
             buffer.write();
             var unused = engine.flush();
         }
-        long enough =
-                Math.max(FREED_BYTES_MIN, committed.totals().bytes() / 100 * FREED_PERCENT_MIN);
+        long share = engine.isSpaceLow() ? 0 : committed.totals().bytes() / 100 * FREED_PERCENT_MIN;
+        long enough = Math.max(FREED_BYTES_MIN, share);
         if (collector.freedBytes() >= enough
                 && !collector.hasGarbage(committed.compactRevision())) {
             runningBytes = collector.freedBytes();
