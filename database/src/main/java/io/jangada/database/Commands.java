@@ -24,6 +24,7 @@ import io.jangada.kv.Span;
 import io.jangada.kv.Txn;
 import io.jangada.kv.auth.AuthCommand;
 import io.jangada.kv.auth.Caller;
+import io.jangada.node.SpaceEffect;
 import io.jangada.raft.Bytes;
 
 import org.jspecify.annotations.Nullable;
@@ -169,6 +170,45 @@ public final class Commands {
         if (AuthCodec.isAuth(command)) {
             action.accept(AuthCodec.callerOf(entry), AuthCodec.decode(command));
         }
+    }
+
+    /** The effect of a log entry, which may be any bytes. Only a compaction frees history. */
+    static SpaceEffect spaceEffect(Bytes entry) {
+        Command command;
+        try {
+            command = decode(AuthCodec.commandOf(entry)).command();
+        } catch (MalformedCommand ignored) {
+            return SpaceEffect.GROWS;
+        }
+        return switch (command) {
+            case Compact ignored -> SpaceEffect.FREES;
+            case DeleteRange ignored -> SpaceEffect.NEUTRAL;
+            case LeaseRevoke ignored -> SpaceEffect.NEUTRAL;
+            case LeaseKeeper ignored -> SpaceEffect.NEUTRAL;
+            case Disarm ignored -> SpaceEffect.NEUTRAL;
+            case Txn txn -> containsPut(txn) ? SpaceEffect.GROWS : SpaceEffect.NEUTRAL;
+            // Checkpoints recur, so they would use up the log's last room.
+            case LeaseCheckpoint ignored -> SpaceEffect.GROWS;
+            case Put ignored -> SpaceEffect.GROWS;
+            case LeaseGrant ignored -> SpaceEffect.GROWS;
+            case Fork ignored -> SpaceEffect.GROWS;
+        };
+    }
+
+    /** Returns whether {@code operation} is a put, or contains one at any depth. */
+    public static boolean containsPut(Operation operation) {
+        return operation instanceof Put
+                || (operation instanceof Txn txn
+                        && (containsPut(txn.success()) || containsPut(txn.failure())));
+    }
+
+    private static boolean containsPut(List<Operation> branch) {
+        for (int i = 0; i < branch.size(); i++) {
+            if (containsPut(branch.get(i))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Encodes a command that changes users or roles. */

@@ -15,6 +15,7 @@ import io.jangada.kv.auth.Guard;
 import io.jangada.kv.engine.MemoryEngineDirectory;
 import io.jangada.kv.engine.WriteBatch;
 import io.jangada.node.Loader;
+import io.jangada.node.SpaceEffect;
 import io.jangada.node.StateMachine;
 import io.jangada.raft.Bytes;
 
@@ -121,6 +122,11 @@ public final class Database implements StateMachine<Result> {
     public void applied(long index) {
         store().commit(new WriteBatch());
         store().engine().flush().join();
+    }
+
+    @Override
+    public SpaceEffect spaceEffect(Bytes command) {
+        return Commands.spaceEffect(command);
     }
 
     /** Frees a bounded number of compacted versions; returns whether more can be freed. */

@@ -20,6 +20,7 @@ import io.jangada.node.DurableStateMachine;
 import io.jangada.node.Image;
 import io.jangada.node.Loader;
 import io.jangada.node.Patcher;
+import io.jangada.node.SpaceEffect;
 import io.jangada.raft.Bytes;
 
 import org.jspecify.annotations.Nullable;
@@ -356,9 +357,11 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
             commit(committed);
             return true;
         }
-        // On a full disk a write would wait, and linearizable reads with it.
+        // A write that does not fit would wait, and linearizable reads with it.
         if (engine.engine().isDiskFull()) {
-            return false;
+            return engine.store().hasGarbage()
+                    && engine.engine().tryMakeRoom()
+                    && database.maintain();
         }
         boolean more = database.maintain() || salvager.hasWork();
         try {
@@ -405,6 +408,16 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
     public boolean isDiskFull() {
         DatabaseEngine engine = current;
         return engine != null && engine.engine().isDiskFull();
+    }
+
+    /** Any thread may call this. */
+    @Override
+    public SpaceEffect spaceEffect(Bytes command) {
+        DatabaseEngine engine = current;
+        // The command would be committed, and linearizable reads would wait for it.
+        return engine == null || engine.engine().isWaitingForSpace()
+                ? SpaceEffect.GROWS
+                : database.spaceEffect(command);
     }
 
     @Override

@@ -74,9 +74,7 @@ final class FailingDiskIT {
     @Tag("slow")
     @CsvSource({
         "false, fdatasync, EIO, 7, Input/output error",
-        "true, pwrite64, EIO, 4, Input/output error",
-        "false, pwrite64, ENOSPC, 3, no space left on device",
-        "true, fdatasync, ENOSPC, 5, no space left on device"
+        "true, pwrite64, EIO, 4, Input/output error"
     })
     void stopsWhenWalWriteOrFsyncFails(
             boolean onLeader, String call, String error, int nth, String message) {
@@ -92,6 +90,28 @@ final class FailingDiskIT {
             CLUSTER.start(victim);
             running.check();
         }
+    }
+
+    @ParameterizedTest
+    @Tag("slow")
+    @CsvSource({"false, pwrite64, ENOSPC", "true, fdatasync, EDQUOT"})
+    void survivesWalWriteOrFsyncThatFindsNoRoom(boolean onLeader, String call, String error) {
+        int leader = CLUSTER.awaitLeader();
+        int victim = onLeader ? leader : EndToEndCluster.others(leader)[0];
+        try (RunningClients running = new RunningClients()) {
+            int before = recoveries(victim);
+            Strace strace = injectFailure(victim, "append", call, error, 3);
+            Await.until("the write is repeated", () -> recoveries(victim) > before);
+            assertThat(strace.detach()).contains(Strace.INJECTED);
+            CLIENTS.awaitMore(PUTS, PROGRESS_TIMEOUT);
+            assertThat(CLUSTER.member(victim).isAlive()).isTrue();
+            running.check();
+        }
+    }
+
+    private static int recoveries(int member) {
+        return CLUSTER.member(member).log().split("the disk has room again for segment", -1).length
+                - 1;
     }
 
     /** The flush thread writes a table file, and then the manifest that lists it. */

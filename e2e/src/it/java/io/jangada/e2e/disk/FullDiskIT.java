@@ -124,6 +124,34 @@ final class FullDiskIT {
     }
 
     @Test
+    void deletingAndCompactingEndTheAlarmAfterAnotherProgramTookTheLastByte() throws IOException {
+        List<Integer> ports = FreePorts.free(2);
+        List<String> endpoints = List.of("127.0.0.1:" + ports.getFirst());
+        try (TestProcess member = TestProcess.start(folder.resolve("log"), command(ports));
+                Client setup = Client.builder().endpoints(endpoints).build()) {
+            Await.until("it serves", () -> tryPut(setup, 0));
+            Await.until("two segments are preallocated", () -> freeBytes() < 180L * MIB);
+            for (int i = 1; i < 100; i++) {
+                int number = i;
+                Await.until("written", () -> tryPut(setup, number));
+            }
+            setup.users().add("root", "secret");
+            setup.users().grantRole("root", "root");
+            setup.users().enable();
+            run("dd", "if=/dev/zero", "of=" + mounted.resolve("ballast"), "bs=64k");
+            member.awaitLine("the disk is full: the store");
+
+            try (Client root =
+                    Client.builder().endpoints(endpoints).user("root", "secret").build()) {
+                assertThat(tryPut(root, 0)).isFalse();
+                Operation.Delete all = Operation.Delete.of(Range.prefix("key"));
+                root.compact(root.delete(all).header().revision(), /* physical= */ true);
+                Await.until("written again", () -> tryPut(root, 0));
+            }
+        }
+    }
+
+    @Test
     void userLogsInAndReadsOnAFullDisk() throws IOException {
         List<Integer> ports = FreePorts.free(2);
         List<String> endpoints = List.of("127.0.0.1:" + ports.getFirst());

@@ -73,7 +73,7 @@ sealed interface ProcessFault {
         FROM_NEXT
     }
 
-    /** A write or fsync of the write-ahead log fails, which stops the member. */
+    /** A write or fsync of the write-ahead log fails. Only ENOSPC leaves the member running. */
     record FailingDisk(int member, String call, String error, int nth) implements ProcessFault {
         @Override
         public String kind() {

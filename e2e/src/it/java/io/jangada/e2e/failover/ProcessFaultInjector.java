@@ -153,8 +153,8 @@ final class ProcessFaultInjector {
         switch (fault) {
             case ProcessFault.Killed _, ProcessFault.KilledTwice _ -> cluster.start(member);
             case ProcessFault.Paused _ -> cluster.member(member).signal("CONT");
-            case ProcessFault.FailingDisk _ -> {
-                if (detachTracer(member).contains(Strace.INJECTED)) {
+            case ProcessFault.FailingDisk(_, _, var error, _) -> {
+                if (detachTracer(member).contains(Strace.INJECTED) && !error.equals("ENOSPC")) {
                     assertThat(cluster.member(member).awaitExit()).isEqualTo(JangadaCommand.HALTED);
                     counts.merge("stopped by a disk", 1L, Long::sum);
                     cluster.start(member);

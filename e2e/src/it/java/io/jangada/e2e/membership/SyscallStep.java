@@ -145,6 +145,9 @@ public record SyscallStep(String call, String file, int nth) {
             return "?";
         }
         String below = path.group(1) == null ? "" : path.group(1).substring(1);
+        if (below.startsWith("member/store/reserve-")) {
+            return "?"; // Written at no fixed time, and never needed.
+        }
         return SUFFIX.matcher(below.replaceFirst("^member/store", "store"))
                 .replaceFirst(SNAPSHOT_ID);
     }

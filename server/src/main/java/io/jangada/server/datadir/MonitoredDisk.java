@@ -26,18 +26,22 @@ final class MonitoredDisk implements Disk {
 
     private final Disk disk;
     private final LongSupplier headroomBytes;
+    private final Runnable releaseReserve;
 
     /** The size of the largest file that did not fit; 0 while the disk has free space. */
     private final AtomicLong refusedBytes = new AtomicLong();
 
-    /** The kinds of directory change that found the disk full at their last attempt. */
+    /**
+     * The files and the kinds of directory change that found the disk full at their last attempt.
+     */
     private final Set<String> refusedChanges = ConcurrentHashMap.newKeySet();
 
     /** Null once recovery has ended. */
     private volatile @Nullable RecoveryProgress recovery =
             new RecoveryProgress(System::nanoTime, line -> LOG.log(Level.INFO, line));
 
-    MonitoredDisk(Disk disk, LongSupplier headroomBytes) {
+    MonitoredDisk(Disk disk, LongSupplier headroomBytes, Runnable releaseReserve) {
+        this.releaseReserve = releaseReserve;
         this.headroomBytes = headroomBytes;
         this.disk = disk;
     }
@@ -48,7 +52,28 @@ final class MonitoredDisk implements Disk {
 
     @Override
     public void submit(Operation operation, Completion done) {
-        disk.submit(operation, done);
+        if (operation instanceof Operation.Read) {
+            disk.submit(operation, done);
+            return;
+        }
+        disk.submit(
+                operation,
+                failure -> {
+                    onWritten(operation.file(), failure);
+                    done.done(failure);
+                });
+    }
+
+    /** On a copy-on-write file system, even the preallocated log and the vote need free space. */
+    private void onWritten(String file, @Nullable IOException failure) {
+        if (failure instanceof NoSpace) {
+            releaseReserve.run();
+            if (refusedChanges.add(file)) {
+                logFull("write or fsync of " + file + " failed: " + failure.getMessage());
+            }
+        } else if (failure == null && refusedChanges.remove(file)) {
+            LOG.log(Level.INFO, "the disk has room again for " + file);
+        }
     }
 
     @Override
@@ -96,8 +121,8 @@ final class MonitoredDisk implements Disk {
     private static void logFull(@Nullable String cause) {
         LOG.log(
                 Level.WARNING,
-                "the disk is full: {0}; writes are refused with alarm NOSPACE once the"
-                        + " log cannot grow: free space on the disk, or enlarge it",
+                "the disk is full: {0}; writes are refused with alarm NOSPACE once the log cannot"
+                        + " grow: delete keys and compact, free space on the disk, or enlarge it",
                 cause);
     }
 

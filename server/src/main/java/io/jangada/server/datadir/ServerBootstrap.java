@@ -287,7 +287,11 @@ public final class ServerBootstrap implements HostApplication<StartupException> 
             LOG.log(Level.WARNING, FORCED_AGAIN_WARNING + path);
         }
 
-        MonitoredDisk disk = new MonitoredDisk(directory.openMemberDisk(), store::headroomBytes);
+        MonitoredDisk disk =
+                new MonitoredDisk(
+                        directory.openMemberDisk(),
+                        store::headroomBytes,
+                        store.engines()::releaseReserve);
         recovering = disk;
         if (forceNow) {
             tail = UnconfirmedTail.readBeforeForcing(disk);

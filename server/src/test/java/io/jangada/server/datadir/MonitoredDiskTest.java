@@ -35,7 +35,8 @@ final class MonitoredDiskTest {
         Class<?>[] types = {Disk.class};
         Disk device = (Disk) Proxy.newProxyInstance(Disk.class.getClassLoader(), types, recorder);
 
-        new MonitoredDisk(device, () -> 0).readUncached("file", 0, ByteBuffer.allocate(1));
+        new MonitoredDisk(device, () -> 0, () -> {})
+                .readUncached("file", 0, ByteBuffer.allocate(1));
 
         assertThat(calls).containsExactly("readUncached");
     }
@@ -53,7 +54,7 @@ final class MonitoredDiskTest {
                 };
         Class<?>[] types = {Disk.class};
         Disk device = (Disk) Proxy.newProxyInstance(Disk.class.getClassLoader(), types, renames);
-        Disk disk = new MonitoredDisk(device, () -> 0);
+        Disk disk = new MonitoredDisk(device, () -> 0, () -> {});
         Path file = folder.resolve("member.log");
         Flags flags = Flags.read(List.of("--log-outputs=" + file), Map.of());
         Logging.apply(LogSettings.of(flags), System.out, System.err);
@@ -73,6 +74,24 @@ final class MonitoredDiskTest {
                 .satisfiesExactly(
                         line -> assertThat(line).contains("the disk is full"),
                         line -> assertThat(line).contains("has room again"));
+    }
+
+    @Test
+    void releasesReserveWhenLogWriteFindsNoRoom() {
+        IOException full = new Disk.NoSpace("no space left", null);
+        InvocationHandler writes =
+                (_, _, arguments) -> {
+                    ((Disk.Completion) arguments[1]).done(full);
+                    return null;
+                };
+        Class<?>[] types = {Disk.class};
+        Disk device = (Disk) Proxy.newProxyInstance(Disk.class.getClassLoader(), types, writes);
+        List<Object> events = new ArrayList<>();
+
+        new MonitoredDisk(device, () -> 0, () -> events.add("released"))
+                .submit(new Disk.Operation.Write("vote", List.of()), events::add);
+
+        assertThat(events).containsExactly("released", full);
     }
 
     /** A default method would silently replace that of the real disk. */

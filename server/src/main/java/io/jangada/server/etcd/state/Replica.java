@@ -10,10 +10,8 @@ import io.jangada.kv.Command;
 import io.jangada.kv.History;
 import io.jangada.kv.LeaseGrant;
 import io.jangada.kv.Operation;
-import io.jangada.kv.Put;
 import io.jangada.kv.Result;
 import io.jangada.kv.Store;
-import io.jangada.kv.Txn;
 import io.jangada.kv.auth.AuthCommand;
 import io.jangada.kv.auth.Caller;
 import io.jangada.node.ImageOutcome;
@@ -353,7 +351,7 @@ public final class Replica implements TimerHost {
 
     /**
      * Returns whether commands that grow the store are rejected, because of the quota or a full
-     * disk. A full disk rejects all other writes too.
+     * disk.
      */
     public boolean isFull() {
 
@@ -387,13 +385,6 @@ public final class Replica implements TimerHost {
      */
     public static boolean growsStore(Command command) {
         return command instanceof LeaseGrant
-                || (command instanceof Operation operation && containsPut(operation));
-    }
-
-    private static boolean containsPut(Operation operation) {
-        return operation instanceof Txn txn
-                ? txn.success().stream().anyMatch(Replica::containsPut)
-                        || txn.failure().stream().anyMatch(Replica::containsPut)
-                : operation instanceof Put;
+                || (command instanceof Operation operation && Commands.containsPut(operation));
     }
 }

@@ -16,6 +16,7 @@ import io.jangada.node.DurableStateMachine;
 import io.jangada.node.Image;
 import io.jangada.node.Loader;
 import io.jangada.node.Patcher;
+import io.jangada.node.SpaceEffect;
 import io.jangada.node.session.SessionStats;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
@@ -201,6 +202,11 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
     @Override
     public boolean isDiskFull() {
         return database.isDiskFull();
+    }
+
+    @Override
+    public SpaceEffect spaceEffect(Bytes command) {
+        return database.spaceEffect(command);
     }
 
     @Override
