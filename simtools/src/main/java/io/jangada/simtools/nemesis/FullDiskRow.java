@@ -22,10 +22,7 @@ public final class FullDiskRow extends SeededRow {
     private static final long FAULT_NANOS = 30 * SECOND;
     private static final long RESUME_MAX_NANOS = 10 * SECOND;
 
-    /**
-     * If all members stop at once, they restart after two election timeouts, and an election takes
-     * two more.
-     */
+    /** Leadership may move to a member with room, which takes an election at most. */
     private static final long READ_GAP_MAX_NANOS = 5 * ELECTION_TIMEOUT;
 
     /** Heavy enough to use up the preallocated segments quickly. */
@@ -38,7 +35,7 @@ public final class FullDiskRow extends SeededRow {
     private static final String READ_GAP = "milliseconds without an answered read, at most";
     private static final String WRITE_RESUMED = "milliseconds from room to the next write, at most";
 
-    /** Creates the row with {@code seeds} runs of each of its nine scenarios. */
+    /** Creates the row with {@code seeds} runs of each of its scenarios. */
     public FullDiskRow(int seeds) {
         super(10, "a full disk when creating a file, writing or calling fsync", seeds, scenarios());
     }
@@ -64,7 +61,48 @@ public final class FullDiskRow extends SeededRow {
                 scenarios.add((seed, tally) -> run(seed, victim, at, tally));
             }
         }
+        scenarios.addAll(copyOnWriteScenarios());
         return scenarios;
+    }
+
+    static List<SeededPart> copyOnWriteScenarios() {
+        List<SeededPart> scenarios = new ArrayList<>();
+        for (Victim victim : Victim.values()) {
+            scenarios.add((seed, tally) -> runOnCopyOnWrite(seed, victim, tally));
+        }
+        return scenarios;
+    }
+
+    /** Any call may find no room. A power cut then shows what was acknowledged but not durable. */
+    private static void runOnCopyOnWrite(long seed, Victim victim, RowTally tally) {
+        String name =
+                ("full copy-on-write disk of " + victim + ", seed " + seed)
+                        .toLowerCase(Locale.ROOT);
+        KeyedRandom choice = KeyedRandom.of(seed, "copy-on-write " + victim, 0);
+        long at = SETTLED + choice.between(0, SECOND);
+        long length = choice.between(2 * SECOND, 8 * SECOND);
+        double share = choice.happens(0.3) ? 1 : choice.logUniform(0.05, 0.5);
+        List<Trouble> schedule = new ArrayList<>();
+        int first = victim == Victim.LEADER ? 0 : 1;
+        for (int member = first; member <= (victim == Victim.ALL ? 3 : first); member++) {
+            schedule.add(new Trouble.FullCopyOnWriteDisk(at, length, member, share));
+        }
+        // An election makes the members write their votes.
+        schedule.add(new Trouble.Crash(at + choice.between(0, length), 0, SECOND));
+        long cutAt = at + choice.between(length / 2, length + 6 * SECOND);
+        schedule.add(new Trouble.PowerCut(cutAt, List.of(1, 2, 3), SECOND));
+        long end = Math.max(at + length, cutAt) + SECOND;
+        FaultScenarioRun result =
+                FaultScenarioRun.of(
+                        seed,
+                        FaultScenarioRun.setup(3, end + RESUME_MAX_NANOS),
+                        HEAVY_LOAD,
+                        schedule);
+        tally.count(CASES);
+        if (result.checkSafety(tally, name)) {
+            tally.count(FULL, result.run().coverage().of("took effect FullCopyOnWriteDisk"));
+            checkRecovery(result, end, tally, name);
+        }
     }
 
     private static void run(long seed, Victim victim, FailingOperation what, RowTally tally) {
@@ -86,7 +124,7 @@ public final class FullDiskRow extends SeededRow {
                 schedule.add(new Trouble.DiskFault(at, member, kind, "segment", fault));
             }
         }
-        int faults = (int) schedule.stream().filter(Trouble.DiskFault.class::isInstance).count();
+
         FaultScenarioRun result =
                 FaultScenarioRun.of(
                         seed,
@@ -98,15 +136,23 @@ public final class FullDiskRow extends SeededRow {
             return;
         }
         tally.count(FULL, result.run().coverage().of("took effect FullDisk"));
-        long stopped = result.run().coverage().of("member stopped itself");
-        tally.count(STOPPED, stopped);
-        if (stopped > faults || result.run().coverage().of("start failed") > 0) {
-            tally.recordViolation("%s: %d stops for %d faults".formatted(name, stopped, faults));
-        }
+
         long readGap = result.longestWithoutRead(at, end);
         tally.recordMax(READ_GAP, readGap / MS);
         if (readGap > READ_GAP_MAX_NANOS) {
             tally.recordViolation("%s: no read for %d ms".formatted(name, readGap / MS));
+        }
+        checkRecovery(result, end, tally, name);
+    }
+
+    private static void checkRecovery(
+            FaultScenarioRun result, long end, RowTally tally, String name) {
+        long stopped =
+                result.run().coverage().of("member stopped itself")
+                        + result.run().coverage().of("start failed");
+        tally.count(STOPPED, stopped);
+        if (stopped > 0) {
+            tally.recordViolation("%s: %d stops".formatted(name, stopped));
         }
         if (result.writes(end, end + RESUME_MAX_NANOS) == 0) {
             tally.recordViolation(

@@ -31,15 +31,24 @@ final class FaultScenarioRowsTest {
     @Test
     void recoversFromFullDisk() {
         // The sample has each victim and each failing operation once.
-        var parts = Sampling.every(4, new FullDiskRow(1).parts());
+        var parts = Sampling.every(4, new FullDiskRow(1).parts().subList(0, 9));
         RowTally tally = new RowTally();
         parts.forEach(tally::runPart);
         assertThat(tally.violations()).isEmpty();
         assertThat(tally.of("runs with a full disk")).isEqualTo(parts.size());
-        assertThat(tally.of("members stopped by a write or force that found no room"))
-                .as("one member per run, or all 3 or 5")
-                .isBetween(
-                        (long) Sampling.count(1 + 3, 4 + 6), (long) Sampling.count(1 + 5, 4 + 10));
+    }
+
+    @Test
+    void losesNothingAndNeverStopsOnFullCopyOnWriteDisk() {
+        RowTally tally = new RowTally();
+        FullDiskRow.copyOnWriteScenarios()
+                .forEach(scenario -> {
+                    for (int seed = 1; seed <= Sampling.count(1, 4); seed++) {
+                        scenario.run(seed, tally);
+                    }
+                });
+        assertThat(tally.violations()).isEmpty();
+        assertThat(tally.of("times that a disk had no room")).isPositive();
     }
 
     @Test

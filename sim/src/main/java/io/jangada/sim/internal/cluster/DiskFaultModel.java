@@ -41,6 +41,8 @@ public final class DiskFaultModel implements SimDisk.Faults {
     private double slowdown = 1;
     private long slowUntil;
     private long fullUntil;
+    private long refusesUntil;
+    private double refusedShare;
     private long tailLostUntil;
     private int operationsLeft = -1;
     private boolean faulted;
@@ -76,8 +78,13 @@ public final class DiskFaultModel implements SimDisk.Faults {
         fullUntil = until;
     }
 
+    void refuseChanges(double share, long until) {
+        refusedShare = share;
+        refusesUntil = until;
+    }
+
     boolean isSlowOrFullSince(long time) {
-        return Math.max(slowUntil, fullUntil) > time;
+        return Math.max(slowUntil, Math.max(fullUntil, refusesUntil)) > time;
     }
 
     /** Puts the directory on a host's disk. Its being full is no fault that excuses a stop. */
@@ -104,6 +111,7 @@ public final class DiskFaultModel implements SimDisk.Faults {
         numberedFaults.clear();
         slowUntil = 0;
         fullUntil = 0;
+        refusesUntil = 0;
         crashPoints.heal();
     }
 
@@ -184,6 +192,13 @@ public final class DiskFaultModel implements SimDisk.Faults {
         if (sharedSpace != null && sharedSpace.refuses(kind, file)) {
             return SimDisk.Fault.NO_SPACE;
         }
+        if (refusesUntil > world.now()
+                && isRunning()
+                && isChange(kind)
+                && choice.happens(refusedShare)) {
+            world.count("took effect FullCopyOnWriteDisk");
+            return SimDisk.Fault.NO_SPACE;
+        }
         if (needsSpace(kind) && fullUntil > world.now()) {
             recordFault();
             world.count("took effect FullDisk");
@@ -194,10 +209,17 @@ public final class DiskFaultModel implements SimDisk.Faults {
 
     /** A start on a full disk relies on renaming its reserve, so only a running member's fail. */
     private boolean needsSpace(SimDisk.Kind kind) {
-        boolean isRunning = voteWrites != VoteWrites.UNWATCHED;
         return kind == SimDisk.Kind.CREATE
-                || (isRunning
+                || (isRunning()
                         && (kind == SimDisk.Kind.RENAME || kind == SimDisk.Kind.FORCE_DIRECTORY));
+    }
+
+    private boolean isRunning() {
+        return voteWrites != VoteWrites.UNWATCHED;
+    }
+
+    private static boolean isChange(SimDisk.Kind kind) {
+        return kind != SimDisk.Kind.READ && kind != SimDisk.Kind.LIST && kind != SimDisk.Kind.SIZE;
     }
 
     private void recordFault() {

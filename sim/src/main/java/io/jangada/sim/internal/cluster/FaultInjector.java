@@ -141,6 +141,10 @@ final class FaultInjector<R> {
                 host(member).diskFaults.setFullUntil(now + length);
                 yield false;
             }
+            case Trouble.FullCopyOnWriteDisk(var at, long length, int member, double share) -> {
+                host(member).diskFaults.refuseChanges(share, now + length);
+                yield false;
+            }
             case Trouble.Rot(var at, int member) -> {
                 host(member).corruptOnNextStart = true;
                 host(member).crashAndRestart(false, world.electionTimeout());

@@ -77,7 +77,8 @@ final class SharedDiskSpace {
             case CREATE, RENAME, FORCE_DIRECTORY -> true;
             case WRITE, FORCE ->
                     switch (file) {
-                        case "boots" -> false; // A refusal that cannot be stored stops the member.
+                        case "boots" ->
+                                false; // A founding state that cannot be stored stops the member.
                         case "redo", "checkpoint", "log-witness", "identity", "vote" -> copyOnWrite;
                         default -> true; // The other files are sparse or grow.
                     };

@@ -71,8 +71,8 @@ public final class SimDisk implements Disk {
         IO_ERROR,
 
         /**
-         * A create or a write finds the disk full, possibly halfway through. A rename has no
-         * effect. An fsync fails as with {@link #IO_ERROR}.
+         * A create or a write finds the disk full, possibly halfway through. A rename, a truncation
+         * or a deletion has no effect. An fsync fails as with {@link #IO_ERROR}.
          */
         NO_SPACE,
 
@@ -279,7 +279,9 @@ public final class SimDisk implements Disk {
 
     @Override
     public void truncate(String file, long bytes) throws IOException {
-        begin(Kind.TRUNCATE, file);
+        if (begin(Kind.TRUNCATE, file) == Fault.NO_SPACE) {
+            throw noSpace(true, Kind.TRUNCATE, file);
+        }
         Inode inode = directory.inode(file);
         if (bytes < inode.size()) {
             inode.resize((int) bytes);
@@ -288,7 +290,9 @@ public final class SimDisk implements Disk {
 
     @Override
     public void delete(String file) throws IOException {
-        begin(Kind.DELETE, file);
+        if (begin(Kind.DELETE, file) == Fault.NO_SPACE) {
+            throw noSpace(true, Kind.DELETE, file);
+        }
         directory.inode(file);
         directory.change(new DirectoryEntries.EntryChange(file, null, null));
     }

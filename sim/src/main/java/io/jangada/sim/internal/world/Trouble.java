@@ -203,6 +203,18 @@ public sealed interface Trouble {
      */
     record NthFault(long at, int member, SimDisk.Kind kind, long number) implements Trouble {}
 
+    /**
+     * A copy-on-write disk is full: each call of a running member that changes it, even one that
+     * overwrites or deletes, finds no room with the probability {@code share}. A failed fsync loses
+     * dirty pages. None of this excuses a stop.
+     */
+    record FullCopyOnWriteDisk(long at, long length, int member, double share) implements Trouble {
+        @Override
+        public long until() {
+            return at + length;
+        }
+    }
+
     /** The disk is full: no file can be created. */
     record FullDisk(long at, long length, int member) implements Trouble {
         @Override
