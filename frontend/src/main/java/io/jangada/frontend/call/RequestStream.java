@@ -47,6 +47,10 @@ final class RequestStream {
         }
     }
 
+    void requestEvenIfNotReady() {
+        source.accept(1);
+    }
+
     void resume() {
         int messages = deferredDemand;
         deferredDemand = 0;

@@ -25,4 +25,12 @@ public interface ResponseStream<T> extends StreamObserver<T> {
 
     /** Asks for further requests of a stream. Only the event loop may call this. */
     void request(int messages);
+
+    /**
+     * Asks for one further request even while the client is not reading. The last request must have
+     * added nothing to what the service holds. Only the event loop may call this.
+     */
+    default void requestEvenIfNotReady() {
+        request(1);
+    }
 }

@@ -424,4 +424,9 @@ public abstract class ServiceCall extends ExchangeCallContext implements Respons
     public final void request(int messages) {
         Objects.requireNonNull(stream).request(messages);
     }
+
+    @Override
+    public final void requestEvenIfNotReady() {
+        Objects.requireNonNull(stream).requestEvenIfNotReady();
+    }
 }

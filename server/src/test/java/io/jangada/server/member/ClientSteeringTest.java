@@ -181,6 +181,27 @@ final class ClientSteeringTest {
         }
     }
 
+    /** etcd's 3.4 client would resume at the notification's revision, and repeat its event. */
+    @Test
+    void sendsNoLastProgressForTheRevisionOfTheLastEvent() throws Exception {
+        TestMember member = start(2);
+        try (Client client = member.client().build()) {
+            client.compact(client.put("other", "1").header().revision(), false);
+            var received = watch(connect(member, GO), 0, false);
+            long revision = client.put("key", "1").header().revision();
+            var resumedAfter = watch(connect(member, GO), revision + 1, false);
+
+            members.removeLast().close();
+
+            assertThat(received.awaitError()).startsWith(BEHIND);
+            assertThat(received.responses())
+                    .extracting(WatchResponse::getEventsCount)
+                    .containsExactly(0, 1);
+            assertThat(resumedAfter.awaitError()).startsWith(BEHIND);
+            assertThat(resumedAfter.responses()).hasSize(1);
+        }
+    }
+
     @Test
     void keepsClientsWhileNoMemberCanCommit() throws Exception {
         start(2);

@@ -1,8 +1,6 @@
 package io.jangada.server.etcd.rpc;
 
 import io.grpc.Status;
-import io.jangada.api.etcdserverpb.WatchProgressRequest;
-import io.jangada.api.etcdserverpb.WatchRequest;
 import io.jangada.database.consistency.StoreTrust;
 import io.jangada.frontend.call.ClientKind;
 import io.jangada.frontend.call.ServiceCall;
@@ -30,11 +28,6 @@ final class OpenCallMonitor {
 
     /** How long the watch thread has for a last progress notification. */
     private static final long LAST_PROGRESS_MILLIS = 100;
-
-    private static final WatchRequest PROGRESS =
-            WatchRequest.newBuilder()
-                    .setProgressRequest(WatchProgressRequest.getDefaultInstance())
-                    .build();
 
     private final Replica replica;
     private final ServerReadiness readiness;
@@ -175,7 +168,7 @@ final class OpenCallMonitor {
                     && client.failsOver()
                     && rules.name().equals(ClientSteering.WATCH)
                     && replica.store().compactRevision() > 0) {
-                call.inject(PROGRESS);
+                call.inject(OpenCalls.LAST_PROGRESS);
                 Future<?> _ =
                         call.schedule(this::abort, LAST_PROGRESS_MILLIS, TimeUnit.MILLISECONDS);
             } else {

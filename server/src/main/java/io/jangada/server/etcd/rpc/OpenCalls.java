@@ -2,6 +2,8 @@ package io.jangada.server.etcd.rpc;
 
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import io.jangada.api.etcdserverpb.WatchProgressRequest;
+import io.jangada.api.etcdserverpb.WatchRequest;
 import io.jangada.frontend.call.CallContext;
 import io.jangada.frontend.memory.MemoryAccount;
 import io.jangada.frontend.memory.MemoryKind;
@@ -10,6 +12,15 @@ import java.util.function.Supplier;
 
 /** Admits the calls that may stay open without progress; see {@link MemoryKind#STREAMS}. */
 public final class OpenCalls {
+    /**
+     * Given to a watch stream that the member is about to end. The stream tells it from a client's
+     * request by its identity.
+     */
+    public static final WatchRequest LAST_PROGRESS =
+            WatchRequest.newBuilder()
+                    .setProgressRequest(WatchProgressRequest.getDefaultInstance())
+                    .build();
+
     private OpenCalls() {}
 
     /**

@@ -38,8 +38,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
 
 /**
  * One client's watch stream and its watchers. Owned by the connection's event loop, except for
@@ -101,7 +101,7 @@ final class WatchStream
     /** Whether the watch thread has a request for the whole stream's progress. */
     private boolean progressInFlight;
 
-    /** The client's progress requests that wait for that one, and then go together. */
+    /** The client's progress requests that wait for that one or for the client to read. */
     private int progressWaiting;
 
     /** Whether the watch thread has the periodic requests for progress. */
@@ -179,7 +179,10 @@ final class WatchStream
         switch (request.getRequestUnionCase()) {
             case CREATE_REQUEST -> create(request.getCreateRequest());
             case CANCEL_REQUEST -> cancel(request.getCancelRequest().getWatchId());
-            case PROGRESS_REQUEST -> sendStreamProgress(1);
+            case PROGRESS_REQUEST -> {
+                onProgressRequest(request);
+                return;
+            }
             case REQUESTUNION_NOT_SET -> {} // etcd also ignores an empty request.
         }
         readingPaused = true;
@@ -291,12 +294,37 @@ final class WatchStream
         return known;
     }
 
+    @SuppressWarnings("ReferenceEquality") // A client's request is equal to it.
+    private void onProgressRequest(WatchRequest request) {
+        if (request == OpenCalls.LAST_PROGRESS) {
+            sendLastProgress();
+        } else {
+            sendStreamProgress(1);
+            // etcd's Go client reads nothing while it cannot send, so both sides would wait.
+            out.requestEvenIfNotReady();
+        }
+    }
+
+    /**
+     * Tells each watcher where to resume. etcd's 3.4 client resumes at the revision of a
+     * notification and not after it, so a watcher that may have that revision's events gets none.
+     */
+    private void sendLastProgress() {
+        for (WatchSubscription each : subscriptions.values()) {
+            requestProgress(
+                    List.of(each),
+                    each.id(),
+                    1,
+                    revision -> subscriptions.get(each.id()) == each && each.isNew(revision));
+        }
+    }
+
     /**
      * Sends progress notifications for the whole stream, unless a watcher is behind. Each request
      * to the watch thread lists all watchers, so only one is in flight.
      */
     private void sendStreamProgress(int notifications) {
-        if (progressInFlight) {
+        if (progressInFlight || !out.isReady()) {
             progressWaiting = Math.min(progressWaiting + notifications, PROGRESS_WAITING_MAX);
             return;
         }
@@ -306,7 +334,7 @@ final class WatchStream
                 List.copyOf(subscriptions.values()),
                 NO_WATCH_ID,
                 notifications,
-                () -> {
+                _ -> {
                     if (created == before) {
                         return true;
                     }
@@ -316,13 +344,17 @@ final class WatchStream
                     return false;
                 });
         afterRequests(() -> {
-            int waiting = progressWaiting;
             progressInFlight = false;
-            progressWaiting = 0;
-            if (waiting > 0 && !ended) {
-                sendStreamProgress(waiting);
-            }
+            sendWaitingProgress();
         });
+    }
+
+    private void sendWaitingProgress() {
+        int waiting = progressWaiting;
+        progressWaiting = 0;
+        if (waiting > 0 && !ended) {
+            sendStreamProgress(waiting);
+        }
     }
 
     private void afterRequests(Runnable action) {
@@ -330,14 +362,11 @@ final class WatchStream
     }
 
     /**
-     * Sends a progress notification for {@code targets}, if {@code stillValid} holds when it is
-     * ready.
+     * Sends a progress notification for {@code targets}, if {@code stillValid} holds for its
+     * revision when it is ready.
      */
     private void requestProgress(
-            List<WatchSubscription> targets,
-            long id,
-            int notifications,
-            BooleanSupplier stillValid) {
+            List<WatchSubscription> targets, long id, int notifications, LongPredicate stillValid) {
         if (targets.isEmpty()) {
             return;
         }
@@ -347,7 +376,7 @@ final class WatchStream
                     WatchResponse response = responseBuilder(id, revision).build();
                     flushToEventLoop(); // earlier events come first
                     call.execute(() -> {
-                        if (!ended && stillValid.getAsBoolean()) {
+                        if (!ended && stillValid.test(revision)) {
                             for (int i = 0; i < notifications && !queue.isOverdrawn(); i++) {
                                 send(response);
                             }
@@ -369,7 +398,7 @@ final class WatchStream
         for (WatchSubscription each : List.copyOf(subscriptions.values())) {
             if (each.pollProgressDue()) {
                 requestProgress(
-                        List.of(each), each.id(), 1, () -> subscriptions.get(each.id()) == each);
+                        List.of(each), each.id(), 1, _ -> subscriptions.get(each.id()) == each);
                 periodicInFlight = true;
             }
         }
@@ -505,6 +534,7 @@ final class WatchStream
     @Override
     public void onDrained() {
         resumeReading();
+        sendWaitingProgress();
         if (paused.isEmpty() || !queue.tryResume(out.isReady(), sender::drain)) {
             return;
         }

@@ -33,6 +33,9 @@ final class WatchSubscription implements Watcher.Listener {
     /** Whether events were sent since the last call of {@link #pollProgressDue}. */
     private volatile boolean sentEvents;
 
+    /** The revision of the last event that was sent, or the one before the watcher's start. */
+    private volatile long lastEventRevision;
+
     /** Whether the client needs no more of its events. Owned by the event loop. */
     private boolean cancelled;
 
@@ -49,6 +52,7 @@ final class WatchSubscription implements Watcher.Listener {
         this.progressNotify = request.getProgressNotify();
         this.messageBytesMax = request.getFragment() ? messageBytesMax : Long.MAX_VALUE;
         this.span = span;
+        this.lastEventRevision = from - 1;
         this.watcher = narrow(new Watcher(span, from, this), request);
     }
 
@@ -101,18 +105,25 @@ final class WatchSubscription implements Watcher.Listener {
 
     @Override
     public boolean events(List<Event> events, long revision) {
-        return noteOffer(stream.offer(this, events, revision));
+        return noteOffer(stream.offer(this, events, revision), events.getLast().kv().modRevision());
     }
 
     @Override
     public boolean largeEvents(StoredEvents events, long revision) {
         WatchResponse head = stream.responseBuilder(id, revision).build();
         return noteOffer(
-                stream.offerLarge(this, new LargeWatchResponse(events, head, messageBytesMax)));
+                stream.offerLarge(this, new LargeWatchResponse(events, head, messageBytesMax)),
+                revision);
     }
 
-    private boolean noteOffer(boolean accepted) {
+    /** Whether the client cannot have received an event of {@code revision} for this watcher. */
+    boolean isNew(long revision) {
+        return revision > lastEventRevision;
+    }
+
+    private boolean noteOffer(boolean accepted, long eventRevision) {
         if (accepted) {
+            lastEventRevision = eventRevision;
             sentEvents = true;
         }
         return accepted;

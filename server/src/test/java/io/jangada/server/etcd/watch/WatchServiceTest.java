@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnknownFieldSet;
 
 import io.grpc.Status;
 import io.grpc.stub.ClientCallStreamObserver;
@@ -24,6 +25,7 @@ import io.jangada.api.etcdserverpb.WatchResponse;
 import io.jangada.api.mvccpb.Event;
 import io.jangada.server.support.MetricsScrape;
 import io.jangada.server.support.TestMember;
+import io.jangada.testing.Await;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -35,6 +37,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -65,6 +68,36 @@ final class WatchServiceTest {
         return kv.put(PutRequest.newBuilder().setKey(bytes(key)).setValue(bytes(value)).build())
                 .getHeader()
                 .getRevision();
+    }
+
+    /** etcd's Go client reads no response while flow control blocks its own request. */
+    @Test
+    void takesProgressRequestsWhileTheClientIsNotReading() throws Exception {
+        Stream stream = new Stream(true);
+        var create = WatchCreateRequest.newBuilder().setKey(bytes("large"));
+        stream.out.onNext(WatchRequest.newBuilder().setCreateRequest(create).build());
+        assertThat(stream.next().getCreated()).isTrue();
+        for (int i = 0; i < 4; i++) {
+            put("large", "x".repeat(1 << 20));
+        }
+        var padding =
+                UnknownFieldSet.Field.newBuilder().addLengthDelimited(bytes("x".repeat(4000)));
+        WatchRequest progress =
+                WatchRequest.newBuilder()
+                        .setProgressRequest(WatchProgressRequest.getDefaultInstance())
+                        .setUnknownFields(
+                                UnknownFieldSet.newBuilder().addField(99, padding.build()).build())
+                        .build();
+        for (int i = 0; i < 2500; i++) {
+            stream.out.onNext(progress);
+        }
+
+        ClientCallStreamObserver<WatchRequest> call = Objects.requireNonNull(stream.call);
+        Await.until(call::isReady);
+
+        assertThat(stream.ends).isEmpty();
+        call.request(1);
+        assertThat(stream.next().getEventsList()).isNotEmpty();
     }
 
     /** One watch stream, with all its responses. */
