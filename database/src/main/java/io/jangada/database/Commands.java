@@ -162,6 +162,11 @@ public final class Commands {
         return to.bytes();
     }
 
+    /** Returns the compares of a log entry that holds a transaction. */
+    public static List<Compare> comparesOf(Bytes entry) {
+        return ((Txn) decode(AuthCodec.commandOf(entry)).command()).compares();
+    }
+
     /**
      * If a log entry changes users or roles, passes its caller and its command to {@code action}.
      */

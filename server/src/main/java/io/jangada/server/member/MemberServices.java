@@ -41,7 +41,6 @@ import io.jangada.server.etcd.lease.LeaseRenewalBatcher;
 import io.jangada.server.etcd.lease.LeaseService;
 import io.jangada.server.etcd.lock.ElectionService;
 import io.jangada.server.etcd.lock.EtcdLockService;
-import io.jangada.server.etcd.lock.LockClaims;
 import io.jangada.server.etcd.maintenance.BackupNowService;
 import io.jangada.server.etcd.maintenance.HealthService;
 import io.jangada.server.etcd.maintenance.MaintenanceService;
@@ -211,7 +210,7 @@ final class MemberServices implements AutoCloseable {
                         state.budget,
                         memory,
                         chargeState(memory, machine, replica));
-        LockClaims claims = new LockClaims(replica);
+
         MemberChangeValidator rules =
                 new MemberChangeValidator(
                         replica.memberView(),
@@ -245,9 +244,9 @@ final class MemberServices implements AutoCloseable {
                                                 executor, state.watches, limits, activity)),
                                 ServiceMethods.lease(new LeaseService(executor, leaseRenewals)),
                                 ServiceMethods.lock(
-                                        new EtcdLockService(executor, state.watches, claims)),
+                                        new EtcdLockService(executor, state.watches, state.claims)),
                                 ServiceMethods.election(
-                                        new ElectionService(executor, state.watches, claims)),
+                                        new ElectionService(executor, state.watches, state.claims)),
                                 ServiceMethods.auth(
                                         new AuthService(
                                                 executor, auth, state.tokens, config.bcryptCost())),

@@ -6,6 +6,7 @@ import io.jangada.backup.archive.SpoolDirectory;
 import io.jangada.database.DurableDatabase;
 import io.jangada.database.ForkRequest;
 import io.jangada.database.consistency.ConsistencyChecker;
+import io.jangada.database.lock.PendingClaims;
 import io.jangada.frontend.memory.MemoryAccount;
 import io.jangada.frontend.memory.MemoryBudget;
 import io.jangada.kv.Result;
@@ -21,6 +22,7 @@ import io.jangada.server.config.ServerConfig;
 import io.jangada.server.console.ClusterEventHistory;
 import io.jangada.server.datadir.CorruptAlarmFile;
 import io.jangada.server.datadir.StoreDirectory;
+import io.jangada.server.etcd.lock.ClaimListener;
 import io.jangada.server.etcd.state.AuthTokens;
 import io.jangada.server.etcd.state.ClusterQuota;
 import io.jangada.server.etcd.state.MemberAttributes;
@@ -38,6 +40,7 @@ import io.jangada.standby.backup.StandbyRecorder;
 
 import org.jspecify.annotations.Nullable;
 
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -51,6 +54,7 @@ final class MemberState {
     final MemberAttributes attributes;
     final ServerStateMachine machine;
     final WatchDispatcher watches;
+    final PendingClaims claims = new PendingClaims(new SecureRandom().nextLong());
     final AuthTokens tokens;
     private final ServerCounters counters = new ServerCounters();
     final ClusterQuota quota;
@@ -164,9 +168,10 @@ final class MemberState {
                             applied.fire();
                         },
                         spool == null
-                                ? List.of(events)
+                                ? List.of(events, new ClaimListener(claims))
                                 : List.of(
                                         events,
+                                        new ClaimListener(claims),
                                         new RecordingListener(
                                                 new ChangeRecorder(database, spool),
                                                 new StandbyRecorder(database))));

@@ -15,6 +15,7 @@ import io.jangada.api.v3electionpb.ProclaimRequest;
 import io.jangada.api.v3electionpb.ProclaimResponse;
 import io.jangada.api.v3electionpb.ResignRequest;
 import io.jangada.api.v3electionpb.ResignResponse;
+import io.jangada.database.lock.PendingClaims;
 import io.jangada.frontend.call.CallContext;
 import io.jangada.kv.Compare;
 import io.jangada.kv.DeleteRange;
@@ -38,7 +39,7 @@ import java.util.function.Consumer;
  * expires.
  */
 public record ElectionService(
-        RequestExecutor executor, WatchDispatcher dispatcher, LockClaims claims)
+        RequestExecutor executor, WatchDispatcher dispatcher, PendingClaims claims)
         implements ElectionGrpc.AsyncService {
 
     @Override

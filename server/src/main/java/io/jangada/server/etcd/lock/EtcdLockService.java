@@ -6,6 +6,7 @@ import io.jangada.api.v3lockpb.LockRequest;
 import io.jangada.api.v3lockpb.LockResponse;
 import io.jangada.api.v3lockpb.UnlockRequest;
 import io.jangada.api.v3lockpb.UnlockResponse;
+import io.jangada.database.lock.PendingClaims;
 import io.jangada.kv.DeleteRange;
 import io.jangada.kv.Key;
 import io.jangada.kv.Span;
@@ -16,7 +17,7 @@ import java.util.function.Consumer;
 
 /** etcd's Lock service, for clients that do not build locks from keys and leases themselves. */
 public record EtcdLockService(
-        RequestExecutor executor, WatchDispatcher dispatcher, LockClaims claims)
+        RequestExecutor executor, WatchDispatcher dispatcher, PendingClaims claims)
         implements LockGrpc.AsyncService {
 
     @Override

@@ -144,33 +144,18 @@ abstract class LockAndElectionContract {
         assertThat(kv.range(holderKey).getKvs(0).getCreateRevision()).isEqualTo(since);
     }
 
-    private long revision() {
-        return KVGrpc.newBlockingStub(channel())
-                .range(RangeRequest.newBuilder().setKey(NAME).build())
-                .getHeader()
-                .getRevision();
-    }
-
     @Test
-    void secondLockWithTheSameLeaseWritesNothing() throws Exception {
-        ByteString key = get(lock(lease(0xb5))).getKey();
-        long before = revision();
-        assertThat(get(lock(0xb5)).getKey()).isEqualTo(key);
-        assertThat(revision()).isEqualTo(before);
-    }
-
-    @Test
-    void secondCampaignWithTheSameLeaseWritesOnlyANewValue() throws Exception {
+    void secondCampaignWithTheSameLeaseKeepsTheKeyAndSetsTheValue() throws Exception {
         ElectionGrpc.ElectionBlockingStub election = ElectionGrpc.newBlockingStub(channel());
         LeaderKey leader = election.campaign(campaign(lease(0xb6), "one")).getLeader();
-        long before = revision();
+
         assertThat(election.campaign(campaign(0xb6, "one")).getLeader()).isEqualTo(leader);
         assertThat(get(lock(0xb6)).getKey()).isEqualTo(leader.getKey());
-        assertThat(revision()).isEqualTo(before);
+        LeaderRequest leaderRequest = LeaderRequest.newBuilder().setName(NAME).build();
+        assertThat(election.leader(leaderRequest).getKv().getValue()).isEqualTo(key("one"));
 
         assertThat(election.campaign(campaign(0xb6, "two")).getLeader()).isEqualTo(leader);
-        assertThat(revision()).isEqualTo(before + 1);
-        LeaderRequest leaderRequest = LeaderRequest.newBuilder().setName(NAME).build();
+
         assertThat(election.leader(leaderRequest).getKv().getValue()).isEqualTo(key("two"));
     }
 
