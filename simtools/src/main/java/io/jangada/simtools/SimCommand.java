@@ -180,6 +180,11 @@ final class SimCommand implements Callable<Integer> {
             description = "Simulate two clusters and an operator who swaps their roles instead.")
     boolean switchover;
 
+    @Option(
+            names = "--locks",
+            description = "Simulate clients that cancel and repeat their calls for a lock instead.")
+    boolean locks;
+
     @Spec @Nullable CommandSpec spec;
 
     /** What one of the options above selects, or null for the cluster alone. */

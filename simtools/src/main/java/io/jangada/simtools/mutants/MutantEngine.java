@@ -25,6 +25,8 @@ public enum MutantEngine {
     OPERATOR(Subsystem.class.getName()),
     /** Seeds of two clusters that take over from each other. */
     SWITCHOVER(Subsystem.class.getName()),
+    /** Seeds of clients that contend for a lock. */
+    LOCKS(Subsystem.class.getName()),
     /** The model checker within given bounds. */
     EXPLORE(io.jangada.simtools.explore.ModelCheckerEntryPoint.class.getName()),
     /** The exhaustive checks of the write-ahead log. */

@@ -6,6 +6,7 @@ import io.jangada.sim.world.World;
 import io.jangada.simtools.backup.BackupSimulation;
 import io.jangada.simtools.hosts.HostOperator;
 import io.jangada.simtools.kubernetes.ReleaseOperator;
+import io.jangada.simtools.locks.LockLoad;
 import io.jangada.simtools.operator.OperatorSimulation;
 import io.jangada.simtools.standby.StandbyLoad;
 import io.jangada.simtools.switchover.SwitchoverSimulation;
@@ -30,7 +31,8 @@ public enum Subsystem {
     HOSTS("io.jangada"),
     STANDBY("io.jangada.standby"),
     OPERATOR("io.jangada.node", "io.jangada.database"),
-    SWITCHOVER("io.jangada");
+    SWITCHOVER("io.jangada"),
+    LOCKS("io.jangada");
 
     private static final int SEEDS_PER_SAMPLE = 11;
 
@@ -76,6 +78,7 @@ public enum Subsystem {
                             case HOSTS -> run.play(() -> HostOperator.play(run));
                             case OPERATOR -> run.play(() -> OperatorSimulation.play(run));
                             case SWITCHOVER -> run.play(() -> SwitchoverSimulation.play(run));
+                            case LOCKS -> run.play(LockLoad.world(seed));
                             case STANDBY -> run.play(StandbyLoad.world(seed));
                         };
                 result.coverage().count(label());
