@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -207,9 +208,12 @@ final class LockWaiter implements WatchDispatcher.WatchingCall {
     }
 
     private void awaitLateWrite(CompletableFuture<Result.TxnResult> applied) {
+        Future<?> expiry =
+                call.schedule(() -> applied.cancel(false), LATE_WRITE_MINUTES, TimeUnit.MINUTES);
         CompletableFuture<?> _ =
-                applied.orTimeout(LATE_WRITE_MINUTES, TimeUnit.MINUTES)
-                        .thenAcceptAsync(result -> take(protocol().onWritten(result)), call);
+                applied.whenComplete((_, _) -> expiry.cancel(false))
+                        .thenAccept(
+                                result -> call.execute(() -> take(protocol().onWritten(result))));
     }
 
     private void scan() {
