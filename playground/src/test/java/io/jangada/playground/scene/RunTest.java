@@ -28,7 +28,7 @@ final class RunTest {
     private static final Pattern WRITE_OUTCOME =
             Pattern.compile(
                     "is written|refuses the write|overwritten its entry|has timed out|is cut"
-                        + " short");
+                            + " short");
 
     private static Run randomRun(int seed) {
         Random random = new Random(seed);

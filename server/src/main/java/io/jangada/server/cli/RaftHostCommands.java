@@ -30,7 +30,7 @@ abstract class RaftHostCommands {
             name = "host-status",
             description = {
                 "Prints a RaftHost's totals, and each group that has failed, is missing, has no"
-                    + " leader or has too few working replicas.",
+                        + " leader or has too few working replicas.",
                 "Exits with 0 only if the host is healthy."
             })
     int hostStatus(
@@ -39,7 +39,7 @@ abstract class RaftHostCommands {
                             names = "--ready",
                             description =
                                     "Exit with 0 if the host can serve requests, if only for some"
-                                        + " of its groups.")
+                                            + " of its groups.")
                     boolean ready)
             throws StartupException {
         List<AdminRow> rows;
@@ -270,7 +270,7 @@ abstract class RaftHostCommands {
                             split = ",",
                             description =
                                     "Groups to leave out. Without it, a backup that lacks a group"
-                                        + " is refused.")
+                                            + " is refused.")
                     @Nullable List<Long> skipped)
             throws StartupException {
         List<String> arguments =
