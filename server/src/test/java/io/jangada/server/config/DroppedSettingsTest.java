@@ -88,6 +88,11 @@ final class DroppedSettingsTest {
     }
 
     @Test
+    void keepsThePrimarysLoginForASwitchover() throws StartupException {
+        assertThat(load("--follow-user=root:secret", "").source().user()).isEqualTo("root");
+    }
+
+    @Test
     void followsNoPlaintextSourceWithCertificates() {
         assertThatThrownBy(() -> load("--follow=a:1,http://b:1;--follow-cacert=ca", ""))
                 .hasMessageStartingWith("--follow-cacert would have no effect");
@@ -194,8 +199,7 @@ final class DroppedSettingsTest {
     @CsvSource({
         "--follow=, --follow is empty",
         "--initial-cluster=, --initial-cluster is empty",
-        "--initial-cluster-state=, --initial-cluster-state is empty",
-        "--follow-user=root:secret, --follow-user has no effect without --follow"
+        "--initial-cluster-state=, --initial-cluster-state is empty"
     })
     void refusesOnlyANewMember(String flag, String cause) throws StartupException {
         assertThatThrownBy(() -> load(flag + ";--data-dir=" + folder, ""))
