@@ -40,6 +40,7 @@ final class DiskSpace {
     private final LongSupplier usableBytes;
 
     private final FlushReserve flushReserve;
+    private final RoomProbe probe;
     private volatile boolean full;
     private volatile boolean low;
 
@@ -50,6 +51,7 @@ final class DiskSpace {
         this.headroomBytes = writeBufferBytes + MARGIN_BYTES;
         this.usableBytes = usableBytes;
         this.flushReserve = new FlushReserve(root);
+        this.probe = new RoomProbe(root);
     }
 
     /** The free space at {@code path}, or unlimited if it is unknown, as before the path exists. */
@@ -90,6 +92,11 @@ final class DiskSpace {
         return missing <= 0 || measure() >= bytes;
     }
 
+    /** Whether a quota leaves {@code bytes} beyond the headroom; see {@link RoomProbe}. */
+    boolean probeRoomIfDue(long bytes) {
+        return probe.probeIfDue(headroomBytes + bytes);
+    }
+
     /** Gives up one file of the reserve, whatever the file system reports as free. */
     void releaseSome() {
         flushReserve.release(FlushReserve.FILE_BYTES);
@@ -121,8 +128,8 @@ final class DiskSpace {
                     Level.WARNING,
                     "the disk is full: the store cannot write: "
                             + error.getMessage()
-                            + "; writes are refused until there is room: check the free space and"
-                            + " the free inodes");
+                            + "; writes are refused until there is room: check the free space,"
+                            + " the free inodes and any disk quota");
         }
     }
 

@@ -39,6 +39,7 @@ public final class RocksDbDirectory implements EngineDirectory {
     private final long memoryBytes;
     private final boolean readOnly;
     private final DiskSpace space;
+    private volatile boolean waitsForQuota;
 
     // All guarded by this, which is never held while an engine waits for a flush or is closed.
     private final EngineFiles files;
@@ -181,6 +182,19 @@ public final class RocksDbDirectory implements EngineDirectory {
         if (!readOnly) {
             space.releaseSome();
         }
+    }
+
+    /**
+     * Makes the engines treat an exceeded quota as a full disk, instead of failing at once. Only
+     * for an owner that can open the directory again: once there is room, an engine whose flush or
+     * compaction met the quota fails with {@link EngineException#reopenRequired}.
+     */
+    public void enableWaitingForQuota() {
+        waitsForQuota = true;
+    }
+
+    boolean waitsForQuota() {
+        return waitsForQuota;
     }
 
     /** Whether an engine or an import of this directory lacks disk space. Thread-safe. */

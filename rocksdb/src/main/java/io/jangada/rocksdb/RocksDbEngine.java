@@ -140,9 +140,12 @@ final class RocksDbEngine implements StorageEngine {
             diskFull = false;
             space.onWriteAccepted();
         } catch (RocksDBException error) {
-            if (RocksDbErrors.isDiskFull(error)) {
+            if (isOutOfSpace(error)) {
                 diskFull = true;
                 space.onWriteRefused(error);
+                if (RocksDbErrors.isOverQuota(error)) {
+                    requireReopenIfRoom(error);
+                }
                 return;
             }
             diskFull = false;
@@ -155,6 +158,26 @@ final class RocksDbEngine implements StorageEngine {
         } finally {
             database.release();
         }
+    }
+
+    private boolean isOutOfSpace(RocksDBException error) {
+        return RocksDbErrors.isDiskFull(error)
+                || (owner.waitsForQuota() && RocksDbErrors.isOverQuota(error));
+    }
+
+    /**
+     * Reopening loses the write buffers, so the engine serves reads until the flush or compaction
+     * that failed would fit.
+     */
+    private void requireReopenIfRoom(RocksDBException error) {
+        if (space.probeRoomIfDue(compactionBytes())) {
+            record(RocksDbErrors.needsReopeningAfterQuota(directory(), error));
+        }
+    }
+
+    /** A compaction deletes its input only after it has written its output. */
+    private long compactionBytes() {
+        return Math.min(diskBytes(), RocksDbOptions.COMPACTION_BYTES_MAX);
     }
 
     private static ThreadFactory threads(String name) {
@@ -255,8 +278,7 @@ final class RocksDbEngine implements StorageEngine {
                 () -> {
                     flushNow();
                     verifyBeforeCompaction();
-                    // A compaction deletes its input only after it has written its output.
-                    space.tryMakeRoom(Math.min(diskBytes(), RocksDbOptions.COMPACTION_BYTES_MAX));
+                    space.tryMakeRoom(compactionBytes());
                     database.families.forEach(this::compact);
                     refillCache();
                 });
@@ -355,9 +377,13 @@ final class RocksDbEngine implements StorageEngine {
         }
     }
 
-    /** Waits a moment for disk space, and throws if the engine has been closed. */
+    /** Waits a moment for disk space, and throws if the engine is closed or will never resume. */
     private void pause() {
         space.pause();
+        EngineException failed = failure.get();
+        if (failed != null && failed.isReopenRequired()) {
+            throw failed;
+        }
         if (database.isClosing()) {
             throw RocksDbErrors.closed(directory());
         }
@@ -371,7 +397,7 @@ final class RocksDbEngine implements StorageEngine {
             call.run();
             return true;
         } catch (RocksDBException error) {
-            if (RocksDbErrors.isDiskFull(error)) {
+            if (isOutOfSpace(error)) {
                 return false;
             }
             EngineException found = record(error);

@@ -64,6 +64,13 @@ final class RocksDbErrors {
                 corruption);
     }
 
+    /** RocksDB resumes after ENOSPC, but never after its own threads have met EDQUOT. */
+    static EngineException needsReopeningAfterQuota(Path directory, RocksDBException error) {
+        return EngineException.reopenRequired(
+                "the storage engine in " + directory + " exceeded a disk quota, and has room again",
+                error);
+    }
+
     private static String corruptMessage(Path directory, String detail) {
         return "the storage engine in " + directory + " is corrupt: " + detail;
     }
@@ -88,6 +95,10 @@ final class RocksDbErrors {
         return (status != null && status.getSubCode() == Status.SubCode.NoSpace)
                 || OsError.ENOSPC.isReportedBy(error)
                 || hasCode(error, Status.Code.Undefined);
+    }
+
+    static boolean isOverQuota(RocksDBException error) {
+        return OsError.EDQUOT.isReportedBy(error);
     }
 
     private static boolean isMediumError(Exception error) {

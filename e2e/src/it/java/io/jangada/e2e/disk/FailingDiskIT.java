@@ -2,11 +2,14 @@ package io.jangada.e2e.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.client.Operation;
+import io.jangada.client.Range;
 import io.jangada.e2e.support.ClusterHistoryChecker;
 import io.jangada.e2e.support.EndToEndCluster;
 import io.jangada.e2e.support.EngineActivity;
 import io.jangada.e2e.support.HistoryClients;
 import io.jangada.e2e.support.JangadaCommand;
+import io.jangada.e2e.support.MetricsScraper;
 import io.jangada.e2e.support.RandomValues;
 import io.jangada.e2e.support.Strace;
 import io.jangada.testing.Await;
@@ -46,6 +49,8 @@ final class FailingDiskIT {
     private static final Duration PROGRESS_TIMEOUT = Await.TIMEOUT;
     private static final int PUTS = 20;
     private static final int VALUES = 20;
+    private static final String ROOM_PROBE = "room-probe";
+    private static final String REOPENED = "restarting the member on the same store";
 
     @RegisterExtension
     static final EndToEndCluster CLUSTER = EndToEndCluster.of(EngineActivity.flags());
@@ -130,6 +135,59 @@ final class FailingDiskIT {
             CLUSTER.start(victim);
             running.check();
         }
+    }
+
+    /** RocksDB resumes after ENOSPC, but not after EDQUOT, and df does not show a user's quota. */
+    @Test
+    @Tag("slow")
+    void survivesFlushThatExceedsAQuota() {
+        int victim = EndToEndCluster.others(CLUSTER.awaitLeader())[0];
+        var member = CLUSTER.member(victim);
+        try (RunningClients running = new RunningClients()) {
+            EngineActivity.await(CLUSTER, victim);
+            Strace strace = exceedQuotaOfStore(victim);
+            Await.until(
+                    "the member has tested for room",
+                    () -> !member.isAlive() || strace.trace().contains(ROOM_PROBE));
+            assertThat(member.isAlive()).as(member.log()).isTrue();
+            assertThat(member.log()).contains("the disk is full").doesNotContain(REOPENED);
+            assertThat(diskFullGauge(victim)).isOne();
+            var read = Operation.Get.of(Range.key("any")).asSerializable();
+            assertThat(CLUSTER.client(victim).get(read).header().revision()).isGreaterThan(1);
+            assertThat(strace.detach()).contains(Strace.INJECTED);
+
+            Await.until("the store is opened again", () -> member.log().contains(REOPENED));
+            EngineActivity.await(CLUSTER, victim);
+            assertThat(diskFullGauge(victim)).isZero();
+            assertThat(member.isAlive()).isTrue();
+            running.check();
+        }
+    }
+
+    private static long diskFullGauge(int member) {
+        return MetricsScraper.read(CLUSTER.endpoint(member), "jangada_disk_full");
+    }
+
+    /** Fails every write to the store's next table files, and to its test for room. */
+    private static Strace exceedQuotaOfStore(int member) {
+        Path store = CLUSTER.data(member).resolve("member/store");
+        String[] engines = store.toFile().list((_, name) -> name.matches("engine-[0-9]+"));
+        Path engine = store.resolve(assertThat(engines).singleElement().actual());
+        long last =
+                Stream.of(engine.toFile().list((_, name) -> name.endsWith(".sst")))
+                        .mapToLong(name -> Long.parseLong(name.replace(".sst", "")))
+                        .max()
+                        .orElseThrow();
+        List<String> arguments = new ArrayList<>(List.of("-f", "-y", "-e", "trace=write"));
+        arguments.addAll(List.of("-e", "inject=write:error=EDQUOT"));
+        arguments.addAll(List.of("-p", Long.toString(CLUSTER.member(member).pid())));
+        arguments.addAll(List.of("-P", store.resolve(ROOM_PROBE).toString()));
+        for (long number = last + 1; number <= last + 500; number++) {
+            arguments.addAll(
+                    List.of("-P", engine.resolve("%06d.sst".formatted(number)).toString()));
+        }
+        return Strace.attach(
+                CLUSTER.directory().resolve("quota"), arguments.toArray(String[]::new));
     }
 
     /** Runs last, because its writes are not part of the clients' history. */

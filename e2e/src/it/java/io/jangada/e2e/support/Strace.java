@@ -114,6 +114,11 @@ public final class Strace {
         return program.log().contains("attached") || !program.isAlive();
     }
 
+    /** The trace so far. */
+    public String trace() {
+        return program.log();
+    }
+
     /** Waits until the traced process exits and returns the trace. */
     public String awaitEnd() {
         program.awaitExit();

@@ -84,6 +84,7 @@ public final class StoreDirectory implements AutoCloseable {
         this.corruption = corruption;
         this.path = ServerDirectory.storeAfterMigration(config.dataDir());
         this.engines = RocksDbDirectory.of(path, budget.engineBytes());
+        engines.enableWaitingForQuota();
         this.database = new DurableDatabase(engines, budget.storeCacheBytes(), this::usableBytes);
     }
 

@@ -18,8 +18,8 @@ import java.util.function.Consumer;
 
 /**
  * Runs a member, and restarts it in the same process when its store must be opened again: after the
- * engine has stopped at corrupt data, or to set aside a store that gives wrong answers. Every other
- * failure goes to the given {@link Stop}.
+ * engine has stopped at corrupt data or at a disk quota, or to set aside a store that gives wrong
+ * answers. Every other failure goes to the given {@link Stop}.
  */
 public final class MemberSupervisor implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(MemberSupervisor.class.getName());
@@ -71,7 +71,7 @@ public final class MemberSupervisor implements AutoCloseable {
             if (store.isCausedByClose(cause)) {
                 return;
             }
-            EngineException found = findCorruption(cause);
+            EngineException found = findRecoverable(cause);
             if (found == null) {
                 stop.fatal(reason, cause);
             } else if (!reported.getAndSet(true)) {
@@ -80,7 +80,11 @@ public final class MemberSupervisor implements AutoCloseable {
                         .daemon()
                         .name("jangada-store-rebuild")
                         .start(() -> {
-                            if (cause instanceof EngineException engine && !engine.isCorruption()) {
+                            if (found.isReopenRequired()) {
+                                restartOnSameStore(
+                                        this, Level.WARNING, String.valueOf(found.getMessage()));
+                            } else if (cause instanceof EngineException engine
+                                    && !engine.isCorruption()) {
                                 reopen(this, found);
                             } else {
                                 onCorruption(this, found);
@@ -117,11 +121,12 @@ public final class MemberSupervisor implements AutoCloseable {
         return started;
     }
 
-    /** Returns the corruption of a store among the causes of {@code thrown}, or null. */
-    private static @Nullable EngineException findCorruption(@Nullable Throwable thrown) {
+    /** Returns the cause of {@code thrown} that a restart can cure, or null. */
+    private static @Nullable EngineException findRecoverable(@Nullable Throwable thrown) {
         Throwable cause = thrown;
         for (int depth = 0; cause != null && depth < CAUSES_MAX; depth++) {
-            if (cause instanceof EngineException engine && engine.isCorruption()) {
+            if (cause instanceof EngineException engine
+                    && (engine.isCorruption() || engine.isReopenRequired())) {
                 return engine;
             }
             cause = cause.getCause();
@@ -131,7 +136,6 @@ public final class MemberSupervisor implements AutoCloseable {
 
     /** The engine remembers the corrupt file, and compacts it no more. */
     private void reopen(Run failed, EngineException corruption) {
-        MemberServer member = failed.member.join();
         String found = failed.store.describe(corruption);
         if (!reopens.tryCount(System.nanoTime())) {
             stop.fatal(
@@ -140,11 +144,13 @@ public final class MemberSupervisor implements AutoCloseable {
                     null);
             return;
         }
-        LOG.log(
-                Level.ERROR,
-                found
-                        + "; the storage engine has stopped at it; restarting the member on the"
-                        + " same store");
+        restartOnSameStore(failed, Level.ERROR, found + "; the storage engine has stopped at it");
+    }
+
+    /** The log has every entry that the store has not flushed. */
+    private static void restartOnSameStore(Run failed, Level level, String reason) {
+        MemberServer member = failed.member.join();
+        LOG.log(level, reason + "; restarting the member on the same store");
         failed.reopens = true;
         member.close();
     }
