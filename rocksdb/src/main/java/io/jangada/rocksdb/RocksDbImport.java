@@ -16,6 +16,7 @@ import java.nio.file.StandardOpenOption;
 
 /** Writes the files of a checkpoint into the directory of a new engine. */
 final class RocksDbImport implements CheckpointImport {
+    private static final System.Logger LOG = System.getLogger(RocksDbImport.class.getName());
 
     private final Path directory;
     private final RocksDbDirectory owner;
@@ -32,6 +33,8 @@ final class RocksDbImport implements CheckpointImport {
 
     /** Not guarded, because a write holds the lock while it waits for disk space. */
     private volatile boolean closed;
+
+    private boolean refusalLogged;
 
     RocksDbImport(Path directory, RocksDbDirectory owner, DiskSpace space) {
         this.space = space;
@@ -75,8 +78,19 @@ final class RocksDbImport implements CheckpointImport {
             chunk.position(chunk.position() + written);
             fileBytesLeft -= written;
         } catch (IOException error) {
-            if (!OsError.ENOSPC.isReportedBy(error)) {
+            boolean waits =
+                    owner.waitsForQuota()
+                            ? OsError.isDiskFull(error)
+                            : OsError.ENOSPC.isReportedBy(error);
+            if (!waits) {
                 throw error;
+            }
+            if (!refusalLogged) {
+                refusalLogged = true;
+                LOG.log(
+                        System.Logger.Level.WARNING,
+                        "the disk is full: cannot import the snapshot into %s: %s; waiting for room"
+                                .formatted(directory, error.getMessage()));
             }
             space.measure();
             space.pause(); // Nothing was written, so the caller tries again.

@@ -145,7 +145,7 @@ final class FailingDiskIT {
         var member = CLUSTER.member(victim);
         try (RunningClients running = new RunningClients()) {
             EngineActivity.await(CLUSTER, victim);
-            Strace strace = exceedQuotaOfStore(victim);
+            Strace strace = exceedQuota(victim, activeEngine(victim), activeEngine(victim));
             Await.until(
                     "the member has tested for room",
                     () -> !member.isAlive() || strace.trace().contains(ROOM_PROBE));
@@ -164,30 +164,79 @@ final class FailingDiskIT {
         }
     }
 
+    @Test
+    @Tag("slow")
+    void snapshotThatExceedsAQuotaIsImportedOnceThereIsRoom() {
+        int leader = CLUSTER.awaitLeader();
+        int victim = EndToEndCluster.others(leader)[0];
+        try (RunningClients running = new RunningClients()) {
+            EngineActivity.await(CLUSTER, victim);
+            CLUSTER.kill(victim);
+            EngineActivity.await(CLUSTER, leader);
+            EngineActivity.await(CLUSTER, leader);
+            long missed =
+                    MetricsScraper.read(CLUSTER.endpoint(leader), "jangada_store_durable_index");
+            for (int other : EndToEndCluster.others(victim)) {
+                Await.sparingly(
+                        "the log lacks what the killed member needs",
+                        () ->
+                                MetricsScraper.read(
+                                                CLUSTER.endpoint(other), "jangada_log_first_index")
+                                        > missed);
+            }
+            Path active = activeEngine(victim);
+            Path next =
+                    active.resolveSibling(
+                            "engine-" + (numberOf(active.getFileName().toString()) + 1));
+            CLUSTER.start(victim);
+            var member = CLUSTER.member(victim);
+            member.signal("STOP");
+            Strace strace = exceedQuota(victim, next, activeEngine(leader));
+            member.signal("CONT");
+            Await.until(
+                    "the import waits",
+                    () -> !member.isAlive() || member.log().contains("cannot import the snapshot"));
+            assertThat(strace.detach()).contains(Strace.INJECTED);
+            assertThat(member.isAlive()).as(member.log()).isTrue();
+            EngineActivity.await(CLUSTER, victim);
+            running.check();
+        }
+    }
+
     private static long diskFullGauge(int member) {
         return MetricsScraper.read(CLUSTER.endpoint(member), "jangada_disk_full");
     }
 
-    /** Fails every write to the store's next table files, and to its test for room. */
-    private static Strace exceedQuotaOfStore(int member) {
+    private static Path activeEngine(int member) {
         Path store = CLUSTER.data(member).resolve("member/store");
         String[] engines = store.toFile().list((_, name) -> name.matches("engine-[0-9]+"));
-        Path engine = store.resolve(assertThat(engines).singleElement().actual());
+        return store.resolve(assertThat(engines).singleElement().actual());
+    }
+
+    private static long numberOf(String fileName) {
+        return Long.parseLong(fileName.replaceAll("[^0-9]", ""));
+    }
+
+    /**
+     * Fails every write to the test for room, and to the table files in {@code engine} that have
+     * the numbers of the latest or the next ones in {@code source}.
+     */
+    private static Strace exceedQuota(int member, Path engine, Path source) {
         long last =
-                Stream.of(engine.toFile().list((_, name) -> name.endsWith(".sst")))
-                        .mapToLong(name -> Long.parseLong(name.replace(".sst", "")))
+                Stream.of(source.toFile().list((_, name) -> name.endsWith(".sst")))
+                        .mapToLong(FailingDiskIT::numberOf)
                         .max()
                         .orElseThrow();
         List<String> arguments = new ArrayList<>(List.of("-f", "-y", "-e", "trace=write"));
         arguments.addAll(List.of("-e", "inject=write:error=EDQUOT"));
         arguments.addAll(List.of("-p", Long.toString(CLUSTER.member(member).pid())));
-        arguments.addAll(List.of("-P", store.resolve(ROOM_PROBE).toString()));
-        for (long number = last + 1; number <= last + 500; number++) {
+        arguments.addAll(List.of("-P", engine.resolveSibling(ROOM_PROBE).toString()));
+        for (long number = Math.max(1, last - 500); number <= last + 1000; number++) {
             arguments.addAll(
                     List.of("-P", engine.resolve("%06d.sst".formatted(number)).toString()));
         }
-        return Strace.attach(
-                CLUSTER.directory().resolve("quota"), arguments.toArray(String[]::new));
+        Path log = CLUSTER.directory().resolve("quota" + System.nanoTime());
+        return Strace.attach(log, arguments.toArray(String[]::new));
     }
 
     /** Runs last, because its writes are not part of the clients' history. */
