@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** What hosts say about a wrong codec, a stuck state machine and a missing leader. */
@@ -97,13 +98,17 @@ class HostDiagnosticsTest extends HostTestBase {
     @Test
     void stuckFollowerNamesItsStateMachine() throws IOException {
         CompletableFuture<Void> release = new CompletableFuture<>();
+        // A command that holds up every replica leaves none behind.
+        AtomicBoolean isOneStuck = new AtomicBoolean();
         factory =
                 replica ->
                         RaftNode.builder(
                                 new Counter() {
                                     @Override
                                     public Long apply(long index, Bytes command) {
-                                        release.join();
+                                        if (!isOneStuck.getAndSet(true)) {
+                                            release.join();
+                                        }
                                         return super.apply(index, command);
                                     }
                                 });

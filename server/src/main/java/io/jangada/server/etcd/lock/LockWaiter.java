@@ -9,6 +9,7 @@ import io.jangada.database.lock.PendingClaims;
 import io.jangada.frontend.call.CallContext;
 import io.jangada.frontend.call.ResponseStream;
 import io.jangada.frontend.memory.HeapCost;
+import io.jangada.kv.DeleteRange;
 import io.jangada.kv.Event;
 import io.jangada.kv.Key;
 import io.jangada.kv.LeaseGrant;
@@ -16,6 +17,7 @@ import io.jangada.kv.Result;
 import io.jangada.kv.Span;
 import io.jangada.kv.Value;
 import io.jangada.kv.Watcher;
+import io.jangada.kv.auth.Caller;
 import io.jangada.server.etcd.lease.LeaseService;
 import io.jangada.server.etcd.rpc.OpenCalls;
 import io.jangada.server.etcd.rpc.RequestExecutor;
@@ -230,6 +232,11 @@ final class LockWaiter implements WatchDispatcher.WatchingCall {
     }
 
     private void grant(LockProtocol.Grant grant) {
+        // A waiter that has lost its permission meanwhile could not unlock.
+        if (!mayStillWrite()) {
+            fail(EtcdError.PERMISSION_DENIED.exception());
+            return;
+        }
         dispatcher.unregister(this);
         onAcquired.accept(
                 new Acquired(ResponseMapper.bytes(key), lease, grant.created(), grant.revision()));
@@ -238,6 +245,18 @@ final class LockWaiter implements WatchDispatcher.WatchingCall {
             end();
         }
         ended = true;
+    }
+
+    /** The caller's login may be older than the latest change of any role. */
+    private boolean mayStillWrite() {
+        String user = call.caller().name();
+        return user.isEmpty()
+                || executor.guard()
+                                .checkOperation(
+                                        new Caller(user, Long.MAX_VALUE),
+                                        DeleteRange.of(Span.of(key)),
+                                        executor.replica().store())
+                        == null;
     }
 
     private void watch(LockProtocol.Wait wait) {

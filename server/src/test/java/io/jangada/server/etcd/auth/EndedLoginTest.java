@@ -197,6 +197,22 @@ final class EndedLoginTest {
         Await.until(() -> bystander.responses().size() == 2);
     }
 
+    @Test
+    void waiterThatHasLostItsPermissionLeavesTheQueueInPlaceOfHoldingTheLock() throws Exception {
+        start("simple");
+        root.put("lock/holder", "x");
+        RecordedStream<LockResponse> lock = new RecordedStream<>();
+        LockGrpc.newStub(logIn("ann", "ann"))
+                .lock(LockRequest.newBuilder().setName(text("lock")).build(), lock);
+        Await.until(() -> member.replica().store().keys() == 2);
+
+        root.users().revokeRole("ann", "root");
+        root.delete("lock/holder");
+
+        assertThat(lock.awaitError()).isEqualTo(EtcdError.PERMISSION_DENIED.text());
+        Await.until("the waiter's key is deleted", () -> member.replica().store().keys() == 0);
+    }
+
     /** The writes share batches with the change. */
     @Test
     void deliversNoEventFromAfterTheChange() throws Exception {

@@ -374,6 +374,7 @@ final class WatchesOnDiskTest {
         LeaderRequest leader = LeaderRequest.newBuilder().setName(text("e")).build();
         engine.failing = true;
         fill(5, "v", 0);
+        long written = member.replica().store().revision();
         assertThatThrownBy(() -> next(stream)).hasMessageStartingWith("UNAVAILABLE");
         assertThatThrownBy(() -> LockGrpc.newBlockingStub(channel).lock(lock))
                 .hasMessageStartingWith("UNAVAILABLE");
@@ -381,7 +382,7 @@ final class WatchesOnDiskTest {
                 .hasMessageStartingWith("UNAVAILABLE");
 
         engine.failing = false;
-        var again = watch(prefix("k").setStartRevision(member.replica().store().revision() - 1));
+        var again = watch(prefix("k").setStartRevision(written));
         assertThat(next(again).getEventsCount()).isPositive();
     }
 
