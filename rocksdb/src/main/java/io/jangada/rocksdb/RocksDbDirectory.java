@@ -5,6 +5,7 @@ import io.jangada.kv.engine.CheckpointImport;
 import io.jangada.kv.engine.EngineDirectory;
 import io.jangada.kv.engine.EngineException;
 import io.jangada.kv.engine.StorageEngine;
+import io.jangada.node.internal.os.OsError;
 
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDB;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * A directory of RocksDB engines. The caller must make sure that no other process writes it; a
@@ -309,7 +311,34 @@ public final class RocksDbDirectory implements EngineDirectory {
     @Override
     public StorageEngine create() {
         awaitRoomForEngine();
-        return createEngine();
+        return reopeningIfFull(this::createEngine);
+    }
+
+    /**
+     * Runs a step that cannot be repeated by itself, such as an fsync. If the disk is full, waits
+     * for room, and then asks the owner to start over as after a crash. Call it without a lock.
+     */
+    <T> T reopeningIfFull(Supplier<T> step) {
+        try {
+            return step.get();
+        } catch (EngineException failure) {
+            Throwable cause = failure.getCause();
+            if (!waitsForQuota
+                    || failure.isReopenRequired()
+                    || cause == null
+                    || !OsError.isDiskFull(cause)) {
+                throw failure;
+            }
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "the disk is full: " + failure.getMessage() + "; waiting for room");
+            while (!space.probeRoomIfDue(NEW_ENGINE_BYTES)) {
+                space.pause();
+                requireOpen();
+            }
+            throw EngineException.reopenRequired(
+                    "the disk of " + root + " was full, and has room again", cause);
+        }
     }
 
     private void awaitRoomForEngine() {
@@ -341,11 +370,13 @@ public final class RocksDbDirectory implements EngineDirectory {
         requireWritable();
         makeRoomForImport();
         awaitRoomForEngine();
-        synchronized (this) {
-            RocksDbImport started = new RocksDbImport(createEngineDirectory(), this, space);
-            imports.add(started);
-            return started;
-        }
+        return reopeningIfFull(this::createImport);
+    }
+
+    private synchronized RocksDbImport createImport() {
+        RocksDbImport started = new RocksDbImport(createEngineDirectory(), this, space);
+        imports.add(started);
+        return started;
     }
 
     /**
@@ -411,6 +442,10 @@ public final class RocksDbDirectory implements EngineDirectory {
     public void activate(StorageEngine engine) {
         requireWritable();
         requireActivatable(engine).flushNow();
+        var unused = reopeningIfFull(() -> switchTo(engine));
+    }
+
+    private Path switchTo(StorageEngine engine) {
         synchronized (this) {
             Path directory = requireActivatable(engine).directory();
             try {
@@ -426,6 +461,7 @@ public final class RocksDbDirectory implements EngineDirectory {
                     && engines.stream().noneMatch(open -> open.directory().equals(replaced))) {
                 deleteEngine(replaced);
             }
+            return directory;
         }
     }
 

@@ -47,7 +47,11 @@ final class RocksDbImport implements CheckpointImport {
     }
 
     @Override
-    public synchronized void write(ByteBuffer chunk) {
+    public void write(ByteBuffer chunk) {
+        var unused = owner.reopeningIfFull(() -> writeAll(chunk));
+    }
+
+    private synchronized ByteBuffer writeAll(ByteBuffer chunk) {
         requireOpen();
         owner.makeRoomForImport();
         space.await(chunk.remaining() + DiskSpace.MARGIN_BYTES, this::requireOpen);
@@ -69,6 +73,7 @@ final class RocksDbImport implements CheckpointImport {
         } catch (IOException error) {
             throw RocksDbErrors.translate(directory, error);
         }
+        return chunk;
     }
 
     private void writeContent(FileChannel target, ByteBuffer chunk) throws IOException {
@@ -132,7 +137,7 @@ final class RocksDbImport implements CheckpointImport {
             }
         }
         try {
-            return owner.openImported(this);
+            return owner.reopeningIfFull(() -> owner.openImported(this));
         } catch (EngineException unusable) {
             if (unusable.isCorruption()) { // not of this member's own data
                 throw CheckpointFormat.invalid(String.valueOf(unusable.getMessage()));

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -145,7 +146,8 @@ final class FailingDiskIT {
         var member = CLUSTER.member(victim);
         try (RunningClients running = new RunningClients()) {
             EngineActivity.await(CLUSTER, victim);
-            Strace strace = exceedQuota(victim, activeEngine(victim), activeEngine(victim));
+            Strace strace =
+                    exceedQuota(victim, "write", activeEngine(victim), activeEngine(victim));
             Await.until(
                     "the member has tested for room",
                     () -> !member.isAlive() || strace.trace().contains(ROOM_PROBE));
@@ -164,9 +166,10 @@ final class FailingDiskIT {
         }
     }
 
-    @Test
+    @ParameterizedTest
+    @ValueSource(strings = {"write", "fsync"})
     @Tag("slow")
-    void snapshotThatExceedsAQuotaIsImportedOnceThereIsRoom() {
+    void snapshotThatExceedsAQuotaIsImportedOnceThereIsRoom(String call) {
         int leader = CLUSTER.awaitLeader();
         int victim = EndToEndCluster.others(leader)[0];
         try (RunningClients running = new RunningClients()) {
@@ -191,11 +194,14 @@ final class FailingDiskIT {
             CLUSTER.start(victim);
             var member = CLUSTER.member(victim);
             member.signal("STOP");
-            Strace strace = exceedQuota(victim, next, activeEngine(leader));
+            Strace strace = exceedQuota(victim, call, next, activeEngine(leader));
             member.signal("CONT");
+            String waiting =
+                    call.equals("write")
+                            ? "cannot import the snapshot"
+                            : "the disk is full: the storage engine";
             Await.until(
-                    "the import waits",
-                    () -> !member.isAlive() || member.log().contains("cannot import the snapshot"));
+                    "the import waits", () -> !member.isAlive() || member.log().contains(waiting));
             assertThat(strace.detach()).contains(Strace.INJECTED);
             assertThat(member.isAlive()).as(member.log()).isTrue();
             EngineActivity.await(CLUSTER, victim);
@@ -218,17 +224,17 @@ final class FailingDiskIT {
     }
 
     /**
-     * Fails every write to the test for room, and to the table files in {@code engine} that have
-     * the numbers of the latest or the next ones in {@code source}.
+     * Fails every such system call on the test for room, and on the table files in {@code engine}
+     * that have the numbers of the latest or the next ones in {@code source}.
      */
-    private static Strace exceedQuota(int member, Path engine, Path source) {
+    private static Strace exceedQuota(int member, String call, Path engine, Path source) {
         long last =
                 Stream.of(source.toFile().list((_, name) -> name.endsWith(".sst")))
                         .mapToLong(FailingDiskIT::numberOf)
                         .max()
                         .orElseThrow();
-        List<String> arguments = new ArrayList<>(List.of("-f", "-y", "-e", "trace=write"));
-        arguments.addAll(List.of("-e", "inject=write:error=EDQUOT"));
+        List<String> arguments = new ArrayList<>(List.of("-f", "-y", "-e", "trace=" + call));
+        arguments.addAll(List.of("-e", "inject=" + call + ":error=EDQUOT"));
         arguments.addAll(List.of("-p", Long.toString(CLUSTER.member(member).pid())));
         arguments.addAll(List.of("-P", engine.resolveSibling(ROOM_PROBE).toString()));
         for (long number = Math.max(1, last - 500); number <= last + 1000; number++) {
