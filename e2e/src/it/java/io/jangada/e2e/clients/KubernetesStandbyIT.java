@@ -59,6 +59,9 @@ final class KubernetesStandbyIT {
             first.launchAll();
             StandbyOperator operator = operatorOf(first, certificates);
             operator.awaitFollowing();
+            // gRPC backs off from an endpoint that is down, and would find this one too late.
+            second.launchAll();
+            operatorOf(second, certificates).awaitFollowing();
             kubernetes.startApiServer(
                     List.of(source, first.endpoint(0), second.endpoint(0)), "--watch-cache=true");
             try (TestProcess watch =
@@ -76,7 +79,6 @@ final class KubernetesStandbyIT {
                 writer.awaitWrites();
                 writer.failures.clear();
 
-                second.launchAll();
                 operator = operatorOf(second, certificates);
                 operator.awaitFollowing();
                 operator.switchOver();

@@ -23,7 +23,7 @@ enum DataFileKind {
     ENGINE_CURRENT("`store/…/CURRENT`", "member/store/engine-\\d+/CURRENT"),
     ENGINE_OTHER(
             "the other files of `store/`",
-            "member/store/(reserve|engine-\\d+/(DAMAGED|IDENTITY|LOCK|LOG.*|OPTIONS-\\d+|\\d+\\.log))"),
+            "member/store/(reserve(-\\d+)?|engine-\\d+/(DAMAGED|IDENTITY|LOCK|LOG.*|OPTIONS-\\d+|\\d+\\.log))"),
     HINTS("`blackbox`, `commit`, `lock`", "member/(blackbox|commit|lock)"),
     BOOTSTRAP_COPY("`cluster.copy`", "member/cluster\\.copy"),
     ALARM("`alarm`", "member/alarm"),
