@@ -103,7 +103,7 @@ final class Rejoin {
         return forks.isEmpty() ? Long.MIN_VALUE : forks.getLast().timeMillis();
     }
 
-    /** etcd has no histories, so what it and its standbys have in common is told by other means. */
+    /** etcd has no histories, so its cluster ID or a promotion has to show the relation. */
     private boolean isRelated(Target target) {
         StandbyState state = link.state();
         Histories own = link.store().histories();

@@ -28,7 +28,7 @@ public interface SourceControl {
     /** The client URLs that its members advertise. */
     CompletableFuture<List<String>> clientUrls();
 
-    /** The IDs of all that stops its writes, whoever has raised it. */
+    /** The IDs of its fences, including other standbys' and etcd's own CORRUPT alarms. */
     CompletableFuture<List<Long>> fences();
 
     /**

@@ -34,7 +34,7 @@ public final class HealthExchange {
 
     private static final Pattern FAULT = Pattern.compile("([0-9]{1,19}):([A-Z_]{1,32})");
 
-    /** What a peer has said is forgotten after so many intervals. */
+    /** A peer's report expires after this many intervals. */
     private static final int INTERVALS_VALID = 5;
 
     /** The pollers whose lists are kept. One is enough to make this host unhealthy. */
@@ -50,7 +50,7 @@ public final class HealthExchange {
     /** The faults that each peer has reported, by its URL and then by group. */
     private final Map<String, Heard<Map<Long, String>>> faults = new ConcurrentHashMap<>();
 
-    /** The groups that each poller has expected here in vain, by its URL. */
+    /** The groups that each poller expects and this host lacks, by its URL. */
     private final Map<String, Heard<long[]>> expected = new ConcurrentHashMap<>();
 
     private volatile @Nullable Future<?> nextRound;
