@@ -17,18 +17,28 @@ final class CatchUpCost {
     /** How many bytes of a snapshot weigh as much as one that is read while the writes wait. */
     private static final int STALL_WEIGHT = 4;
 
-    /** The size of a revision that is assumed until the watch has shown some. */
-    private static final int REVISION_BYTES = 256;
+    /** The size of an event that is assumed until the watch has shown some. */
+    private static final int EVENT_BYTES = 256;
+
+    /** With half-empty pages, etcd's file takes at most this many times the standby's size. */
+    private static final int FILE_OVERHEAD_MAX = 2;
 
     private final Costs costs;
 
     // The recent revisions of the watch, as a sample of the backlog.
     private double revisions = 1;
-    private double events = 1;
-    private double bytes = REVISION_BYTES;
+    private double events;
+    private double bytes;
 
-    CatchUpCost(Costs costs) {
+    /**
+     * Whatever the source holds beyond the standby's {@code heldBytes} is in the backlog. That
+     * reveals large revisions without a first pass, which would read them all.
+     */
+    CatchUpCost(Costs costs, long heldBytes, long backlogRevisions) {
         this.costs = costs;
+        long grownBytes = costs.storeBytes() - FILE_OVERHEAD_MAX * heldBytes;
+        bytes = Math.max(EVENT_BYTES, backlogRevisions > 0 ? grownBytes / backlogRevisions : 0);
+        events = bytes / EVENT_BYTES;
     }
 
     void observe(KeyValue event, boolean beginsRevision) {

@@ -45,7 +45,9 @@ final class WatchReader {
         this.link = link;
         this.monitor = monitor;
         this.startRevision = startRevision;
-        cost = new CatchUpCost(costs);
+        cost =
+                new CatchUpCost(
+                        costs, link.store().bytes(), monitor.sourceRevision() - startRevision);
         queue = new EventQueue(link.connection().newSpool(), link.context.pieceBytes());
         complete = received = new Boundary(startRevision, 0);
         watch = link.connection().watch(startRevision + 1, inFragments);
