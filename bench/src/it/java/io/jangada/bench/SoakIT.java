@@ -4,7 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.hash.HashCode;
+import com.google.common.hash.Hasher;
+import com.google.common.hash.Hashing;
+import com.google.protobuf.ByteString;
 
+import io.grpc.ManagedChannel;
+import io.jangada.api.etcdserverpb.KVGrpc;
+import io.jangada.api.etcdserverpb.RangeRequest;
+import io.jangada.api.etcdserverpb.RangeResponse;
 import io.jangada.bench.cluster.BenchCertificates;
 import io.jangada.bench.cluster.BenchCluster;
 import io.jangada.bench.cluster.ClusterCopies;
@@ -25,8 +32,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -48,6 +55,7 @@ class SoakIT {
     private static final double PHASE_SECONDS = Math.min(30, DURATION.toSeconds() / 12.0);
 
     private static final int UPDATES_BEFORE_STOP = 100;
+    private static final int PAGE = 250;
 
     @Test
     @Timeout(value = 1, unit = TimeUnit.DAYS)
@@ -62,6 +70,7 @@ class SoakIT {
         try (var source = BenchCluster.start(ServerProduct.JANGADA, run, 3, certificates, flags)) {
             Logins.enableBesideCertificate(source, "/registry/", "/registry0");
             var load = new KubernetesLoad(source);
+            load.writeObjects();
             try (var standby =
                     ClusterCopies.startStandby(
                             source, Files.createDirectory(run.resolve("standby")))) {
@@ -75,11 +84,11 @@ class SoakIT {
                     restartUnderLoad(round, load, source, standby);
                 }
                 revision = source.revisions().getMax();
-                expected = KubernetesLoad.hashObjects(source, 0, revision);
+                expected = hashObjects(source, 0, revision);
                 assertHolds(source, revision, expected);
                 assertHolds(standby, revision, expected);
             }
-            assertThatThrownBy(() -> KubernetesLoad.hashObjects(source, 0, 2))
+            assertThatThrownBy(() -> hashObjects(source, 0, 2))
                     .hasMessageContaining("has been compacted");
             assertThat(run.resolve("m0.audit")).isNotEmptyFile();
             try (var restored = restore(run, backup, revision, certificates)) {
@@ -112,14 +121,13 @@ class SoakIT {
      */
     private static void restartUnderLoad(
             int round, KubernetesLoad load, BenchCluster source, BenchCluster standby)
-            throws IOException {
+            throws IOException, InterruptedException {
         int victim = 1 + round % 2;
         source.moveLeader();
         awaitLeader(source);
         long stopRevision = source.revisions().getMax() + UPDATES_BEFORE_STOP;
-        var interrupted =
-                CompletableFuture.runAsync(
-                        () -> load.run(PHASE_SECONDS), Thread::startVirtualThread);
+        var interrupted = new FutureTask<>(() -> load.run(PHASE_SECONDS));
+        Thread.startVirtualThread(interrupted);
         Polling.untilTrue(
                 "the load did not start", () -> source.revisions().getMax() >= stopRevision);
         for (BenchCluster cluster : List.of(source, standby)) {
@@ -130,18 +138,18 @@ class SoakIT {
             }
         }
         try {
-            interrupted.join();
-        } catch (CompletionException ended) {
+            interrupted.get();
+        } catch (ExecutionException ended) {
             assertThat(ended.getCause())
                     .as("why the load ended")
-                    .hasMessageFindingMatch("UNAVAILABLE|CANCELLED|DEADLINE_EXCEEDED");
+                    .hasMessageFindingMatch(
+                            "Unavailable|etcdserver: |deadline exceeded|updates caused");
         }
         awaitLeader(source);
-        load.verifyAndRewrite();
+        load.writeObjects();
         var _ = load.run(PHASE_SECONDS);
         source.restartAndAwait(victim);
         standby.restartAndAwait(victim);
-        Logins.renew(source);
     }
 
     private static void awaitLeader(BenchCluster cluster) {
@@ -155,9 +163,37 @@ class SoakIT {
                 300,
                 () -> cluster.revisions().getMin() >= revision);
         for (int i = 0; i < cluster.size(); i++) {
-            assertThat(KubernetesLoad.hashObjects(cluster, i, revision))
+            assertThat(hashObjects(cluster, i, revision))
                     .as(cluster.clientUrl(i))
                     .isEqualTo(expected);
+        }
+    }
+
+    /** Hashes the keys, values, versions and revisions in one member's own copy of the objects. */
+    private static HashCode hashObjects(BenchCluster copy, int member, long revision) {
+        var request =
+                RangeRequest.newBuilder()
+                        .setSerializable(true)
+                        .setRevision(revision)
+                        .setLimit(PAGE)
+                        .setKey(ByteString.copyFromUtf8("/registry/"))
+                        .setRangeEnd(ByteString.copyFromUtf8("/registry0"));
+        ManagedChannel channel = copy.channels.connect(member);
+        try {
+            Hasher hasher = Hashing.sha256().newHasher();
+            RangeResponse page;
+            do {
+                page = KVGrpc.newBlockingStub(channel).range(request.build());
+                page.getKvsList().forEach(object -> hasher.putBytes(object.toByteArray()));
+                request.setKey(
+                        page.getKvsList()
+                                .getLast()
+                                .getKey()
+                                .concat(ByteString.copyFrom(new byte[1])));
+            } while (page.getMore());
+            return hasher.hash();
+        } finally {
+            channel.shutdownNow();
         }
     }
 

@@ -1,8 +1,11 @@
 package io.jangada.bench;
 
 import io.jangada.bench.PerformancePage.SavedRow;
+import io.jangada.bench.cluster.BenchCluster;
+import io.jangada.bench.cluster.EtcdOption;
 import io.jangada.bench.cluster.ExternalCommands;
 import io.jangada.bench.cluster.RunDirectory;
+import io.jangada.bench.cluster.ServerProduct;
 import io.jangada.bench.report.BenchOutput;
 import io.jangada.bench.rows.BenchRun;
 import io.jangada.bench.rows.Row;
@@ -54,13 +57,15 @@ final class AllCommand implements Callable<Integer> {
     boolean again;
 
     @Mixin RunDirectory folder = new RunDirectory();
+    @Mixin EtcdOption etcd = new EtcdOption();
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        etcd.apply();
         requireAotCache();
         var page = new PerformancePage(Path.of(System.getProperty("jangada.root")));
         String commit = commit(page.root());
-        String machine = machine();
+        String machine = machine() + ", with etcd " + folder.use(AllCommand::etcdVersion);
         TableRun run =
                 (table, rows) ->
                         new BenchRun(rows, Main.settingsOf(table.arguments()), folder)
@@ -137,6 +142,13 @@ final class AllCommand implements Callable<Integer> {
                 ExternalCommands.run(
                         List.of("git", "-C", "" + root, "status", "-suno", "--", ".", ":!docs"));
         return head.strip() + (changes.isBlank() ? "" : " with uncommitted changes");
+    }
+
+    /** Asks a member, because an etcd that was built from its library may have no --version. */
+    private static String etcdVersion(Path data) throws IOException {
+        try (var member = BenchCluster.start(ServerProduct.ETCD, data, 1, null)) {
+            return member.version();
+        }
     }
 
     private String machine() throws IOException {

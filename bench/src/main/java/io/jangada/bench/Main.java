@@ -1,5 +1,6 @@
 package io.jangada.bench;
 
+import io.jangada.bench.cluster.EtcdOption;
 import io.jangada.bench.cluster.RunDirectory;
 import io.jangada.bench.report.BenchOutput;
 import io.jangada.bench.report.Figure;
@@ -25,12 +26,14 @@ import java.util.concurrent.Callable;
 public final class Main implements Callable<Integer> {
     private final Selection selection;
     private final RunDirectory folder = new RunDirectory();
+    private final EtcdOption etcd = new EtcdOption();
     private final CommandSpec spec = CommandSpec.wrapWithoutInspection(this);
 
     private Main(Selection selection) {
         this.selection = selection;
         spec.name(selection.name()).mixinStandardHelpOptions(true);
         spec.addMixin("folder", CommandSpec.forAnnotatedObject(folder));
+        spec.addMixin("etcd", CommandSpec.forAnnotatedObject(etcd));
         spec.usageMessage().description(selection.description().split("\n", -1));
         spec.usageMessage().footer(selection.footer().split("\n", -1));
         selection.allSettings().forEach(setting -> spec.add(setting.toArgument()));
@@ -66,7 +69,8 @@ public final class Main implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         Settings settings = Settings.validate(selection.allSettings(), spec);
-        List<Row> rows = select(settings);
+        etcd.apply();
+        List<Row> rows = selection.select(settings);
         TargetResults results = new TargetResults(settings.file(Flag.RESULTS));
         if (settings.isOn(Flag.REPORT)) {
             if (results.figures().isEmpty()) {
@@ -82,18 +86,6 @@ public final class Main implements Callable<Integer> {
         report(results.figures(), settings);
         failures.forEach(BenchOutput::progress);
         return failures.isEmpty() ? 0 : 1;
-    }
-
-    /** An unknown row of {@code groups} is a usage error, with exit code 2, as it was released. */
-    private List<Row> select(Settings settings) {
-        try {
-            return selection.select(settings);
-        } catch (IllegalArgumentException unknown) {
-            throw selection.name().equals("groups")
-                    ? new CommandLine.ParameterException(
-                            spec.commandLine(), unknown.getMessage(), unknown)
-                    : unknown;
-        }
     }
 
     private static void report(List<Figure> figures, Settings settings) throws IOException {

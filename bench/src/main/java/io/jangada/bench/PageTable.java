@@ -19,6 +19,7 @@ record PageTable(String name, String arguments, List<Row> rows) {
                             "targets",
                             "targets --pairs 4 --starts 9",
                             List.copyOf(EnumSet.range(Row.IDLE, Row.LARGE_RANGE))),
+                    of("calls", "calls --times 1", Row.CALLS),
                     of("backup", "targets --row backup --pairs 4", Row.BACKUP),
                     of("counts", "counts --row counts", Row.COUNTS),
                     of("leases", "--row lease --seconds 10", Row.WORKLOADS),

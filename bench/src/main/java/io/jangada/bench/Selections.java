@@ -34,7 +34,7 @@ final class Selections {
                             "jangada bench",
 """
 Compares three members of Jangada with three members of etcd.
-One client program loads both, on the same disk, with fsync, using 100,000 keys
+etcd's Go client loads both, on the same disk, with fsync, using 100,000 keys
 and 256-byte values. They are measured in the order A B B A. Any failed
 operation fails the run, and all acknowledged keys are read back.\
 """,
@@ -105,6 +105,27 @@ a failed operation or a lost write fails the run.\
   jangada bench targets --results all.json --row start,idle   repeat two rows
   jangada bench targets --results all.json --report           measure nothing\
 """);
+
+    private static final Selection CALLS =
+            new Selection(
+                    "calls",
+"""
+Times each RPC, the JSON gateway and each command, and lists the worst first.
+One of etcd's Go clients calls three members of Jangada and three of etcd. The
+commands run beside etcdctl. A wrong answer fails the run; a missed target is
+marked in the table.\
+""",
+                    List.of(Row.CALLS),
+                    Flag.ROW.list(
+                            String.class,
+                            "Run only the calls with these names, as in the table's second column"
+                                    + " (default: all)."),
+                    TIMES.list(
+                            Double.class,
+                            "Sizes, as multiples of each call's usual one (default: 0.1,10)."),
+                    Flag.PAIRS.count(3, "Number of measurements of each product"),
+                    SECONDS.seconds(0.2, "Least duration of each measurement"),
+                    WARMUP.seconds(1, "Seconds for which Jangada runs each row first").from(0));
 
     private static final Selection COUNTS =
             new Selection(
@@ -328,8 +349,8 @@ StoreBench the key-value store.\
 
     static final List<Selection> SUBCOMMANDS =
             List.of(
-                    TARGETS, COUNTS, LIBRARY, OVERLOAD, FAILOVER, HANDOVER, FAULTS, RESTART, JOIN,
-                    STORE, RANGES, STANDBY, GROUPS, CAPACITY, MICRO);
+                    TARGETS, CALLS, COUNTS, LIBRARY, OVERLOAD, FAILOVER, HANDOVER, FAULTS, RESTART,
+                    JOIN, STORE, RANGES, STANDBY, GROUPS, CAPACITY, MICRO);
 
     private Selections() {}
 

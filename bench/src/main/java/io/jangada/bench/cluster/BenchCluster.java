@@ -53,6 +53,7 @@ public final class BenchCluster extends ProcessCluster<LoggedProcess> implements
 
     public final ServerProduct product;
     public final MemberChannels channels;
+    public final GoClient goClient;
     public final MemberUsage usage = new MemberUsage(this);
     final @Nullable BenchCertificates certificates;
     private final Path directory;
@@ -81,6 +82,7 @@ public final class BenchCluster extends ProcessCluster<LoggedProcess> implements
                         ? InsecureChannelCredentials.create()
                         : certificates.clientCredentials();
         channels = new MemberChannels(this, credentials);
+        goClient = new GoClient(this, directory);
     }
 
     /** Starts three members with additional {@code flags}, and waits until all serve. */
@@ -240,6 +242,10 @@ public final class BenchCluster extends ProcessCluster<LoggedProcess> implements
                 .moveLeader(MoveLeaderRequest.newBuilder().setTargetID(target).build());
     }
 
+    public String version() {
+        return status(0, 10).getVersion();
+    }
+
     /** Returns the revisions that the members have applied. */
     public LongSummaryStatistics revisions() {
         return IntStream.range(0, size())
@@ -346,6 +352,7 @@ public final class BenchCluster extends ProcessCluster<LoggedProcess> implements
 
     @Override
     public void close() {
+        goClient.close();
         control.forEach(ManagedChannel::shutdownNow);
         members().forEach(member -> member.process.destroy());
         members().forEach(member -> ExternalCommands.awaitExitOrKill(member.process, 10));

@@ -28,7 +28,8 @@ public final class Logins {
     public static void enable(BenchCluster cluster) {
         var auth = stub(cluster);
         enable(auth, "key-", "key.");
-        cluster.channels.useLogins(logIn(auth, ROOT), logIn(auth, WRITER));
+        cluster.channels.useLogin(logIn(auth, ROOT));
+        cluster.goClient.logInAs(WRITER);
     }
 
     /**
@@ -37,14 +38,7 @@ public final class Logins {
      */
     public static void enableBesideCertificate(BenchCluster cluster, String from, String end) {
         enable(stub(cluster), from, end, BenchCertificates.CLIENT);
-        renew(cluster);
-    }
-
-    /** Gives the load a new token, since a restarted member may not know the old one. */
-    public static void renew(BenchCluster cluster) {
-        cluster.channels.useLogins(
-                MetadataUtils.newAttachHeadersInterceptor(new Metadata()),
-                logIn(stub(cluster), WRITER));
+        cluster.goClient.logInAs(WRITER);
     }
 
     private static AuthGrpc.AuthBlockingStub stub(BenchCluster cluster) {

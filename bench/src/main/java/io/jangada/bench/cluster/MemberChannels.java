@@ -16,7 +16,6 @@ public final class MemberChannels {
     private final BenchCluster cluster;
     private final ChannelCredentials credentials;
     private List<ClientInterceptor> controlLogin = List.of();
-    private List<ClientInterceptor> loadLogin = List.of();
 
     MemberChannels(BenchCluster cluster, ChannelCredentials credentials) {
         this.cluster = cluster;
@@ -29,7 +28,7 @@ public final class MemberChannels {
 
     /** Opens one of the {@link LoadChannels}, which keeps no requests for a retry. */
     public ManagedChannel connectForLoad(int member) {
-        return LoadChannels.connect(builder(member).disableRetry().intercept(loadLogin));
+        return LoadChannels.connect(builder(member).disableRetry());
     }
 
     /**
@@ -48,10 +47,9 @@ public final class MemberChannels {
         return builder(member).flowControlWindow(SMALL_WINDOW_BYTES).build();
     }
 
-    /** Makes the control connections and those for load send these tokens. */
-    void useLogins(ClientInterceptor forControl, ClientInterceptor forLoad) {
-        controlLogin = List.of(forControl);
-        loadLogin = List.of(forLoad);
+    /** Makes the control connections send this token. */
+    void useLogin(ClientInterceptor token) {
+        controlLogin = List.of(token);
         IntStream.range(0, cluster.members().size()).forEach(cluster::reconnect);
     }
 

@@ -25,6 +25,13 @@ public enum ServerProduct {
     }
 
     public List<String> command() {
-        return this == ETCD ? List.of("etcd", "--log-level", "error") : jangada(launcher());
+        return this == ETCD
+                ? List.of(EtcdOption.program(), "--log-level", "error")
+                : jangada(launcher());
+    }
+
+    /** Returns the product's client for the shell. */
+    public String commandLine() {
+        return this == ETCD ? "etcdctl" : launcher();
     }
 }

@@ -1,7 +1,7 @@
 package io.jangada.bench.faults;
 
 import io.jangada.bench.cluster.BenchCluster;
-import io.jangada.bench.cluster.ExternalCommands;
+import io.jangada.bench.cluster.GoPrograms;
 import io.jangada.bench.cluster.RunDirectory;
 import io.jangada.bench.cluster.ServerProduct;
 import io.jangada.bench.report.BenchOutput;
@@ -37,29 +37,17 @@ record FaultBench(Path directory, Path client, MemberHosts hosts) {
     public static void main(String[] arguments) throws InterruptedException {
         try {
             Path directory = Path.of(arguments[0]);
-            var bench = new FaultBench(directory, buildClient(directory), PeerNetwork.create());
+            var bench = new FaultBench(directory, GoPrograms.build("faults"), PeerNetwork.create());
             var table = new StringBuilder(HEADER);
             for (int i = 1; i < arguments.length; i++) {
                 table.append(bench.row(Fault.valueOf(arguments[i])));
             }
-            Files.delete(bench.client);
             BenchOutput.progress("the logs are in " + directory);
             System.out.print(table);
         } catch (IOException | UncheckedIOException | IllegalStateException failed) {
             BenchOutput.progress("" + failed.getMessage());
             System.exit(1);
         }
-    }
-
-    private static Path buildClient(Path directory) throws IOException, InterruptedException {
-        BenchOutput.progress("building the client with Debian's golang-etcd-server-dev");
-        Path source =
-                Path.of(System.getProperty("jangada.root"), "bench/src/main/go/faultclient.go");
-        Path client = directory.resolve("faultclient");
-        String build =
-                "GO111MODULE=off GOPATH=/usr/share/gocode${GOPATH:+:$GOPATH} go build -o \"$@\"";
-        ExternalCommands.run(List.of("sh", "-c", build, "sh", "" + client, "" + source));
-        return client;
     }
 
     private String row(Fault fault) throws IOException, InterruptedException {

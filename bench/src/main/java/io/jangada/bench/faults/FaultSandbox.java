@@ -1,5 +1,6 @@
 package io.jangada.bench.faults;
 
+import io.jangada.bench.cluster.EtcdOption;
 import io.jangada.bench.cluster.ExternalCommands;
 
 import java.io.File;
@@ -18,7 +19,7 @@ import java.util.stream.Stream;
  */
 public final class FaultSandbox {
     private static final List<String> PROGRAMS =
-            List.of("etcd", "go", "ip", "mount", "nft", "nsenter", "setpriv", "strace", "unshare");
+            List.of("go", "ip", "mount", "nft", "nsenter", "setpriv", "strace", "unshare");
 
     private static final List<String> UNSHARE =
             List.of(
@@ -62,6 +63,7 @@ public final class FaultSandbox {
         command.add("--sun-misc-unsafe-memory-access=allow");
         command.add("-XX:-UsePerfData");
         command.add("-Djangada.root=" + System.getProperty("jangada.root"));
+        command.add("-D" + EtcdOption.PROPERTY + "=" + EtcdOption.program());
         command.add("--class-path=" + System.getProperty("java.class.path"));
         command.add(FaultBench.class.getName());
         command.add(directory.toString());

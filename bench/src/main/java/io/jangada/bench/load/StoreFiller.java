@@ -13,6 +13,7 @@ import io.jangada.bench.cluster.BenchCluster;
 import io.jangada.bench.cluster.Polling;
 import io.jangada.bench.report.BenchOutput;
 
+import java.io.IOException;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.Random;
@@ -86,7 +87,7 @@ public final class StoreFiller {
     }
 
     /** Adds small puts, so that the members take snapshots and compact their logs. */
-    public void pad(long puts) throws InterruptedException {
+    public void pad(long puts) throws IOException, InterruptedException {
         ClosedLoopLoad load = new ClosedLoopLoad(cluster);
         for (long done = 0; done < puts; ) {
             done += load.run(ClosedLoopLoad.OperationKind.PUT, CLIENTS, false, 1).operations();

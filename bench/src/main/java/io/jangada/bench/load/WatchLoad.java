@@ -37,6 +37,7 @@ import java.util.concurrent.locks.LockSupport;
  * operations are the events.
  */
 public final class WatchLoad extends LoadRun {
+    private static final int WATCHERS_PER_CONNECTION = 50;
     private static final int PUTS_PER_SECOND = 1000;
     private static final int EVENTS_PER_SECOND = 1_000_000;
 
@@ -84,7 +85,10 @@ public final class WatchLoad extends LoadRun {
         List<ManagedChannel> writing = new ArrayList<>();
         try {
             int first = cluster.leader() + 1;
-            for (int i = 0; i < ClosedLoopLoad.connectionCount(watchers, cluster.size()); i++) {
+            int connections =
+                    Math.max(
+                            Math.min(watchers, cluster.size()), watchers / WATCHERS_PER_CONNECTION);
+            for (int i = 0; i < connections; i++) {
                 watching.add(cluster.channels.connect((first + i) % cluster.size()));
             }
             for (int i = 0; i < cluster.size(); i++) {

@@ -18,6 +18,7 @@ import io.jangada.bench.report.BenchOutput;
 import io.jangada.bench.report.Figure;
 import io.jangada.bench.report.LoadMeasurement;
 import io.jangada.bench.report.Paired;
+import io.jangada.bench.scenario.CallBench;
 import io.jangada.bench.scenario.FailoverBench;
 import io.jangada.bench.scenario.LatencyFloor;
 import io.jangada.bench.scenario.RollingRestartBench;
@@ -187,6 +188,8 @@ final class Comparison {
     List<Figure> kubernetes() throws IOException, InterruptedException {
         KubernetesLoad a = new KubernetesLoad(ours);
         KubernetesLoad b = new KubernetesLoad(theirs);
+        a.writeObjects();
+        b.writeObjects();
         b.run(limitWarmUp(theirs, warmUpSeconds / 2));
         a.run(warmUpSeconds / 2);
         StageCpu stages = new StageCpu(ours);
@@ -197,6 +200,14 @@ final class Comparison {
         return TargetFigures.withStages(
                 TargetFigures.kubernetes(measured),
                 stages.microsPerOperation(measured.map(KubernetesMeasurement::updates).ours()));
+    }
+
+    List<Figure> calls() throws IOException, InterruptedException {
+        var bench = new CallBench(ours, theirs, settings.count(Flag.PAIRS), seconds, warmUpSeconds);
+        return TargetFigures.calls(
+                bench.run(
+                        settings.list(Flag.ROW, List.of()),
+                        settings.list(Flag.TIMES, CallBench.DEFAULT_MULTIPLES)));
     }
 
     List<Figure> tls() throws IOException, InterruptedException {
@@ -249,7 +260,7 @@ final class Comparison {
         return pairs(both, load -> load.run(PUT, writers, false, seconds));
     }
 
-    private Paired<ClosedLoopLoad> warmLoads() throws InterruptedException {
+    private Paired<ClosedLoopLoad> warmLoads() throws IOException, InterruptedException {
         if (loads == null) {
             // etcd goes first, which also warms the load generator for Jangada's warm-up.
             ClosedLoopLoad etcd = fillAndWarmUp(theirs);
@@ -259,7 +270,8 @@ final class Comparison {
     }
 
     /** The time for writing the keys counts as warm-up, up to half of it. */
-    private ClosedLoopLoad fillAndWarmUp(BenchCluster cluster) throws InterruptedException {
+    private ClosedLoopLoad fillAndWarmUp(BenchCluster cluster)
+            throws IOException, InterruptedException {
         BenchOutput.progress("writing the keys of " + cluster.product.label);
         ClosedLoopLoad load = new ClosedLoopLoad(cluster, settings.count(Flag.KEYS));
         long start = System.nanoTime();
@@ -293,7 +305,7 @@ final class Comparison {
     }
 
     /** Throws if a product has lost an acknowledged write. */
-    void verify() {
+    void verify() throws IOException, InterruptedException {
         for (ClosedLoopLoad load : loads == null ? List.<ClosedLoopLoad>of() : loads.all()) {
             BenchOutput.progress(
                     "verified " + load.verify() + " keys of " + load.cluster().product.label);

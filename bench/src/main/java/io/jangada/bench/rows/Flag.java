@@ -45,11 +45,11 @@ public enum Flag {
     }
 
     /** A positive number of seconds. */
-    public Setting seconds(int fallback, String help) {
+    public Setting seconds(Number fallback, String help) {
         return withDefault(double.class, fallback, help).from(Double.MIN_VALUE);
     }
 
-    private Setting withDefault(Class<?> type, int fallback, String help) {
+    private Setting withDefault(Class<?> type, Number fallback, String help) {
         return new Setting(
                 this, type, false, "" + fallback, help + " (default: " + fallback + ").");
     }

@@ -48,6 +48,7 @@ public enum Row {
             "1,000 values of 2 KiB are read from one member",
             run -> run.compare(1, false, Comparison::largeRange)),
     BACKUP("100 writers with a continuous backup, beside none", Scenarios::backup),
+    CALLS("each call and command by one client, small and large", Scenarios::calls),
     COUNTS("bytes, system calls and engine records, in fixed batches", Scenarios::counts),
     WORKLOADS("puts, gets, leases and watches of 1 to 10,000 clients", Scenarios::workloads),
     LIBRARY_LOADS("the library's rate, latency and CPU time", Scenarios::libraryLoads),

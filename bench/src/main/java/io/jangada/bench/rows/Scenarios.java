@@ -55,6 +55,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 
 /**
@@ -157,6 +158,15 @@ final class Scenarios {
                                     target)));
             return TargetFigures.backup(measured);
         });
+    }
+
+    /** Only the calls that need TLS run on the second pair of clusters. */
+    static List<Figure> calls(BenchRun run) throws IOException, InterruptedException {
+        List<Figure> figures = new ArrayList<>(run.compare(3, false, Comparison::calls));
+        figures.addAll(run.compare(3, true, Comparison::calls));
+        figures.sort(Comparator.comparingDouble(Figure::advantage));
+        figures.addAll(TargetFigures.geometricMeans(figures));
+        return figures;
     }
 
     static List<Figure> counts(BenchRun run) throws IOException, InterruptedException {

@@ -18,6 +18,7 @@ import io.jangada.bench.report.Metric;
 import io.jangada.bench.report.Paired;
 import io.jangada.bench.report.Statistics;
 import io.jangada.bench.report.Target;
+import io.jangada.bench.scenario.CallBench;
 import io.jangada.bench.scenario.CapacityBench;
 import io.jangada.bench.scenario.CatchUpBench;
 import io.jangada.bench.scenario.ClusterBench.WorkloadResult;
@@ -37,7 +38,10 @@ import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -53,6 +57,8 @@ final class TargetFigures {
     /** Restarts of a few seconds vary by about this factor from one run to the next. */
     private static final Target NOT_GROWING = AT_MOST.ratio(1.25);
 
+    private static final Set<String> BULK_READS = Set.of("list", "hashkv", "snapshot");
+
     private final List<Figure> figures = new ArrayList<>();
     private final String workload;
     private final String peer;
@@ -66,8 +72,8 @@ final class TargetFigures {
             double seconds, Paired<LoadMeasurement> load, Paired<Double> readyCpuSeconds) {
         String length = BigDecimal.valueOf(seconds).stripTrailingZeros().toPlainString();
         return new TargetFigures("First " + length + " s after a restart, 100 writers", ETCD)
-                .rate("puts/s", load, AT_LEAST.ratio(0.55))
-                .p99("p99", load, AT_MOST.ratio(2))
+                .rate("puts/s", load, AT_LEAST.ratio(1.2))
+                .p99("p99", load, AT_MOST.ratio(1))
                 .add(Metric.cost("CPU until ready", "s"), readyCpuSeconds, AT_MOST.value(1))
                 .figures;
     }
@@ -98,22 +104,24 @@ final class TargetFigures {
             OperationKind kind,
             Paired<LoadMeasurement> atLeader,
             Paired<LoadMeasurement> atFollower) {
-        Target target = AT_MOST.ratio(kind == OperationKind.PUT ? 0.9 : 0.69);
+        boolean isPut = kind == OperationKind.PUT;
+        Target target = AT_MOST.ratio(isPut ? 0.7 : 0.69);
         return new TargetFigures("One client, " + kind.label, ETCD)
                 .p50("p50 at the leader", atLeader, target)
                 .p50("p50 at a follower", atFollower, target)
+                .p99("p99 at the leader", atLeader, isPut ? AT_MOST.ratio(1) : null)
+                .p99("p99 at a follower", atFollower, isPut ? AT_MOST.ratio(1) : null)
                 .figures;
     }
 
     static List<Figure> manyClients(OperationKind kind, int clients, Paired<LoadMeasurement> load) {
         boolean isPut = kind == OperationKind.PUT;
-        double putRate = clients < 1000 ? 1.8 : 2.5;
-        double putCpu = clients < 1000 ? 0.5 : 0.3;
+
         double getCpu = clients < 1000 ? 0.45 : 0.35;
         return new TargetFigures(TargetTable.number(clients) + " clients, " + kind.label, ETCD)
-                .rate(kind.label + "s/s", load, isPut ? AT_LEAST.ratio(putRate) : null)
+                .rate(kind.label + "s/s", load, AT_LEAST.ratio(isPut ? 2.2 : 2))
                 .p99("p99", load, null)
-                .cpu(kind.label, load, AT_MOST.ratio(isPut ? putCpu : getCpu))
+                .cpu(kind.label, load, AT_MOST.ratio(isPut ? 0.4 : getCpu))
                 .figures;
     }
 
@@ -170,7 +178,7 @@ final class TargetFigures {
     static List<Figure> kubernetes(Paired<KubernetesMeasurement> load) {
         Paired<LoadMeasurement> updates = load.map(KubernetesMeasurement::updates);
         return new TargetFigures("Kubernetes-shaped, over TLS", ETCD)
-                .rate("updates/s", updates, AT_LEAST.ratio(1.6))
+                .rate("updates/s", updates, AT_LEAST.ratio(2))
                 .p99("update p99", updates, null)
                 .p50("list p50", load.map(KubernetesMeasurement::lists), null)
                 .p99("event p99", load.map(KubernetesMeasurement::events), null)
@@ -204,8 +212,45 @@ final class TargetFigures {
 
     static List<Figure> largeRange(int keys, Paired<Double> millis) {
         return new TargetFigures(BenchOutput.format("1,000 values of 2 KiB among %,d", keys), ETCD)
-                .add(Metric.cost("one read", "ms"), millis, AT_MOST.ratio(1.25))
+                .add(Metric.cost("one read", "ms"), millis, AT_MOST.ratio(0.5))
                 .figures;
+    }
+
+    static List<Figure> calls(List<CallBench.Result> results) {
+        return results.stream()
+                .flatMap(call ->
+                        new TargetFigures(call.description(), ETCD)
+                                        .add(
+                                                Metric.cost(call.name(), "ms"),
+                                                call.millis(),
+                                                AT_MOST.ratio(
+                                                        BULK_READS.contains(call.name()) ? 0.5 : 1))
+                                        .figures
+                                        .stream())
+                .toList();
+    }
+
+    /** Returns the geometric mean of the ratios of the calls, and that of the commands. */
+    static List<Figure> geometricMeans(List<Figure> calls) {
+        Map<String, Double> meanLogarithms =
+                calls.stream()
+                        .collect(
+                                Collectors.groupingBy(
+                                        call ->
+                                                call.metric().name().startsWith("cmd-")
+                                                        ? "commands"
+                                                        : "calls",
+                                        TreeMap::new,
+                                        Collectors.averagingDouble(
+                                                call -> Math.log(call.ratio()))));
+        return meanLogarithms.entrySet().stream()
+                .map(kind ->
+                        Figure.alone(
+                                "The geometric mean",
+                                Metric.cost(kind.getKey(), "of etcd's time"),
+                                Math.exp(kind.getValue()),
+                                AT_MOST.value(0.5)))
+                .toList();
     }
 
     /** {@code older} is empty without a baseline. */

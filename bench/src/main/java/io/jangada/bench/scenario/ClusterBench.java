@@ -117,7 +117,8 @@ public record ClusterBench(double seconds, double warmUpSeconds) {
                 : warmUpSeconds;
     }
 
-    private void warmUp(ClosedLoopLoad load, ServerProduct product) throws InterruptedException {
+    private void warmUp(ClosedLoopLoad load, ServerProduct product)
+            throws IOException, InterruptedException {
         BenchOutput.progress("warming up " + product.label);
         load.run(OperationKind.PUT, 100, false, warmUpSecondsFor(product) * 2 / 3);
         load.run(OperationKind.GET, 100, false, warmUpSecondsFor(product) / 3);
@@ -128,7 +129,7 @@ public record ClusterBench(double seconds, double warmUpSeconds) {
      * Warms up with runs like the measured ones, so that their setup and teardown get compiled too.
      */
     private void warmUp(BenchWorkload row, ClosedLoopLoad load, ServerProduct product)
-            throws InterruptedException {
+            throws IOException, InterruptedException {
         for (double left = warmUpSecondsFor(product); left > 0; left -= seconds) {
             LoadMeasurement run = runOnce(row, load);
             BenchOutput.progress(
@@ -142,7 +143,7 @@ public record ClusterBench(double seconds, double warmUpSeconds) {
     }
 
     private LoadMeasurement runOnce(BenchWorkload row, ClosedLoopLoad load)
-            throws InterruptedException {
+            throws IOException, InterruptedException {
         LoadMeasurement measured = load.run(row.kind(), row.clients(), row.leaderOnly(), seconds);
         if (row.kind() == OperationKind.PUT || row.kind() == OperationKind.WATCH) {
             load.compact();

@@ -13,6 +13,7 @@ import io.jangada.bench.load.WatchLoad.WatchMeasurement;
 import io.jangada.bench.report.Figure;
 import io.jangada.bench.report.LoadMeasurement;
 import io.jangada.bench.report.Paired;
+import io.jangada.bench.scenario.CallBench;
 import io.jangada.bench.scenario.FailoverBench.FailoverPauses;
 import io.jangada.bench.scenario.FailoverBench.FailoverResult;
 import io.jangada.bench.scenario.FirstCallsBench.FirstCalls;
@@ -47,14 +48,14 @@ final class TargetFiguresTest {
                         """
                         | Workload | Figure | Jangada | Peer | Ratio | Range | Target | Result |
                         |---|---|--:|--:|--:|---|---|---|
-                        | 1,000 clients, put | rate, puts/s | 4,000 | 1,500 | 2.50 | 2.00 to 3.00 | ratio at least 2.5 | met |
+                        | 1,000 clients, put | rate, puts/s | 4,000 | 1,500 | 2.50 | 2.00 to 3.00 | ratio at least 2.2 | met |
                         |  | p99, ms | 7.00 | 10.0 | 0.70 | 0.50 to 0.90 |  |  |
-                        |  | CPU per put, µs | 150 | 400 | 0.38 | 0.25 to 0.50 | ratio at most 0.3 | **missed** |
+                        |  | CPU per put, µs | 150 | 400 | 0.38 | 0.25 to 0.50 | ratio at most 0.4 | met |
                         """);
     }
 
     @Test
-    void getsHaveOnlyCpuTarget() {
+    void getsHaveRateAndCpuTargets() {
         List<String> lines =
                 lines(
                         TargetFigures.manyClients(
@@ -62,7 +63,7 @@ final class TargetFiguresTest {
                                 100,
                                 Paired.of(new LoadMeasurement(2000, 2, 120_000, 1, 1000), PEER)));
 
-        assertThat(lines.getFirst()).endsWith("| 1.00 |  |  |  |");
+        assertThat(lines.getFirst()).endsWith("| 1.00 |  | ratio at least 2 | **missed** |");
         assertThat(lines.getLast()).endsWith("| 0.15 |  | ratio at most 0.45 | met |");
     }
 
@@ -76,8 +77,8 @@ final class TargetFiguresTest {
                                         Paired.of(0.9, 0.1))))
                 .containsExactly(
                         "| First 10 s after a restart, 100 writers | rate, puts/s | 990 | 1,000 |"
-                                + " 0.99 |  | ratio at least 0.55 | met |",
-                        "|  | p99, ms | 15.0 | 10.0 | 1.50 |  | ratio at most 2 | met |",
+                                + " 0.99 |  | ratio at least 1.2 | **missed** |",
+                        "|  | p99, ms | 15.0 | 10.0 | 1.50 |  | ratio at most 1 | **missed** |",
                         "|  | CPU until ready, s | 0.90 | 0.10 | 9.00 |  | at most 1 s | met |");
     }
 
@@ -87,13 +88,35 @@ final class TargetFiguresTest {
                         lines(
                                 TargetFigures.oneClient(
                                         PUT,
-                                        Paired.of(new LoadMeasurement(1, 1, 1, 1500, 1), PEER),
+                                        Paired.of(new LoadMeasurement(1, 1, 1, 1200, 12_000), PEER),
                                         Paired.of(PEER, PEER))))
                 .containsExactly(
-                        "| One client, put | p50 at the leader, ms | 1.50 | 2.00 | 0.75 |  | ratio"
-                                + " at most 0.9 | met |",
-                        "|  | p50 at a follower, ms | 2.00 | 2.00 | 1.00 |  | ratio at most 0.9 |"
-                                + " **missed** |");
+                        "| One client, put | p50 at the leader, ms | 1.20 | 2.00 | 0.60 |  | ratio"
+                                + " at most 0.7 | met |",
+                        "|  | p50 at a follower, ms | 2.00 | 2.00 | 1.00 |  | ratio at most 0.7 |"
+                                + " **missed** |",
+                        "|  | p99 at the leader, ms | 12.0 | 10.0 | 1.20 |  | ratio at most 1 |"
+                                + " **missed** |",
+                        "|  | p99 at a follower, ms | 10.0 | 10.0 | 1.00 |  | ratio at most 1 | met"
+                                + " |");
+    }
+
+    @Test
+    void callsAndCommandsHaveGeometricMeansOfTheirOwn() {
+        List<Figure> calls =
+                TargetFigures.calls(
+                        List.of(
+                                new CallBench.Result("get", "a get", Paired.of(1.0, 8.0)),
+                                new CallBench.Result("list", "a list", Paired.of(4.0, 5.0)),
+                                new CallBench.Result("cmd-get", "a command", Paired.of(9.0, 1.0))));
+
+        assertThat(calls).map(Figure::missesTarget).containsExactly(false, true, true);
+        assertThat(lines(TargetFigures.geometricMeans(calls)))
+                .containsExactly(
+                        "| The geometric mean | calls, of etcd's time | 0.32 |  |  |  | at most 0.5"
+                                + " of etcd's time | met |",
+                        "|  | commands, of etcd's time | 9.00 |  |  |  | at most 0.5 of etcd's time"
+                                + " | **missed** |");
     }
 
     @Test
