@@ -111,14 +111,14 @@ public interface StateMachine<R> {
     default void applied(long index) {}
 
     /**
-     * Returns how long to delay proposals so that they commit in larger batches, in nanoseconds; 0
-     * disables the delay. Use it when each call of {@link #applied} is expensive, however small the
-     * batch.
+     * Returns how long proposals may wait for the previous batch to commit, so that they form a
+     * larger one, in nanoseconds; 0 disables the wait. Use it when each call of {@link #applied} is
+     * expensive, however small the batch, or while the machine is short of CPU.
      *
-     * <p>The delay counts from the previous batch, is capped at {@link Config#tick} and is halved
-     * on followers. A batch of 64 commands is sent at once, and the delay is suspended while it
-     * gains nothing, as with clients that wait for each result. Called after each batch; the value
-     * need not be deterministic and may differ between members.
+     * <p>The wait counts from the previous batch, and is capped at {@link Config#tick}. Only the
+     * leader's value counts. A batch of 64 commands is sent at once, and a caller that is alone
+     * never waits. Called after each batch; the value need not be deterministic and may differ
+     * between members.
      */
     default long linger() {
         return 0;

@@ -170,7 +170,7 @@ public final class AdmissionController {
         return rejected.sum();
     }
 
-    /** Returns how long writes should wait for others; see {@link WriteLinger}. */
+    /** Returns how long writes may wait for the batch in flight; see {@link WriteLinger}. */
     public long lingerNanos() {
         return linger.nanos();
     }

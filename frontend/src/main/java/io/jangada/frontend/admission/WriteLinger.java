@@ -1,10 +1,10 @@
 package io.jangada.frontend.admission;
 
 /**
- * Chooses the delay between two batches of writes from the lag of the event loops. A batch costs
- * every member its messages and its fsync, however small it is. A member that is short of CPU thus
- * answers sooner with fewer batches, whereas any other would only wait. One thread updates it, and
- * any may read it.
+ * Chooses from the lag of the event loops how long writes may wait for the batch in flight. A batch
+ * costs every member its messages and its fsync, however small it is. A member that is short of CPU
+ * thus answers sooner with fewer batches, whereas any other would only wait. One thread updates it,
+ * and any may read it.
  */
 final class WriteLinger {
     /** Loops with CPU to spare stay below this lag. */

@@ -237,6 +237,11 @@ public final class NodeRuntime<R> extends Node<R> {
         member.context.inbox().report(new DriverInbox.TestEntryRequested());
     }
 
+    /** Has the apply thread call {@link StateMachine#maintain} without delay. Any thread. */
+    public void requestMaintenance() {
+        member.context.applier().wake();
+    }
+
     /** Like {@link #status}, but its applied index may lag, which saves a copy. */
     public Status publishedStatus() {
         return member.driver.published().status();

@@ -94,12 +94,10 @@ public final class ProposalCoordinator<R> {
             forwarder.resendNewest();
         }
         forwarder.collect();
-        batcher.setCommitWait(commitWaitNanos());
-        boolean due =
-                batcher.checkDue(now, forwarder.unsentCount(), forwarder.newestProposedAt(now));
-        boolean proposed = due && propose(now);
+        updateBatcher();
+        boolean proposed = batcher.checkDue(now, forwarder.unsentCount()) && propose(now);
         if (proposed) {
-            batcher.setCommitWait(commitWaitNanos());
+            updateBatcher();
         }
         int wakeThreshold = batcher.armTimer(now);
         if (wakeThreshold != 0) { // Collecting has reset it.
@@ -108,15 +106,23 @@ public final class ProposalCoordinator<R> {
         return proposed;
     }
 
-    private long commitWaitNanos() {
-        long nanos = leader.isSelf() ? member.budget().commitWaitNanos() : 0;
-        if (nanos == 0 || proposals.bytes() >= ProposalBatcher.FULL_BATCH_BYTES) {
-            return 0;
+    private void updateBatcher() {
+        if (!leader.isSelf()) {
+            batcher.update(0, /* inFlight= */ false);
+            return;
         }
         Status status = runner.protocol().core().status();
-        return status.commitIndex() < status.lastLogIndex()
-                ? Math.min(nanos, member.electionTimeoutNanos())
-                : 0;
+        boolean inFlight = status.commitIndex() < status.lastLogIndex();
+        long lingerNanos = Math.clamp(applier.lingerNanos(), 0, member.config().tick());
+        batcher.update(Math.max(lingerNanos, inFlight ? hostWaitNanos() : 0), inFlight);
+    }
+
+    /** On a host whose drivers wait for their turns, pipelining only multiplies the turns. */
+    private long hostWaitNanos() {
+        long nanos = member.budget().commitWaitNanos();
+        return nanos == 0 || proposals.bytes() >= ProposalBatcher.FULL_BATCH_BYTES
+                ? 0
+                : Math.min(nanos, member.electionTimeoutNanos());
     }
 
     /** Whether a proposal of this member was forwarded to another member and is not applied yet. */
@@ -127,10 +133,8 @@ public final class ProposalCoordinator<R> {
     }
 
     private boolean propose(long now) {
-        long lingerNanos = Math.clamp(applier.lingerNanos(), 0, member.config().tick());
-        // A follower lingers half as long, because its batch lingers again at the leader.
-        List<DriverInbox.FrameReceived> forwards =
-                batcher.release(now, leader.isSelf() ? lingerNanos : lingerNanos / 2);
+
+        List<DriverInbox.FrameReceived> forwards = batcher.release(now);
         forwards.forEach(receive);
         return forwarder.sendBatches(now) || !forwards.isEmpty();
     }

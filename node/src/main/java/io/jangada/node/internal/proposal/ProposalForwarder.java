@@ -109,13 +109,6 @@ public final class ProposalForwarder<R> {
         return unsentQueue.size();
     }
 
-    /** When the newest unsent proposal was made, or {@code now} if there is none. */
-    public long newestProposedAt(long now) {
-        return unsentQueue.isEmpty()
-                ? now
-                : unsentQueue.getLast().deadline - config.requestTimeout();
-    }
-
     /** Tells the listeners of the unsent proposals what holds them back. */
     void enterUnsent(Phase phase) {
         if (proposals.hasHadPhaseListener()) {

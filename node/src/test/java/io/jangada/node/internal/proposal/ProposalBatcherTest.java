@@ -11,13 +11,11 @@ import io.jangada.raft.Bytes;
 import io.jangada.raft.Settings;
 
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.LongSummaryStatistics;
 import java.util.concurrent.CompletableFuture;
 
-/** Proposals are batched if the state machine asks for it, and only while that helps. */
+/** Proposals are batched if the state machine asks for it, and only behind one in flight. */
 final class ProposalBatcherTest {
     private static final long LINGER = 16 * MILLISECOND;
 
@@ -34,7 +32,6 @@ final class ProposalBatcherTest {
         world.until(leader.add(0)::isDone);
         world.run(100 * MILLISECOND);
         leader.counter.batches = 0;
-        world.forwards = 0;
     }
 
     /**
@@ -57,90 +54,55 @@ final class ProposalBatcherTest {
         return latencies;
     }
 
-    /**
-     * Returns how many commands are applied in 1.5 seconds if each writer waits for its previous
-     * result.
-     */
-    private long closedLoopThroughput(int writers) {
-        long before = leader.counter.sum;
-        for (int i = 0; i < writers; i++) {
-            proposeUntil(i == 0 ? leader : world.get(1 + i % 3), world.now() + 1_500 * MILLISECOND);
-        }
-        world.run(1_600 * MILLISECOND);
-        return leader.counter.sum - before;
-    }
-
-    private void proposeUntil(VirtualMember at, long end) {
-        if (world.now() < end) {
-            var _ = at.add(1).thenRun(() -> proposeUntil(at, end));
-        }
-    }
-
     @Test
     void batchesSteadyStreamWithBoundedLatency() {
         linger(0);
         stream();
         int unbatched = leader.counter.batches;
         linger(LINGER);
-        assertThat(stream().getMax()).isLessThanOrEqualTo(LINGER + LINGER / 2 + ROUND_TRIP);
-        assertThat(leader.counter.batches).isLessThan(unbatched / 4);
-        assertThat(world.forwards).isLessThan(260);
+        assertThat(stream().getMax()).isLessThanOrEqualTo(2 * ROUND_TRIP);
+        assertThat(leader.counter.batches).isLessThan(unbatched);
+    }
+
+    @Test
+    void loneWriterNeverWaits() {
+        linger(LINGER);
+        for (VirtualMember at : world.all()) {
+            for (int i = 0; i < 3; i++) {
+                long startNanos = world.now();
+                world.await(at.add(1));
+                assertThat(world.now() - startNanos).isLessThanOrEqualTo(ROUND_TRIP);
+            }
+        }
+    }
+
+    @Test
+    void commitReleasesTheNextBatch() {
+        long before = startLinger();
+        var _ = leader.add(1);
+        world.run(MILLISECOND);
+        assertThat(lastIndex()).isEqualTo(before);
+        world.all().forEach(each -> each.writing = true);
+        world.run(ROUND_TRIP);
+        assertThat(lastIndex()).isEqualTo(before + 1);
     }
 
     @Test
     void capsLingerAtOneTick() {
-        linger(Long.MAX_VALUE);
-        assertThat(stream().getMax()).isLessThanOrEqualTo(75 * MILLISECOND + ROUND_TRIP);
+        long before = startLinger(Long.MAX_VALUE);
+        var _ = leader.add(1);
+        world.run(50 * MILLISECOND);
+        assertThat(lastIndex()).isEqualTo(before + 1);
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3, 10, 100})
-    void barelySlowsClosedLoopWriters(int writers) {
-        linger(0);
-        long unbatched = closedLoopThroughput(writers);
-        linger(LINGER);
-        assertThat(closedLoopThroughput(writers)).isGreaterThan(unbatched * 85 / 100);
-    }
-
-    @Test
-    void resumesBatchingAfterSuspension() {
-        linger(LINGER);
-        closedLoopThroughput(1);
-        world.run(ProposalBatcher.SUSPENSION_NANOS);
-        leader.counter.batches = 0;
-        stream();
-        assertThat(leader.counter.batches).isLessThan(200);
-    }
-
-    @Test
-    void countsDelayAsUselessByProposalTimeNotCheckTime() {
-        ProposalBatcher batcher = new ProposalBatcher();
-        long now = 0;
-        batcher.release(now, LINGER);
-        for (int i = 0; i < ProposalBatcher.USELESS_DELAYS_MAX; i++) {
-            assertThat(batcher.armTimer(now)).isPositive();
-            assertThat(batcher.checkDue(now + LINGER, 2, now + 1)).isTrue();
-            now += LINGER;
-            batcher.release(now, LINGER);
-        }
-        assertThat(batcher.armTimer(now)).isZero();
-    }
-
-    @Test
-    void doesNotCountUnsentLeftoversAsUselessDelay() {
-        ProposalBatcher batcher = new ProposalBatcher();
-        long now = 0;
-        for (int i = 0; i < 2 * ProposalBatcher.USELESS_DELAYS_MAX; i++) {
-            now += LINGER;
-            assertThat(batcher.checkDue(now, 1, 0)).isTrue();
-            batcher.release(now, LINGER);
-        }
-        assertThat(batcher.checkDue(now + 1, 2, now + 1)).isFalse();
-    }
-
-    /** Sends one batch, so that the next proposal is delayed. */
     private long startLinger() {
-        linger(LINGER);
+        return startLinger(LINGER);
+    }
+
+    /** Sends a batch that cannot commit until the followers write again. */
+    private long startLinger(long nanos) {
+        linger(nanos);
+        world.all().forEach(each -> each.writing = each.isLeader());
         long before = lastIndex();
         var _ = leader.add(1);
         world.run(MILLISECOND);
@@ -213,6 +175,7 @@ final class ProposalBatcherTest {
         world.run(5 * MILLISECOND);
         assertThat(lastIndex()).isEqualTo(before);
         var _ = leader.member.transferLeadership(follower.id);
+        world.all().forEach(each -> each.writing = true);
         world.until(held::isDone);
         world.run(500 * MILLISECOND);
         assertThat(follower.isLeader()).isTrue();
