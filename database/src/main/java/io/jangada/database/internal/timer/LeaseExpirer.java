@@ -96,6 +96,9 @@ public final class LeaseExpirer {
     /** Includes every lease that is {@linkplain TrackedLease#held held}. */
     private List<TrackedLease> held = new ArrayList<>();
 
+    /** Waits for the outcome of the proposal that records {@link #ownerToken}. */
+    private List<Runnable> awaitingTakeover = new ArrayList<>();
+
     private long term;
 
     /** The fencing token under which this member owns the leases in {@link #term}, or 0. */
@@ -206,7 +209,23 @@ public final class LeaseExpirer {
                                 ownsLeases = outcome instanceof Outcome.Applied;
                                 ownerToken = ownsLeases ? token : 0;
                             }
+                            List<Runnable> resumed = awaitingTakeover;
+                            awaitingTakeover = new ArrayList<>();
+                            resumed.forEach(Runnable::run);
                         }));
+    }
+
+    /**
+     * Runs {@code work} at once, except on a leader that has yet to take over the leases. That
+     * would refuse a {@link #query}, so {@code work} runs when its attempt has ended.
+     */
+    void afterTakeover(Runnable work) {
+        if (checkOwnership() || term == 0) {
+            work.run();
+        } else {
+            awaitingTakeover.add(work);
+            takeOver();
+        }
     }
 
     /** Starts to track newly granted leases and stops tracking revoked ones. */

@@ -101,6 +101,11 @@ public final class LeaseTimer implements Part, NodeListener, AutoCloseable {
         }
     }
 
+    /** See {@link LeaseExpirer#afterTakeover}. Call it on the timer thread. */
+    public void afterTakeover(Runnable work) {
+        expirer.afterTakeover(work);
+    }
+
     /** See {@link LeaseExpirer#query}. Call it on the timer thread. */
     public void query(List<LeaseQuery> queries, Consumer<long @Nullable []> callback) {
         expirer.query(queries, callback);
@@ -123,6 +128,11 @@ public final class LeaseTimer implements Part, NodeListener, AutoCloseable {
             wake.run();
         }
         return true;
+    }
+
+    /** Drops {@code work} if it has not started, so that it causes no needless wake-up. */
+    public synchronized void cancel(Runnable work) {
+        tasks.removeIf(task -> task.work.equals(work));
     }
 
     @Override

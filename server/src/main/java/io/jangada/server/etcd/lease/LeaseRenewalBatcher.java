@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -22,8 +23,9 @@ import java.util.function.LongConsumer;
 
 /**
  * Batches lease renewals and time-to-live queries and sends them to the leader, which alone tracks
- * lease deadlines. A batch costs one round trip, and is retried while there is no leader. Its state
- * belongs to the thread of the {@link LeaseTimer}.
+ * lease deadlines. A batch costs one round trip, and is retried while there is no leader. A lone
+ * query waits only for the batch in flight. The state belongs to the thread of the {@link
+ * LeaseTimer}.
  */
 public final class LeaseRenewalBatcher implements AutoCloseable {
     /** A result in place of seconds: the query timed out, and its outcome is unknown. */
@@ -33,11 +35,16 @@ public final class LeaseRenewalBatcher implements AutoCloseable {
 
     private static final long RETRY_NANOS = 50_000_000;
 
+    /** The batch after one with up to this many queries leaves without a pause. */
+    private static final int UNPACED_QUERIES_MAX = 16;
+
     /**
-     * The least time between two batches. Renewals are not urgent, and each batch costs a round
-     * trip.
+     * After a larger batch, the least time until the next one for each of its queries. Many clients
+     * then share a round trip, and a member still forwards 50,000 queries a second.
      */
-    private static final long BATCH_INTERVAL_NANOS = 10_000_000;
+    private static final long INTERVAL_NANOS_PER_QUERY = 20_000;
+
+    private static final long INTERVAL_NANOS_MAX = 10_000_000;
 
     /** How long a batch without a response holds back the next one. */
     private static final long OVERLAP_NANOS = 100_000_000;
@@ -74,6 +81,8 @@ public final class LeaseRenewalBatcher implements AutoCloseable {
 
     /** Null without a pending query. Only the timer thread writes it. */
     private volatile @Nullable Silence silence;
+
+    private final Runnable ping = this::pingSilentLeader;
 
     // Owned by the timer thread.
     private final BatchQueue newQueries = new BatchQueue();
@@ -150,10 +159,21 @@ public final class LeaseRenewalBatcher implements AutoCloseable {
     /** The queries that go to the leader together. */
     private final class LeaderBatch {
         private final List<PendingQuery> queries;
+
         private final long startNanos = clock.now();
 
-        private LeaderBatch(List<PendingQuery> queries) {
+        /** Lets the next batch go. */
+        private final Runnable release;
+
+        private LeaderBatch(List<PendingQuery> queries, BatchQueue queue) {
             this.queries = queries;
+            this.release = () -> queue.release(this);
+        }
+
+        private long pauseNanos(long now) {
+            long intervalNanos =
+                    Math.min(queries.size() * INTERVAL_NANOS_PER_QUERY, INTERVAL_NANOS_MAX);
+            return queries.size() > UNPACED_QUERIES_MAX ? intervalNanos - (now - startNanos) : 0;
         }
     }
 
@@ -175,10 +195,10 @@ public final class LeaseRenewalBatcher implements AutoCloseable {
             List<PendingQuery> all = waiting;
             int count = Math.min(all.size(), BATCH_QUERIES_MAX);
             waiting = new ArrayList<>(all.subList(count, all.size()));
-            LeaderBatch batch = new LeaderBatch(List.copyOf(all.subList(0, count)));
+            LeaderBatch batch = new LeaderBatch(List.copyOf(all.subList(0, count)), this);
             latest = batch;
             inFlight.add(batch);
-            timer.schedule(OVERLAP_NANOS, () -> release(batch));
+            timer.schedule(OVERLAP_NANOS, batch.release);
             try {
                 sendToLeader(
                         batch.queries.stream().map(PendingQuery::query).toList(),
@@ -219,16 +239,14 @@ public final class LeaseRenewalBatcher implements AutoCloseable {
             }
             boolean retries = retryQueue.waiting.size() > before;
             if (results != null || (newQueries.isEmpty() && retriedQueries.isEmpty())) {
-                silence = null;
+                endSilence();
             }
             if (retries && retryQueue != this) {
                 timer.schedule(RETRY_NANOS, retryQueue::sendNextBatch);
             }
-            long pauseNanos =
-                    retries && retryQueue == this
-                            ? RETRY_NANOS
-                            : BATCH_INTERVAL_NANOS - (now - batch.startNanos);
-            timer.schedule(pauseNanos, () -> release(batch));
+            timer.cancel(batch.release);
+            long pauseNanos = retries && retryQueue == this ? RETRY_NANOS : batch.pauseNanos(now);
+            timer.schedule(pauseNanos, batch.release);
         }
 
         private boolean isEmpty() {
@@ -263,36 +281,39 @@ public final class LeaseRenewalBatcher implements AutoCloseable {
         }
     }
 
+    private void awaitAnswerOf(ServerId leader) {
+        Silence current = silence;
+        if (current == null || !current.leader().equals(leader)) {
+            endSilence();
+            silence = new Silence(leader, clock.now());
+            timer.schedule(OVERLAP_NANOS, ping);
+        }
+    }
+
     /**
      * A leader may keep a query until its state machine catches up, so a ping ends the silence too.
      */
-    private void awaitAnswerOf(ServerId leader) {
-        Silence current = silence;
-        if (current != null && current.leader().equals(leader)) {
-            return;
-        }
-        Silence begun = new Silence(leader, clock.now());
-        silence = begun;
-        timer.schedule(
-                OVERLAP_NANOS,
-                () -> {
-                    if (begun.equals(silence)) {
-                        peerRpc.call(
-                                leader,
-                                Bytes.EMPTY,
-                                BATCH_TIMEOUT,
-                                response -> {
-                                    if (response != null) {
-                                        timer.schedule(0, () -> silence = null);
-                                    }
-                                });
+    private void pingSilentLeader() {
+        peerRpc.call(
+                Objects.requireNonNull(silence).leader(),
+                Bytes.EMPTY,
+                BATCH_TIMEOUT,
+                response -> {
+                    if (response != null) {
+                        timer.schedule(0, this::endSilence);
                     }
                 });
     }
 
+    private void endSilence() {
+        if (silence != null) {
+            silence = null;
+            timer.cancel(ping);
+        }
+    }
+
     private void queryLocally(List<LeaseQuery> queries, Consumer<long @Nullable []> callback) {
-        timer.query(
-                queries,
+        Consumer<long @Nullable []> countRenewals =
                 results -> {
                     for (int i = 0; results != null && i < results.length; i++) {
                         if (queries.get(i).renew() && results[i] > 0) {
@@ -300,7 +321,8 @@ public final class LeaseRenewalBatcher implements AutoCloseable {
                         }
                     }
                     callback.accept(results);
-                });
+                };
+        timer.afterTakeover(() -> timer.query(queries, countRenewals));
     }
 
     /**

@@ -28,7 +28,9 @@ import io.jangada.server.etcd.state.EtcdError;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
 
 /** etcd's Lease service. The keys attached to a lease are deleted when it expires or is revoked. */
 public record LeaseService(RequestExecutor executor, LeaseRenewalBatcher renewals)
@@ -92,19 +94,29 @@ public record LeaseService(RequestExecutor executor, LeaseRenewalBatcher renewal
             return;
         }
         Reservation callMemory = call.memory().detachCall();
+        CompletableFuture<Long> remaining = new CompletableFuture<>();
         renewals.timeToLive(
                 request.getID(),
                 seconds -> {
                     call.whenEnded(callMemory::close);
+                    remaining.complete(seconds);
+                });
+        Consumer<Long> respond =
+                seconds -> {
                     if (seconds == LeaseRenewalBatcher.UNKNOWN) {
-                        call.execute(() -> out.onError(EtcdError.TIMED_OUT.exception()));
-                        return;
+                        out.onError(EtcdError.TIMED_OUT.exception());
+                    } else {
+                        respondWithTimeToLive(call, request, seconds, out);
                     }
-                    // The leader has the lease. Wait until this member's store has it too.
-                    executor.afterRead(
-                            call,
-                            error -> out.onError(error.exception()),
-                            () -> respondWithTimeToLive(call, request, seconds, out));
+                };
+        // The leader has the time and this member's store the rest, so both are read side by side.
+        executor.afterRead(
+                call,
+                error -> out.onError(error.exception()),
+                () -> {
+                    CompletableFuture<?> _ =
+                            remaining.thenAccept(
+                                    seconds -> call.execute(() -> respond.accept(seconds)));
                 });
     }
 

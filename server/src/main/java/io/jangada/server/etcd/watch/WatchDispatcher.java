@@ -51,6 +51,7 @@ public final class WatchDispatcher implements AutoCloseable {
     private final UnreadableWatches unreadable = new UnreadableWatches();
     private volatile boolean closed;
     private volatile long pinnedRevision;
+    private volatile Runnable onHistoryReleased = () -> {};
 
     /** Tasks submitted after {@link #close} are discarded. */
     private final ExecutorService thread =
@@ -130,6 +131,15 @@ public final class WatchDispatcher implements AutoCloseable {
         return pinnedRevision;
     }
 
+    /**
+     * Runs {@code listener} now, and on the watch thread whenever {@link #pinnedRevision} has left
+     * a compacted revision.
+     */
+    public void whenCompactedHistoryIsReleased(Runnable listener) {
+        onHistoryReleased = listener;
+        listener.run();
+    }
+
     /** Called on the apply thread after each batch of commands. */
     public void onBatchApplied() {
         long now = authRevision.getAsLong();
@@ -170,9 +180,10 @@ public final class WatchDispatcher implements AutoCloseable {
         do {
             seen = wakes.get();
             try {
+                long revisionBefore = pinnedRevision;
                 while (step()) {}
                 encoder.clear();
-                pauseForFanOut();
+                pauseForFanOut(revisionBefore);
             } catch (RuntimeException | Error fault) {
                 abortAllCalls(fault);
             }
@@ -187,7 +198,15 @@ public final class WatchDispatcher implements AutoCloseable {
             // Also after a failure, because staged responses hold memory and pins.
             streamsToFlush.forEach(stream -> dispatchedResponses += stream.flushToEventLoop());
             streamsToFlush.clear();
-            pinnedRevision = watches.pinnedRevision();
+            publishPin();
+        }
+    }
+
+    private void publishPin() {
+        long before = pinnedRevision;
+        pinnedRevision = watches.pinnedRevision();
+        if (pinnedRevision != before && before < stores.get().compactRevision()) {
+            onHistoryReleased.run();
         }
     }
 
@@ -211,8 +230,9 @@ public final class WatchDispatcher implements AutoCloseable {
         }
     }
 
-    private void pauseForFanOut() {
-        LockSupport.parkNanos(WatchFanOutDelay.pauseNanos(dispatchedResponses));
+    private void pauseForFanOut(long revisionBefore) {
+        long changes = stores.get().revision() - revisionBefore;
+        LockSupport.parkNanos(WatchFanOutDelay.pauseNanos(dispatchedResponses, changes));
         dispatchedResponses = 0;
     }
 

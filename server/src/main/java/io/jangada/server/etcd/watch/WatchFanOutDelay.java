@@ -2,8 +2,8 @@ package io.jangada.server.etcd.watch;
 
 /**
  * Computes the watch thread's pause, which batches events under high fan-out. When many watchers
- * receive each change, sending several changes together costs little more than sending one. With
- * few watchers there is no pause. Writes never wait for it.
+ * receive each change, sending several changes together costs little more than sending one. There
+ * is no pause with few watchers, or while changes come one at a time. Writes never wait for it.
  */
 final class WatchFanOutDelay {
     private static final int PAUSE_THRESHOLD = 10;
@@ -12,9 +12,13 @@ final class WatchFanOutDelay {
 
     private WatchFanOutDelay() {}
 
-    /** Returns the pause after a dispatch of {@code responses} responses. */
-    static long pauseNanos(int responses) {
-        return responses > PAUSE_THRESHOLD
+    /**
+     * Returns the pause after a dispatch of {@code responses} responses.
+     *
+     * @param revisions those that the dispatch has covered, and those that have arrived during it
+     */
+    static long pauseNanos(int responses, long revisions) {
+        return responses > PAUSE_THRESHOLD && revisions > 1
                 ? Math.min(responses * PAUSE_NANOS_PER_RESPONSE, PAUSE_NANOS_MAX)
                 : 0;
     }

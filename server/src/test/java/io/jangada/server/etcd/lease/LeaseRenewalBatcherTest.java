@@ -2,21 +2,30 @@ package io.jangada.server.etcd.lease;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.api.etcdserverpb.LeaseGrantRequest;
+import io.jangada.api.etcdserverpb.LeaseGrpc;
 import io.jangada.database.internal.timer.LeaseTimer;
 import io.jangada.raft.Bytes;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.support.TestMember;
+import io.jangada.testing.Await;
 import io.jangada.testing.FreePorts;
 
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 
-/** A follower's batcher on a manual clock, whose calls to the leader the test answers. */
+/** A batcher on a manual clock, whose calls to another member the test answers. */
 final class LeaseRenewalBatcherTest {
     private static final long SECOND = 1_000_000_000;
 
@@ -39,6 +48,63 @@ final class LeaseRenewalBatcherTest {
         }
     }
 
+    @Test
+    void queriesWaitOnlyForTheBatchInFlight(@TempDir Path folder) throws Exception {
+        List<Integer> ports = FreePorts.free(2);
+        try (TestMember one = TestMember.launch(folder, ports, 0, "--election-timeout=1000");
+                TestMember two = TestMember.launch(folder, ports, 1, "--election-timeout=1000")) {
+            one.awaitReady();
+            two.awaitReady();
+            Replica follower = (one.replica().isLeader() ? two : one).replica();
+            var timer = new LeaseTimer(follower, now::get, () -> 1, () -> {});
+            Queue<Consumer<@Nullable Bytes>> inFlight = new ArrayDeque<>();
+            var batcher = batcher(follower, timer, (_, _, _, callback) -> inFlight.add(callback));
+            List<Long> results = new ArrayList<>();
+
+            for (long id = 1; id <= 3; id++) {
+                batcher.renew(id, results::add);
+            }
+            timer.turn();
+            assertThat(inFlight).hasSize(1);
+            inFlight.remove().accept(seconds(10));
+            timer.turn();
+            assertThat(inFlight).hasSize(1);
+            inFlight.remove().accept(seconds(20, 30));
+            timer.turn();
+
+            assertThat(results).containsExactly(10L, 20L, 30L);
+            assertThat(timer.patience(SECOND)).as("no timeout is left").isEqualTo(SECOND);
+        }
+    }
+
+    @Test
+    void firstRenewalOfATermWaitsForTheTakeoverAndNotForARetry(@TempDir Path folder)
+            throws Exception {
+        try (TestMember member = TestMember.start(folder)) {
+            var grant = LeaseGrantRequest.newBuilder().setID(7).setTTL(600).build();
+            var _ = LeaseGrpc.newBlockingStub(member.channel()).leaseGrant(grant);
+            var timer = new LeaseTimer(member.replica(), now::get, () -> 1, () -> {});
+            List<Long> results = new ArrayList<>();
+
+            batcher(member.replica(), timer, (_, _, _, _) -> {}).renew(7, results::add);
+            Await.until(() -> !timer.turn() && !results.isEmpty());
+
+            assertThat(results).containsExactly(600L);
+        }
+    }
+
+    private static Bytes seconds(long... results) {
+        ByteBuffer encoded = ByteBuffer.allocate(results.length * Long.BYTES);
+        encoded.asLongBuffer().put(results);
+        return Bytes.owned(encoded.array());
+    }
+
+    private LeaseRenewalBatcher batcher(
+            Replica replica, LeaseTimer timer, LeaseRenewalBatcher.PeerRpc leader) {
+        return new LeaseRenewalBatcher(
+                replica, timer, now::get, leader, Duration.ofSeconds(7), Duration.ofSeconds(1));
+    }
+
     private long silenceAfterThreeSeconds(Replica follower) {
         var timer = new LeaseTimer(follower, now::get, () -> 1, () -> {});
         LeaseRenewalBatcher.PeerRpc leader =
@@ -47,14 +113,7 @@ final class LeaseRenewalBatcherTest {
                         callback.accept(Bytes.EMPTY);
                     }
                 };
-        var batcher =
-                new LeaseRenewalBatcher(
-                        follower,
-                        timer,
-                        now::get,
-                        leader,
-                        Duration.ofSeconds(7),
-                        Duration.ofSeconds(1));
+        var batcher = batcher(follower, timer, leader);
         batcher.renew(1, _ -> {});
         timer.turn();
         now.addAndGet(3 * SECOND);

@@ -2,9 +2,14 @@ package io.jangada.server.etcd.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.kv.Command;
+import io.jangada.kv.Compact;
 import io.jangada.kv.Event;
+import io.jangada.kv.Key;
+import io.jangada.kv.Put;
 import io.jangada.kv.Span;
 import io.jangada.kv.Store;
+import io.jangada.kv.Value;
 import io.jangada.kv.Watcher;
 import io.jangada.testing.frontend.TestHttpServer;
 
@@ -65,6 +70,25 @@ final class WatchDispatcherTest {
                 assertThat(System.nanoTime()).as("the old store is collected").isLessThan(end);
                 System.gc();
             }
+        }
+    }
+
+    /** A physical compaction would otherwise wait for the apply thread's next poll. */
+    @Test
+    void reportsThatItsPinHasLeftCompactedHistory() throws Exception {
+        try (WatchDispatcher dispatcher =
+                new WatchDispatcher(() -> store, () -> 0, TestHttpServer.newAccount())) {
+            BlockingQueue<Long> pins = new LinkedBlockingQueue<>();
+            dispatcher.whenCompactedHistoryIsReleased(() -> pins.add(dispatcher.pinnedRevision()));
+            assertThat(pins.poll()).isEqualTo(1);
+            Put put = Put.of(Key.of("k"), Value.EMPTY);
+            for (Command command : List.of(put, put, new Compact(3))) {
+                store.apply(command, Long.MAX_VALUE);
+            }
+
+            dispatcher.onBatchApplied();
+
+            assertThat(pins.poll(30, TimeUnit.SECONDS)).isEqualTo(3);
         }
     }
 

@@ -10,13 +10,18 @@ final class WatchFanOutDelayTest {
 
     @Test
     void lowFanOutHasNoPause() {
-        assertThat(WatchFanOutDelay.pauseNanos(10)).isZero();
-        assertThat(WatchFanOutDelay.pauseNanos(11)).isPositive();
+        assertThat(WatchFanOutDelay.pauseNanos(10, 2)).isZero();
+        assertThat(WatchFanOutDelay.pauseNanos(11, 2)).isPositive();
+    }
+
+    @Test
+    void loneChangeHasNoPauseAtAnyFanOut() {
+        assertThat(WatchFanOutDelay.pauseNanos(1_000_000, 1)).isZero();
     }
 
     @Test
     void pauseGrowsWithFanOutUpToItsLimit() {
-        assertThat(WatchFanOutDelay.pauseNanos(1000)).isEqualTo(12 * MILLISECOND);
-        assertThat(WatchFanOutDelay.pauseNanos(1_000_000)).isEqualTo(25 * MILLISECOND);
+        assertThat(WatchFanOutDelay.pauseNanos(1000, 2)).isEqualTo(12 * MILLISECOND);
+        assertThat(WatchFanOutDelay.pauseNanos(1_000_000, 2)).isEqualTo(25 * MILLISECOND);
     }
 }
