@@ -36,6 +36,9 @@ public final class Database implements StateMachine<Result> {
      */
     public static final int WRITE_ORDER_CLUSTER_VERSION = 2;
 
+    /** From this cluster version on, no member needs an engine that release 0.7.0 can open. */
+    static final int ORDERED_VALUES_CLUSTER_VERSION = 4;
+
     /** Replaced when a snapshot is restored. Written by the apply thread. */
     private volatile Stores stores =
             new Stores(emptyStore(), new AuthStore(AuthStore.State.INITIAL));
@@ -154,6 +157,7 @@ public final class Database implements StateMachine<Result> {
         return new StoreRestorer(
                 new MemoryEngineDirectory().create(),
                 Store.MEMORY_CACHE_BYTES,
+                false,
                 (store, auth, hasEventOrders) -> {
                     if (store().sortsEventsByKey() && !hasEventOrders) {
                         store.sortEventsByKey();

@@ -44,6 +44,7 @@ public final class DatabaseMirror {
                 new EngineRestorer(
                         context.directory(),
                         context.cacheBytes(),
+                        context.store().ordersValues(),
                         (engine, auth) -> {
                             copy = null;
                             owner.switchToMirroredCopy(engine, auth);

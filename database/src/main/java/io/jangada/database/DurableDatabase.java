@@ -4,6 +4,7 @@ import io.jangada.database.internal.engine.CheckpointImage;
 import io.jangada.database.internal.engine.CopyContext;
 import io.jangada.database.internal.engine.DatabaseEngine;
 import io.jangada.database.internal.engine.EngineRestorer;
+import io.jangada.database.internal.engine.StoreMigrator;
 import io.jangada.database.internal.salvage.StoreSalvager;
 import io.jangada.kv.Compact;
 import io.jangada.kv.Fork;
@@ -50,13 +51,14 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
     private static final System.Logger LOG = System.getLogger(DurableDatabase.class.getName());
     private static final String CORRUPT = "the store is corrupt: ";
 
-    /** How much of a damaged store one step of its salvage copies. */
+    /** How much of a store one step of its salvage or its migration copies. */
     private static final int STEP_BYTES = 256 << 10;
 
     private final Database database = new Database();
     private final ResultBudget noResult = ResultBudget.none();
     private final EngineDirectory directory;
     private final long cacheBytes;
+    private final StoreMigrator migrator;
     private final StoreSalvager salvager;
     private final DatabaseMirror mirror;
     private final SortedMap<String, Bytes> records = new TreeMap<>();
@@ -105,6 +107,7 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
         }
         this.directory = directory;
         this.cacheBytes = cacheBytes;
+        this.migrator = new StoreMigrator(stepBytes);
         CopyContext copies =
                 new CopyContext(
                         database,
@@ -274,6 +277,9 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
     @Override
     public void clusterVersionRaised(int version) {
         database.clusterVersionRaised(version);
+        if (version >= Database.ORDERED_VALUES_CLUSTER_VERSION) {
+            store().orderValues();
+        }
     }
 
     /** Returns the engine, and first creates it if there is none. */
@@ -291,6 +297,9 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
     private void switchTo(DatabaseEngine next, AuthStore auth, boolean sortEventsByKey) {
         if (sortEventsByKey) {
             next.store().sortEventsByKey();
+        }
+        if (store().ordersValues()) {
+            next.store().orderValues();
         }
         records.forEach(next::writeOwnerRecord);
         DatabaseEngine previous = current;
@@ -322,7 +331,8 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
     }
 
     /**
-     * Does a step of garbage collection, of a salvage, or of deleting old session results.
+     * Does a step of garbage collection, of a salvage, of a migration, or of deleting old session
+     * results.
      *
      * @throws EngineException if any thread has met a failure other than corruption in the engine
      */
@@ -334,7 +344,8 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
                 !more
                         && !engine.engine().isDiskFull()
                         && !engine.isFlushing()
-                        && !engine.store().hasGarbage();
+                        && !engine.store().hasGarbage()
+                        && !engine.store().isMigrating();
         return more;
     }
 
@@ -363,7 +374,10 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
                     && engine.engine().tryMakeRoom()
                     && database.maintain();
         }
-        boolean more = database.maintain() || salvager.hasWork();
+        boolean more =
+                database.maintain()
+                        || salvager.hasWork()
+                        || migrator.step(engine.store(), engine.engine().isSpaceLow());
         try {
             return engine.deleteResults(discardedResultsUpTo) || more;
         } catch (EngineException failure) {
@@ -497,6 +511,7 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
                 new EngineRestorer(
                         directory,
                         cacheBytes,
+                        clusterVersion >= Database.ORDERED_VALUES_CLUSTER_VERSION,
                         (engine, auth) -> {
                             restorer = null;
                             switchTo(

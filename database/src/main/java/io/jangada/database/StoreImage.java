@@ -143,8 +143,8 @@ public final class StoreImage implements Image {
                         .putInt(kv.key().size())
                         .flip();
                 sum.update(numbers);
-                sum.update(kv.key().buffer());
-                sum.update(kv.value().buffer());
+                sum.update(kv.key().array());
+                sum.update(kv.value().array());
             }
         }
         return (int) sum.getValue();

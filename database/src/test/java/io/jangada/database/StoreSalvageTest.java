@@ -82,6 +82,12 @@ final class StoreSalvageTest {
             for (int index = 10; index <= 200; index += 10) {
                 log.apply(database, index);
             }
+            if (seed % 2 == 0) {
+                database.clusterVersionRaised(4);
+                database.commit(database.position());
+                boolean _ =
+                        database.maintain(); // The damage is met in the middle of the migration.
+            }
             corrupt(Table.KEYS, 7 * seed);
             for (int index = 205; index <= 400; index += 5) {
                 log.apply(database, index);

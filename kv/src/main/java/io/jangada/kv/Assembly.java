@@ -59,6 +59,17 @@ public final class Assembly {
         this.nextRevision = Math.max(FIRST_WRITE_REVISION, compactRevision + 1);
     }
 
+    /**
+     * Builds a store that {@linkplain Store#orderValues orders its values}. Call it before adding
+     * versions.
+     */
+    public void orderValues() {
+        if (last != null) {
+            throw new IllegalStateException("a version was added already");
+        }
+        target.orderValues();
+    }
+
     /** Sets the histories. Call it before adding versions. */
     public void histories(Histories all) {
         History current = all.current();

@@ -1,7 +1,7 @@
 package io.jangada.kv;
 
+import io.jangada.kv.internal.disk.BatchLoader;
 import io.jangada.kv.internal.disk.EngineVersionReader;
-import io.jangada.kv.internal.disk.ValueScanner;
 import io.jangada.kv.internal.disk.VersionsBeforeCompaction;
 import io.jangada.kv.internal.lease.LeaseTable;
 import io.jangada.kv.internal.mvcc.ChangeCursor;
@@ -21,6 +21,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * A snapshot of a store between two commands: its revisions, its leases and every uncompacted
@@ -46,7 +47,8 @@ public final class Image implements AutoCloseable {
     private final boolean readsValues;
     private final Iterator<? extends KeyVersions> keys;
 
-    private final ValueScanner values;
+    private final Supplier<@Nullable KeyValue> byKey;
+    private final Supplier<@Nullable KeyValue> byRevision;
 
     /** The remaining versions of the current key. */
     private Iterator<? extends KeyVersion> versions = Collections.emptyIterator();
@@ -84,7 +86,8 @@ public final class Image implements AutoCloseable {
         this.histories = histories;
         this.full = full;
         this.leases = leases;
-        this.values = new ValueScanner(reader);
+        this.byKey = withValues(this::nextVersion);
+        this.byRevision = withValues(this::nextVersionByRevision);
         this.keys = reader.in(Span.from(Key.EMPTY)).iterator();
     }
 
@@ -153,6 +156,10 @@ public final class Image implements AutoCloseable {
      * last.
      */
     public @Nullable KeyValue next() {
+        return byKey.get();
+    }
+
+    private @Nullable KeyVersion nextVersion() {
         while (!versions.hasNext()) {
             versions =
                     Collections.emptyIterator(); // It holds copies of its key, which may be long.
@@ -161,7 +168,7 @@ public final class Image implements AutoCloseable {
             }
             versions = keys.next().retainedVersions(pin.revision(), revision).iterator();
         }
-        return load(versions.next());
+        return versions.next();
     }
 
     /** Like {@link #reopen}, on other records of the same versions. */
@@ -178,11 +185,17 @@ public final class Image implements AutoCloseable {
                 readsValues);
     }
 
-    private KeyValue load(KeyVersion version) {
-        StoredVersion stored = (StoredVersion) version;
-        return readsValues
-                ? values.load(stored)
-                : KeyVersion.withValue(stored, Value.wrap(new byte[stored.valueSize()]));
+    private Supplier<@Nullable KeyValue> withValues(Supplier<@Nullable KeyVersion> walk) {
+        if (readsValues) {
+            return new BatchLoader(reader, walk)::next;
+        }
+        return () -> {
+            KeyVersion version = walk.get();
+            return version == null
+                    ? null
+                    : KeyVersion.withValue(
+                            version, Value.wrap(new byte[KeyVersion.valueSize(version)]));
+        };
     }
 
     /**
@@ -191,6 +204,10 @@ public final class Image implements AutoCloseable {
      * before it in key order. This walk is independent of the others.
      */
     public @Nullable KeyValue nextByRevision() {
+        return byRevision.get();
+    }
+
+    private @Nullable KeyVersion nextVersionByRevision() {
         if (older == null || events == null) {
             older = new VersionsBeforeCompaction(reader, pin.revision(), hasGarbage);
             events = new EventCursor(reader, pin.revision(), () -> keyOrderUntil);
@@ -204,7 +221,7 @@ public final class Image implements AutoCloseable {
             events.advance();
             version = isRetained(event) ? event : null;
         }
-        return load(version);
+        return version;
     }
 
     /**

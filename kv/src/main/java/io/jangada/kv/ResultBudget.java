@@ -85,10 +85,10 @@ public final class ResultBudget {
     }
 
     /**
-     * Saves a {@linkplain #streamAbove streamed} range without values its second scan, if it is in
-     * key order and the first list of a read. The list keeps its keys, without their shared
-     * prefixes, for as long as {@code reserve} grants the heap, whatever {@link #rescanAbove} says.
-     * After a refusal it keeps nothing, and scans again when it is read.
+     * Saves a {@linkplain #streamAbove streamed} range its second scan, if it is in key order and
+     * the first list of a read. The list keeps its keys, without their shared prefixes, for as long
+     * as {@code reserve} grants the heap, whatever {@link #rescanAbove} says. After a refusal it
+     * drops them, and scans again when it is read.
      *
      * @param reserve receives the list's whole size in bytes before it grows, on the reading thread
      * @return this budget

@@ -289,6 +289,44 @@ public final class Store {
     }
 
     /**
+     * Stores values of medium size in key order from the next commit on, which makes ranges faster.
+     * {@link #migrate} moves the older ones. Release 0.7.0 then refuses the engine. Only the writer
+     * may call this.
+     */
+    public void orderValues() {
+        storage.orderValues();
+    }
+
+    /** Whether {@link #orderValues} is in effect. Only the writer may call this. */
+    public boolean ordersValues() {
+        return storage.ordersValues();
+    }
+
+    /**
+     * Moves about {@code bytes} of older values into key order. It needs no commit, and continues
+     * after a restart. It waits while disk space is low, and for {@link #collectGarbage} to give
+     * space back. Only the writer may call this, between commands.
+     *
+     * @return whether more can be moved now
+     */
+    public boolean migrate(long bytes) {
+        return storage.migrate(bytes);
+    }
+
+    /**
+     * Whether {@link #migrate} has work left, even if it has to wait. Only the writer may call
+     * this.
+     */
+    public boolean isMigrating() {
+        return storage.isMigrating();
+    }
+
+    /** The last revision that {@link #migrate} is done with. Only the writer may call this. */
+    public long migratedRevision() {
+        return storage.migratedRevision();
+    }
+
+    /**
      * Takes a snapshot that another thread may read while commands continue. Only the writer may
      * call this. It copies the leases but no keys. The caller must close the snapshot.
      */

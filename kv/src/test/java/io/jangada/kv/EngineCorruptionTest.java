@@ -121,11 +121,11 @@ final class EngineCorruptionTest {
     @Test
     void laterFormatIsRefusedButIsNotCorruption() {
         ObservedEngine engine = filledEngine();
-        engine.damage(Table.METADATA, Records.COMMIT_KEY, new byte[] {2});
+        engine.damage(Table.METADATA, Records.COMMIT_KEY, new byte[] {3});
 
         EngineException refused =
                 catchThrowableOfType(EngineException.class, () -> Store.open(engine, 0));
-        assertThat(refused).hasMessageContaining("has format version 2");
+        assertThat(refused).hasMessageContaining("has format version 3");
         assertThat(refused.isCorruption()).isFalse();
     }
 }

@@ -71,7 +71,7 @@ final class EngineStoreTest {
     }
 
     @Test
-    void snapshotScansValuesThatItNeedsInTheOrderOfTheirIds() {
+    void snapshotFetchesItsValuesInBatches() {
         List<Value> values = new ArrayList<>();
         for (int i = 0; i < 1_000; i++) {
             values.add(Value.of(i % 3 == 0 ? "small" + i : LARGE + i));
@@ -83,14 +83,12 @@ final class EngineStoreTest {
         try (Image image = store.snapshot()) {
             values.forEach(
                     value -> assertThat(image.nextByRevision()).returns(value, KeyValue::value));
-            assertThat(engine.calls)
-                    .filteredOn(call -> call.endsWith("VALUES"))
-                    .hasSizeLessThan(100);
+            assertThat(engine.batches).isBetween(1, 100);
 
-            engine.calls.clear();
+            engine.batches = 0;
             values.reversed()
                     .forEach(value -> assertThat(image.next()).returns(value, KeyValue::value));
-            assertThat(engine.calls).doesNotContain("scan VALUES");
+            assertThat(engine.batches).isBetween(1, 100);
         }
     }
 

@@ -14,6 +14,7 @@ import io.jangada.kv.engine.WriteBatch;
 import io.jangada.kv.internal.mvcc.EventCursor;
 import io.jangada.kv.internal.mvcc.KeyVersion;
 import io.jangada.kv.internal.record.Records;
+import io.jangada.kv.internal.record.ValueRecords;
 import io.jangada.testing.Sampling;
 
 import org.jspecify.annotations.Nullable;
@@ -30,7 +31,7 @@ import java.util.function.Consumer;
 
 /**
  * Holds a store against a twin that never crashes and has the default caches, operation for
- * operation, through commits, garbage collection, crashes and restores.
+ * operation, through commits, garbage collection, the migration, crashes and restores.
  */
 final class EngineTwinTest {
 
@@ -81,7 +82,9 @@ final class EngineTwinTest {
 
         Scenario(int seed) {
             random = new Random(seed);
-            requests = new RandomRequests(random, "-".repeat(Records.INLINE_VALUE_BYTES_MAX - 2));
+            int limit =
+                    seed % 3 == 0 ? Records.INLINE_VALUE_BYTES_MAX : ValueRecords.ORDERED_BYTES_MIN;
+            requests = new RandomRequests(random, "-".repeat(limit - 2));
             cacheBytes = CACHE_BYTES[seed % CACHE_BYTES.length];
             directory.activate(engine);
             disk = Store.open(engine, cacheBytes);
@@ -97,6 +100,7 @@ final class EngineTwinTest {
             }
             closeHeld();
             commit();
+            while (disk.migrate(1_000)) {}
             collectAllGarbage(twin);
             collectAllGarbage(disk);
             for (int i = 0; i < 10; i++) {
@@ -147,6 +151,10 @@ final class EngineTwinTest {
             twin.commit(new WriteBatch());
             twin.collectGarbage(random.nextInt(4));
             disk.collectGarbage(random.nextInt(8));
+            if (random.nextInt(50) == 0) {
+                disk.orderValues();
+            }
+            disk.migrate(random.nextInt(600));
             switch (random.nextInt(60)) {
                 case 0, 1, 2, 3 -> {
                     var _ = engine.flush();
@@ -201,13 +209,19 @@ final class EngineTwinTest {
             twin = base.restoreInMemory();
             engine = directory.create();
             disk =
-                    ofTwin.restore(all ->
-                            new Assembly(
-                                    engine,
-                                    cacheBytes,
-                                    all.revision(),
-                                    all.compactRevision(),
-                                    all.full()));
+                    ofTwin.restore(all -> {
+                        Assembly assembly =
+                                new Assembly(
+                                        engine,
+                                        cacheBytes,
+                                        all.revision(),
+                                        all.compactRevision(),
+                                        all.full());
+                        if (random.nextBoolean()) {
+                            assembly.orderValues();
+                        }
+                        return assembly;
+                    });
             directory.activate(engine);
             same(SnapshotContents.of(disk), base, "snapshot after a restore");
         }

@@ -33,6 +33,11 @@ final class ObservedEngine implements StorageEngine {
     /** The calls of {@link #getAll}. {@link #calls} has a get for each of their keys. */
     int batches;
 
+    /** The number of keys in each call of {@link #getAdjacent}. */
+    final List<Integer> adjacentBatches = new ArrayList<>();
+
+    boolean spaceLow;
+
     /** The records that gets have asked for and scans have visited. */
     long recordsRead;
 
@@ -84,6 +89,17 @@ final class ObservedEngine implements StorageEngine {
     public List<byte @Nullable []> getAll(Table table, List<byte[]> keys) {
         batches++;
         return StorageEngine.super.getAll(table, keys);
+    }
+
+    @Override
+    public List<byte @Nullable []> getAdjacent(Table table, List<byte[]> keys) {
+        adjacentBatches.add(keys.size());
+        return getAll(table, keys);
+    }
+
+    @Override
+    public boolean isSpaceLow() {
+        return spaceLow;
     }
 
     @Override

@@ -76,6 +76,24 @@ final class PageValuesTest {
     }
 
     @Test
+    void listWithValuesKeepsItsKeysInTheGrantedHeap() {
+        List<KeyValue> expected = StoreFixtures.read(store, ALL).kvs();
+        Result result =
+                store.range(
+                        ALL,
+                        ResultBudget.unlimited()
+                                .streamAbove(0)
+                                .rescanAbove(0)
+                                .keepKeysWhile(_ -> true));
+        engine.calls.clear();
+
+        try (StoredPairs pairs = (StoredPairs) ((Result.RangeResult) result).kvs()) {
+            assertThat(pairs.read(0, Long.MAX_VALUE)).isEqualTo(expected);
+            assertThat(engine.calls).containsOnly("get VALUES");
+        }
+    }
+
+    @Test
     void packedKeysKeepShortValuesAndFindLongOnes() {
         for (int size = 0; size < 100; size++) {
             StoreFixtures.apply(store, StoreFixtures.put("k" + (200 + size), "v".repeat(size)));

@@ -41,6 +41,7 @@ final class DiskSpace {
 
     private final FlushReserve flushReserve;
     private final RoomProbe probe;
+    private final RoomProbe claim;
     private volatile boolean full;
     private volatile boolean low;
 
@@ -52,6 +53,7 @@ final class DiskSpace {
         this.usableBytes = usableBytes;
         this.flushReserve = new FlushReserve(root);
         this.probe = new RoomProbe(root);
+        this.claim = new RoomProbe(root);
     }
 
     /** The free space at {@code path}, or unlimited if it is unknown, as before the path exists. */
@@ -95,6 +97,25 @@ final class DiskSpace {
     /** Whether a quota leaves {@code bytes} beyond the headroom; see {@link RoomProbe}. */
     boolean probeRoomIfDue(long bytes) {
         return probe.probeIfDue(headroomBytes + bytes);
+    }
+
+    /**
+     * btrfs frees the blocks of deleted files only every 30 s, or when a write needs them.
+     * Elsewhere, such a write would only take the last room for a moment.
+     */
+    void claimDeletedBlocks() {
+        long usable = full ? usableBytes.getAsLong() : Long.MAX_VALUE;
+        if (usable < MARGIN_BYTES && isBtrfs()) {
+            claim.probeIfDue(usable + RESERVE_BYTES);
+        }
+    }
+
+    private boolean isBtrfs() {
+        try {
+            return Files.getFileStore(root).type().equals("btrfs");
+        } catch (IOException unknown) {
+            return false;
+        }
     }
 
     /** Gives up one file of the reserve, whatever the file system reports as free. */

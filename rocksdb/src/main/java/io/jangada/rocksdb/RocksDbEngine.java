@@ -101,6 +101,7 @@ final class RocksDbEngine implements StorageEngine {
 
     private void poll() {
         updateKeyLimit();
+        space.claimDeletedBlocks();
         space.measure();
         pollError();
         growReserve();
@@ -196,6 +197,11 @@ final class RocksDbEngine implements StorageEngine {
     @Override
     public List<byte @Nullable []> getAll(Table table, List<byte[]> keys) {
         return reader.getAll(table, keys);
+    }
+
+    @Override
+    public List<byte @Nullable []> getAdjacent(Table table, List<byte[]> keys) {
+        return reader.getAdjacent(table, keys);
     }
 
     @Override

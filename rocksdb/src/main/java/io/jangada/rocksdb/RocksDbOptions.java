@@ -136,6 +136,9 @@ final class RocksDbOptions implements AutoCloseable {
             // A lookup walks from a restart point, and each value on its way misses the CPU's
             // cache.
             format.setBlockRestartInterval(4);
+            // Files overlap, and a lookup finds its value, so the last level needs no filter.
+            format.setFilterPolicy(own(new BloomFilter(10))).setPartitionFilters(true);
+            options.setOptimizeFiltersForHits(true);
         }
         return options.setTableFormatConfig(format);
     }

@@ -37,6 +37,15 @@ record RocksDbReader(
     /** JNI allocates an array slowly, so a scan copies keys and values up to this size twice. */
     private static final int SCRATCH_BYTES = 512;
 
+    /** An iterator and each of its seeks cost about as much as this many gets save. */
+    private static final int ADJACENT_KEYS_MIN = 4;
+
+    /** A seek costs about as much as this many steps. */
+    private static final int STEPS_MAX = 8;
+
+    /** Holds the values that a store keeps in key order. */
+    private static final int ADJACENT_SCRATCH_BYTES = 4096;
+
     private static final Semaphore BATCHES = new Semaphore(2);
 
     @Override
@@ -69,6 +78,66 @@ record RocksDbReader(
         } finally {
             BATCHES.release();
         }
+    }
+
+    @Override
+    public List<byte @Nullable []> getAdjacent(Table table, List<byte[]> keys) {
+        List<byte @Nullable []> values = new ArrayList<>(keys.size());
+        if (keys.size() >= ADJACENT_KEYS_MIN) {
+            walk(table, keys, values);
+        }
+        // Gets also tell an error in a wanted record from one between them.
+        values.addAll(getAll(table, keys.subList(values.size(), keys.size())));
+        return values;
+    }
+
+    /** Adds the values of the first keys, until one is not found or they prove to be far apart. */
+    private void walk(Table table, List<byte[]> keys, List<byte @Nullable []> values) {
+        begin();
+        try (ReadOptions limited = new ReadOptions(options());
+                RocksIterator records =
+                        database.db.newIterator(
+                                database.family(table),
+                                limited.setMaxSkippableInternalKeys(SKIPPED_RECORDS_MAX))) {
+            byte[] scratch = new byte[ADJACENT_SCRATCH_BYTES];
+            int seeks = 0;
+            for (byte[] key : keys) {
+                if (key.length >= SCRATCH_BYTES) {
+                    return;
+                }
+                if (seeks == 0 || !stepTo(records, key, scratch)) {
+                    if (seeks++ > 1 + values.size() / ADJACENT_KEYS_MIN) {
+                        return;
+                    }
+                    records.seek(key);
+                    if (!records.isValid() || compareKey(records, key, scratch) != 0) {
+                        return;
+                    }
+                }
+                int size = records.value(scratch);
+                values.add(size <= scratch.length ? Arrays.copyOf(scratch, size) : records.value());
+            }
+        } finally {
+            end();
+        }
+    }
+
+    /** Moves a valid iterator forward, and returns whether it has met {@code key} nearby. */
+    private boolean stepTo(RocksIterator records, byte[] key, byte[] scratch) {
+        int order = -1;
+        for (int steps = 0; order < 0 && steps < STEPS_MAX; steps++) {
+            records.next();
+            order = records.isValid() ? compareKey(records, key, scratch) : 1;
+        }
+        return order == 0;
+    }
+
+    /** {@code key} must be shorter than {@code scratch}, which may cut the iterator's key. */
+    private int compareKey(RocksIterator records, byte[] key, byte[] scratch) {
+        int size = records.key(scratch);
+        limiter.observeKey(size);
+        return Arrays.compareUnsigned(
+                scratch, 0, Math.min(size, scratch.length), key, 0, key.length);
     }
 
     private List<byte[]> multiGet(Table table, List<byte[]> keys) {

@@ -98,6 +98,20 @@ final class DamagedEngineTest {
     }
 
     @Test
+    void adjacentKeysFailOnlyIfOneOfThemIsDamaged() throws IOException {
+        byte[][] around = {{1}, {2}, {3}, {4}, {6}, {7}};
+        flush(Table.VALUES, around);
+        flipBit();
+        restart();
+
+        assertThat(engine.getAdjacent(Table.VALUES, List.of(around))).containsExactly(around);
+        List<byte[]> withDamaged = List.of(around[0], around[1], around[2], around[3], KEY);
+        assertThatThrownBy(() -> engine.getAdjacent(Table.VALUES, withDamaged))
+                .isInstanceOfSatisfying(
+                        EngineException.class, found -> assertThat(found.isCorruption()).isTrue());
+    }
+
+    @Test
     void compactsNothingThatScrubbingFoundCorrupt() throws IOException {
         flipBit();
         assertThatThrownBy(() -> directory.verifyTable(values)).isInstanceOf(EngineException.class);

@@ -33,6 +33,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 
 /** Holds RocksDB and the simulator's engine to the same contract. */
 @ParameterizedClass
@@ -63,6 +64,40 @@ class EngineContractTest {
     private StorageEngine restart() {
         directory.close();
         return requireNonNull(directory.open());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3, 12, 60})
+    void findsAdjacentKeysAsGetsWould(int stride) {
+        Random random = new Random(stride);
+        List<byte[]> wanted = new ArrayList<>();
+        for (int round = 0; round < 3; round++) {
+            WriteBatch batch = new WriteBatch();
+            for (int i = 1000; i < 2000; i++) {
+                byte[] key = bytes(i + (i % 97 == 0 ? "-".repeat(5000) : ""));
+                if (i % stride == 0 && round == 0) {
+                    wanted.add(key);
+                }
+                if (round == 2 && i / 50 % 4 == 0 && (i % stride != 0 || i == 1800)) {
+                    batch.delete(Table.VALUES, key);
+                } else if (round == 0 || random.nextInt(4) == 0) {
+                    batch.put(
+                            Table.VALUES,
+                            key,
+                            bytes((i + "/" + round).repeat(random.nextInt(800))));
+                }
+            }
+            engine.write(batch);
+            if (round < 2) {
+                engine.flush().join();
+            }
+        }
+
+        for (int from = 0; from < wanted.size(); from += 7) {
+            List<byte[]> keys = wanted.subList(from, Math.min(wanted.size(), from + 40));
+            assertThat(engine.getAdjacent(Table.VALUES, keys).toArray())
+                    .isEqualTo(keys.stream().map(key -> engine.get(Table.VALUES, key)).toArray());
+        }
     }
 
     @Test

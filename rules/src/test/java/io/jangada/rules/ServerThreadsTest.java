@@ -39,6 +39,7 @@ final class ServerThreadsTest {
                         // Other commands.
                         "backup.archive.ChangePrefetcher",
                         "backup.archive.Downloads",
+                        "backup.etcdfile.EtcdSnapshotFile",
                         "server.cli.DemoCommand",
                         "server.datadir.ScratchDirectory",
                         "server.datadir.StoreInspection",

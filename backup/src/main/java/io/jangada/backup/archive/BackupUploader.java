@@ -101,6 +101,7 @@ public final class BackupUploader implements Part, AutoCloseable {
     private volatile @Nullable Moment saved;
 
     private volatile boolean isSavedAtClose;
+    private volatile Runnable wake = () -> {};
 
     /** Whether the claims in the timeline forbade the last upload. */
     private volatile boolean isFenced;
@@ -153,7 +154,15 @@ public final class BackupUploader implements Part, AutoCloseable {
      * thread.
      */
     public CompletableFuture<SavedMoment> save() {
-        return requests.add(spool.coverage().lastIndex(), takeover.begun());
+        CompletableFuture<SavedMoment> saved =
+                requests.add(spool.coverage().lastIndex(), takeover.begun());
+        wake.run();
+        return saved;
+    }
+
+    /** Sets how {@link #save} asks for a turn. Without that, it waits for the next poll. */
+    public void setWake(Runnable wake) {
+        this.wake = wake;
     }
 
     /** Says what a {@link #save} is waiting for. Any thread. */

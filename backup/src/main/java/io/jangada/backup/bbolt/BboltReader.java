@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 
 /**
  * Reads a bbolt file without trusting any of its bytes. It holds one record, one path through the
- * tree and one bit for each page in memory. Not thread-safe.
+ * tree and one bit for each page in memory. Threads may read it at the same time.
  */
 public final class BboltReader implements AutoCloseable {
     /** The largest value that is read. etcd's default limit for a request is 1.5 MiB. */

@@ -1,5 +1,8 @@
 package io.jangada.backup.etcdfile;
 
+import com.google.common.base.Throwables;
+import com.google.common.util.concurrent.Uninterruptibles;
+
 import io.jangada.api.etcdserverpb.AlarmType;
 import io.jangada.backup.RestoreSource;
 import io.jangada.backup.SnapshotStatus;
@@ -21,6 +24,10 @@ import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.function.LongConsumer;
 
 /**
@@ -64,14 +71,26 @@ public final class EtcdSnapshotFile implements RestoreSource {
         this.fileBytes = reader.fileBytes();
         this.databaseBytes = reader.databaseBytes();
         this.hasCorruptMetaPage = reader.hasCorruptMetaPage();
-        long third = fileBytes / 3;
-        this.sha256 = digest(file, reader, hashCheck, done -> onProgress.accept(done / 3));
-        this.contents =
-                new EtcdContents(
-                        reader,
-                        temporaryDirectory,
-                        sortMemoryBytes,
-                        done -> onProgress.accept(third + (long) (2 * third * done)));
+        requireHash(file, reader, hashCheck);
+        FutureTask<String> hashing = new FutureTask<>(() -> digest(reader, hashCheck));
+        Thread.ofPlatform().daemon().name("jangada-hash").start(hashing);
+        try {
+            this.contents =
+                    new EtcdContents(
+                            reader,
+                            temporaryDirectory,
+                            sortMemoryBytes,
+                            done -> onProgress.accept((long) (fileBytes * done)));
+        } catch (IOException | RuntimeException failed) {
+            var _ = await(hashing); // A wrong hash explains whatever else is wrong.
+            throw failed;
+        }
+        try {
+            this.sha256 = await(hashing);
+        } catch (IOException | RuntimeException failed) {
+            contents.close();
+            throw failed;
+        }
         this.state = contents.state();
     }
 
@@ -161,8 +180,7 @@ public final class EtcdSnapshotFile implements RestoreSource {
         }
     }
 
-    private static String digest(
-            Path file, BboltReader reader, HashCheck hashCheck, LongConsumer onProgress)
+    private static void requireHash(Path file, BboltReader reader, HashCheck hashCheck)
             throws IOException {
         long size = reader.fileBytes();
         boolean hasHash = EtcdSchema.hasHash(size);
@@ -176,11 +194,26 @@ public final class EtcdSnapshotFile implements RestoreSource {
         if (!hasHash && hashCheck == HashCheck.IF_PRESENT && size % EtcdSchema.SECTOR_BYTES != 0) {
             throw reader.damaged(size, "the file is truncated, or has extra bytes at its end");
         }
+    }
+
+    private static String await(Future<String> hashing) throws IOException {
+        try {
+            return Uninterruptibles.getUninterruptibly(hashing);
+        } catch (ExecutionException failed) {
+            Throwable cause = Objects.requireNonNull(failed.getCause());
+            Throwables.throwIfInstanceOf(cause, IOException.class);
+            Throwables.throwIfUnchecked(cause);
+            throw new IllegalStateException(cause);
+        }
+    }
+
+    private static String digest(BboltReader reader, HashCheck hashCheck) throws IOException {
+        long size = reader.fileBytes();
+        boolean hasHash = EtcdSchema.hasHash(size);
         long end = hasHash ? size - EtcdSchema.HASH_BYTES : size;
         MessageDigest digest = Sha256.newDigest();
         for (long offset = 0; offset < end; offset += HASH_CHUNK_BYTES) {
             digest.update(reader.read(offset, (int) Math.min(HASH_CHUNK_BYTES, end - offset)));
-            onProgress.accept(offset);
         }
         String found = HexFormat.of().formatHex(digest.digest());
         if (hasHash && hashCheck != HashCheck.SKIPPED) {

@@ -63,6 +63,8 @@ final class RollingUpgradeIT {
                     stop(2);
                     startNew(2);
                     Await.sparingly("the version rises", () -> status(1).clusterVersion() == 4);
+                    cluster.member(1).awaitLine("the store's values are now in key order");
+                    assertRefusesTheMigratedStore(previous);
                     workload.sendOtherCommands(1);
                     workload.assertSameHashes();
                 });
@@ -167,6 +169,19 @@ final class RollingUpgradeIT {
         moveLeaderTo(1);
         workload.sendOtherCommands(0);
         workload.assertSameHashes();
+    }
+
+    private void assertRefusesTheMigratedStore(PreviousRelease previous) {
+        stop(1);
+        TestProcess.ExitResult refused =
+                TestProcess.run(
+                        cluster.directory(),
+                        cluster.command(1, cluster.data(1), previous.command("server")));
+        assertThat(refused.status()).as(refused.out()).isNotZero();
+        assertThat(cluster.data(1).resolve("member/store"))
+                .isDirectoryContaining("glob:**/engine-*");
+        assertThat(cluster.data(1).resolve("member/store/corrupt")).doesNotExist();
+        startNew(1);
     }
 
     private void awaitStoresOnDisk() {

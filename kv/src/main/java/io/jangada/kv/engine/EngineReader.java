@@ -22,6 +22,14 @@ public interface EngineReader {
     }
 
     /**
+     * Returns what {@link #getAll} would, for ascending keys that are likely to have few records
+     * between them. An engine may find them with one iterator.
+     */
+    default List<byte @Nullable []> getAdjacent(Table table, List<byte[]> keys) {
+        return getAll(table, keys);
+    }
+
+    /**
      * Visits the records from {@code from} up to, but not including, {@code to} in ascending order.
      * The scan sees the writes that completed before it began, and no others. The visitor may read
      * and write the engine. A scan keeps engine memory and files in use, so a visitor must not

@@ -6,7 +6,7 @@ public enum Table {
     KEYS,
     /** Small records that are mostly appended in key order, and scanned. */
     CHANGES,
-    /** Large records that are mostly appended in key order, and looked up. */
+    /** Large records that are looked up or scanned, and seldom when absent. */
     VALUES,
     /**
      * A few records that are overwritten often. Keys that start with a zero byte belong to the

@@ -83,7 +83,9 @@ final class ContinuousBackup implements AutoCloseable {
         background
                 .newBlockingSlot("the backup's lineage exchange")
                 .start(new LineageExchange(source, spool, source.clock()));
-        background.newBlockingSlot("the continuous backup").start(uploader);
+        BackgroundJobs.Slot uploadSlot = background.newBlockingSlot("the continuous backup");
+        uploader.setWake(uploadSlot::wake);
+        uploadSlot.start(uploader);
         background.newBlockingSlot("the backup's upkeep").start(uploader.upkeep());
     }
 

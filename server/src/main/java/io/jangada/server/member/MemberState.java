@@ -204,6 +204,7 @@ final class MemberState {
             BiPredicate<ServerId, Long> connected,
             @Nullable ForkRequest fork) {
         node.addListener(timeline);
+        watches.whenCompactedHistoryIsReleased(node::requestMaintenance);
         quota.readMembersFrom(node::members);
         events.readTermFrom(() -> node.status().currentTerm());
         return new Replica(

@@ -20,6 +20,7 @@ import io.jangada.api.etcdserverpb.LeaseGrpc;
 import io.jangada.api.etcdserverpb.LeaseKeepAliveRequest;
 import io.jangada.api.etcdserverpb.LeaseKeepAliveResponse;
 import io.jangada.api.etcdserverpb.MaintenanceGrpc;
+import io.jangada.api.etcdserverpb.PutRequest;
 import io.jangada.api.etcdserverpb.RangeRequest;
 import io.jangada.api.etcdserverpb.StatusRequest;
 import io.jangada.api.etcdserverpb.StatusResponse;
@@ -44,6 +45,10 @@ import java.util.concurrent.TimeUnit;
 @Tag("long")
 final class StalledApplyTest {
     private static final long TTL_SECONDS = 4;
+
+    /** A read waits for the apply thread only behind an entry. */
+    private static final PutRequest UNAPPLIED =
+            PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build();
 
     private final List<TestMember> members = new ArrayList<>();
     private final CompletableFuture<Boolean> resumed = new CompletableFuture<>();
@@ -149,6 +154,10 @@ final class StalledApplyTest {
         direct.renew(1);
         forwarded.renew(2);
         members.forEach(this::stall);
+        var _ =
+                KVGrpc.newFutureStub(leader.channel())
+                        .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(token))
+                        .put(UNAPPLIED);
 
         // The round of a lease that the leader does not know must not hold up the others.
         new KeepAlive(follower).send(99);
@@ -171,6 +180,7 @@ final class StalledApplyTest {
         stream.send(1);
         stream.expect(1, 600);
         stall(leader);
+        var _ = KVGrpc.newBlockingStub(follower.channel()).put(UNAPPLIED);
         stream.send(99);
         Object response = null;
         while (response == null) {

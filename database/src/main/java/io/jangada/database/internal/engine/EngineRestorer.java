@@ -21,6 +21,7 @@ public final class EngineRestorer implements Loader, AutoCloseable {
 
     private final EngineDirectory directory;
     private final long cacheBytes;
+    private final boolean ordersValues;
     private final BiConsumer<DatabaseEngine, AuthStore> callback;
 
     /** The first bytes, which tell the kind of the snapshot. */
@@ -33,9 +34,11 @@ public final class EngineRestorer implements Loader, AutoCloseable {
     public EngineRestorer(
             EngineDirectory directory,
             long cacheBytes,
+            boolean ordersValues,
             BiConsumer<DatabaseEngine, AuthStore> callback) {
         this.directory = directory;
         this.cacheBytes = cacheBytes;
+        this.ordersValues = ordersValues;
         this.callback = callback;
     }
 
@@ -87,6 +90,7 @@ public final class EngineRestorer implements Loader, AutoCloseable {
                 new StoreRestorer(
                         engine,
                         cacheBytes,
+                        ordersValues,
                         (store, auth, ignored) ->
                                 complete(new DatabaseEngine(engine, store), auth));
         logical.take(first);

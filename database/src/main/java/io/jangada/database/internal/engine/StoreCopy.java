@@ -73,6 +73,11 @@ public final class StoreCopy implements AutoCloseable {
         return engine;
     }
 
+    /** See {@link Store#orderValues}. Call it before the first step. */
+    public void orderValues() {
+        assembly.orderValues();
+    }
+
     /** Leaves the events within each revision in key order, which reads no change. */
     public void skipEventOrders() {
         eventOrdersCopied = true;

@@ -41,6 +41,9 @@ final class SalvageAttempt implements AutoCloseable {
         Image snapshot = index == null ? store.snapshot() : index.snapshot();
         this.trial = snapshot.reopen();
         this.copy = new StoreCopy(snapshot, target, cacheBytes);
+        if (store.ordersValues()) {
+            copy.orderValues();
+        }
         if (source == Source.KEYS) {
             copy.skipEventOrders();
         }

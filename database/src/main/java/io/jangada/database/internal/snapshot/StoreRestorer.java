@@ -28,6 +28,7 @@ public final class StoreRestorer implements Loader, StoreSnapshotReader.Sink {
 
     private final StorageEngine engine;
     private final long cacheBytes;
+    private final boolean ordersValues;
     private final Callback callback;
     private final StoreSnapshotReader reader = new StoreSnapshotReader(this);
     private final ParkedEventOrders eventOrders;
@@ -37,10 +38,13 @@ public final class StoreRestorer implements Loader, StoreSnapshotReader.Sink {
 
     /**
      * @param empty receives the store, and must be discarded after a failure
+     * @param ordersValues see {@link Store#orderValues}
      */
-    public StoreRestorer(StorageEngine empty, long cacheBytes, Callback callback) {
+    public StoreRestorer(
+            StorageEngine empty, long cacheBytes, boolean ordersValues, Callback callback) {
         this.engine = empty;
         this.cacheBytes = cacheBytes;
+        this.ordersValues = ordersValues;
         this.callback = callback;
         this.eventOrders = new ParkedEventOrders(empty);
     }
@@ -70,6 +74,9 @@ public final class StoreRestorer implements Loader, StoreSnapshotReader.Sink {
                         header.revision(),
                         header.compactRevision(),
                         header.full());
+        if (ordersValues) {
+            started.orderValues();
+        }
         started.histories(header.histories());
         started.leaseKeeper(header.leaseKeeper());
         started.leaseGrants(header.leaseGrants());

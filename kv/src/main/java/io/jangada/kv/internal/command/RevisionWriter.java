@@ -19,6 +19,8 @@ import io.jangada.kv.internal.mvcc.VersionStorage;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -27,6 +29,9 @@ import java.util.function.Consumer;
  * the revision being written, so it is invisible until the store publishes it.
  */
 final class RevisionWriter {
+
+    /** A revocation looks up this many bytes of keys together. */
+    private static final int REVOKED_BATCH_BYTES = 64 << 10;
 
     private final VersionStorage storage;
     private final VersionReader versions;
@@ -105,8 +110,17 @@ final class RevisionWriter {
 
     /** Ends a lease and deletes its keys. */
     void revoke(long lease) {
-        for (Key key : leases.remove(lease)) {
-            write(versions.get(key), KeyValue.tombstone(key, currentRevision));
+        Iterator<Key> attached = leases.remove(lease).iterator();
+        while (attached.hasNext()) {
+            List<Key> keys = new ArrayList<>();
+            for (long bytes = 0; bytes < REVOKED_BATCH_BYTES && attached.hasNext(); ) {
+                keys.add(attached.next());
+                bytes += SizeAccounting.OVERHEAD + keys.getLast().size();
+            }
+            Iterator<@Nullable KeyVersions> histories = versions.getAll(keys).iterator();
+            for (Key key : keys) {
+                write(histories.next(), KeyValue.tombstone(key, currentRevision));
+            }
         }
     }
 

@@ -19,6 +19,8 @@ import io.jangada.kv.internal.record.Records;
 import io.jangada.kv.internal.record.Records.Change;
 import io.jangada.kv.internal.record.Records.Position;
 import io.jangada.kv.internal.record.StoredVersion;
+import io.jangada.kv.internal.record.ValueRecords;
+import io.jangada.kv.internal.record.ValueRecords.Placement;
 import io.jangada.kv.internal.record.VersionRecords;
 import io.jangada.kv.internal.record.WriteBuffer;
 
@@ -43,6 +45,7 @@ public final class EngineAssembly {
     private final Records records = new Records(corruption);
     private final WriteBuffer buffer;
     private final EngineReader buffered;
+    private final ValueRecords values;
     private final VersionRecords versionRecords;
     private final SizeAccounting sizes = new SizeAccounting(SizeAccounting.Totals.ZERO);
     private @Nullable StoredVersion last;
@@ -66,7 +69,12 @@ public final class EngineAssembly {
         this.nextSummary = firstLoggedRevision;
         this.buffer = new WriteBuffer(engine, memory.writeBufferBytes());
         this.buffered = buffer.over(engine);
-        this.versionRecords = new VersionRecords(buffer);
+        this.values = new ValueRecords(buffer, Placement.BY_ID);
+        this.versionRecords = new VersionRecords(buffer, values);
+    }
+
+    public void orderValues() {
+        values.setPlacement(Placement.BY_KEY);
     }
 
     public void setHistories(Histories all) {
@@ -222,7 +230,8 @@ public final class EngineAssembly {
         if (histories.current() != null) {
             buffer.put(Table.METADATA, Records.HISTORIES_KEY, histories.encode());
         }
-        EngineVersionStorage.initialize(buffer, new Records.Commit(state, nextId));
+        EngineVersionStorage.initialize(
+                buffer, new Records.Commit(state, nextId, values.placement() == Placement.BY_KEY));
         buffer.write();
         return EngineVersionStorage.open(engine, memory.cacheBytes(), true);
     }

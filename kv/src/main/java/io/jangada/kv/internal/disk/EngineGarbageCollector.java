@@ -95,6 +95,12 @@ final class EngineGarbageCollector {
         return freedBytes;
     }
 
+    /** Counts records that something else has deleted. */
+    void addFreed(long bytes) {
+        freedBytes += bytes;
+        saveProgress();
+    }
+
     /** Notes that the engine has given back this many of the {@link #freedBytes}. */
     void reclaimed(long bytes) {
         freedBytes -= bytes;
@@ -167,9 +173,7 @@ final class EngineGarbageCollector {
 
     private void delete(StoredVersion version) {
         buffer.delete(Table.CHANGES, Position.of(version).key());
-        if (!version.isInline()) {
-            buffer.delete(Table.VALUES, Records.valueKey(version.id()));
-        }
+        reader.values().delete(version);
         freedBytes += SizeAccounting.cost(version);
     }
 }

@@ -20,11 +20,11 @@ import io.jangada.kv.internal.record.Records;
 import io.jangada.kv.internal.record.Records.Position;
 import io.jangada.kv.internal.record.StoredValue;
 import io.jangada.kv.internal.record.StoredVersion;
+import io.jangada.kv.internal.record.ValueRecords;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
@@ -39,9 +39,6 @@ public final class EngineVersionReader implements VersionReader {
 
     /** The pin that protects what is read, if another thread may close it. */
     private final @Nullable RevisionPin pin;
-
-    /** A version whose value is in the engine, and its place in a list. */
-    private record Unread(int index, StoredVersion version) {}
 
     public EngineVersionReader(
             EngineVersionStorage storage,
@@ -58,6 +55,10 @@ public final class EngineVersionReader implements VersionReader {
 
     Records records() {
         return records;
+    }
+
+    ValueRecords values() {
+        return storage.values();
     }
 
     EngineMemory memory() {
@@ -94,6 +95,27 @@ public final class EngineVersionReader implements VersionReader {
             cache.fill(slot, seen, head);
         }
         return new StoredHistory(this, head);
+    }
+
+    @Override
+    public List<@Nullable KeyVersions> getAll(List<Key> keys) {
+        List<@Nullable KeyVersions> found = new ArrayList<>(keys.size());
+        List<byte[]> uncached = new ArrayList<>();
+        for (Key key : keys) {
+            StoredVersion head = cache.head(cache.bucket(cache.slotOf(key)), key);
+            found.add(head == null ? null : new StoredHistory(this, head));
+            if (head == null) {
+                uncached.add(Records.headKey(key));
+            }
+        }
+        Iterator<byte @Nullable []> stored = engine.getAdjacent(Table.KEYS, uncached).iterator();
+        for (int i = 0; i < found.size(); i++) {
+            byte[] record = found.get(i) == null ? stored.next() : null;
+            if (record != null) {
+                found.set(i, new StoredHistory(this, records.version(keys.get(i), record)));
+            }
+        }
+        return found;
     }
 
     @Override
@@ -174,24 +196,22 @@ public final class EngineVersionReader implements VersionReader {
                     .toList();
         }
         KeyValue[] pairs = new KeyValue[versions.size()];
-        List<Unread> unread = new ArrayList<>(pairs.length);
+        List<StoredVersion> unread = new ArrayList<>(pairs.length);
         for (int i = 0; i < pairs.length; i++) {
             StoredVersion version = (StoredVersion) versions.get(i);
             Value known = version.value() != null ? version.value() : cache.value(version);
             if (known != null) {
                 pairs[i] = KeyVersion.withValue(version, known);
             } else {
-                unread.add(new Unread(i, version));
+                unread.add(version);
             }
         }
-        // In the order of their records, more lookups in a row share a file or a block.
-        unread.sort(Comparator.comparingLong(each -> each.version.id()));
-        List<byte[]> keys = new ArrayList<>(unread.size());
-        unread.forEach(each -> keys.add(Records.valueKey(each.version.id())));
-        Iterator<byte @Nullable []> values = engine.getAll(Table.VALUES, keys).iterator();
-        for (Unread each : unread) {
-            pairs[each.index] =
-                    KeyVersion.withValue(each.version, checkedValue(each.version, values.next()));
+        Iterator<byte @Nullable []> stored = values().getAll(engine, unread).iterator();
+        for (int i = 0; i < pairs.length; i++) {
+            if (pairs[i] == null) {
+                StoredVersion version = (StoredVersion) versions.get(i);
+                pairs[i] = KeyVersion.withValue(version, checkedValue(version, stored.next()));
+            }
         }
         return List.of(pairs);
     }
@@ -218,8 +238,7 @@ public final class EngineVersionReader implements VersionReader {
         if (cached != null) {
             return cached;
         }
-        Value value =
-                checkedValue(version, engine.get(Table.VALUES, Records.valueKey(version.id())));
+        Value value = checkedValue(version, values().get(engine, version));
         if (isCachedHead && cache.fits(value.size())) {
             cache.fill(slot, seen, version.with(value));
         }

@@ -26,6 +26,8 @@ import io.jangada.kv.internal.record.Records;
 import io.jangada.kv.internal.record.Records.Commit;
 import io.jangada.kv.internal.record.Records.Position;
 import io.jangada.kv.internal.record.StoredVersion;
+import io.jangada.kv.internal.record.ValueRecords;
+import io.jangada.kv.internal.record.ValueRecords.Placement;
 import io.jangada.kv.internal.record.VersionRecords;
 import io.jangada.kv.internal.record.WriteBuffer;
 import io.jangada.kv.internal.salvage.DerivedKeyIndex;
@@ -43,6 +45,9 @@ import java.util.TreeMap;
  */
 public final class EngineVersionStorage implements VersionStorage {
 
+    /** One scan finds all keys of most leases, and little more than the next one of any. */
+    private static final int FIRST_LEASED_KEYS = 4;
+
     private final StorageEngine engine;
     private final EngineMemory memory;
     private final boolean writable;
@@ -51,6 +56,7 @@ public final class EngineVersionStorage implements VersionStorage {
     private final Records records = new Records(corruption);
     private final WriteBuffer buffer;
     private final EngineReader buffered;
+    private final ValueRecords values;
     private final VersionRecords versionRecords;
     private final HeadCache cache;
     private final CountedIndex index;
@@ -73,6 +79,13 @@ public final class EngineVersionStorage implements VersionStorage {
     private final TreeMap<Long, Optional<Lease>> changedLeases = new TreeMap<>();
 
     private boolean historiesChanged;
+
+    /** Whether the next commit has format 2. */
+    private boolean ordersValues;
+
+    /** Null unless values have yet to move. */
+    private @Nullable ValueMigration migration;
+
     private StoreState committed;
     private long nextId;
     private long revisionChanges;
@@ -100,7 +113,8 @@ public final class EngineVersionStorage implements VersionStorage {
         this.writable = writable;
         buffer = new WriteBuffer(engine, memory.writeBufferBytes());
         buffered = buffer.over(engine);
-        versionRecords = new VersionRecords(buffer);
+        values = new ValueRecords(buffer, Placement.BY_ID);
+        versionRecords = new VersionRecords(buffer, values);
         index = new CountedIndex(memory.indexBytes());
         cache = new HeadCache(memory.headCacheBytes());
         reader = new EngineVersionReader(this, buffered, records, cache, null);
@@ -108,7 +122,7 @@ public final class EngineVersionStorage implements VersionStorage {
                 new EngineVersionReader(this, buffer.over(engine.cached()), records, cache, null);
         if (isEmpty(engine)) {
             // The first batch thus has a commit record, and an engine without one is corrupt.
-            initialize(buffer, new Commit(StoreState.EMPTY, 1));
+            initialize(buffer, new Commit(StoreState.EMPTY, 1, false));
         }
         Commit commit =
                 records.commit(metadata(buffered, corruption, Records.COMMIT_KEY, "commit"));
@@ -125,6 +139,12 @@ public final class EngineVersionStorage implements VersionStorage {
         histories = readHistories();
         completedRevision = committed.revision();
         nextId = commit.nextId();
+        ordersValues = commit.ordersValues();
+        if (ordersValues) {
+            byte[] moved = buffered.get(Table.METADATA, Records.MIGRATION_KEY);
+            migration = moved == null ? null : ValueMigration.resume(this, buffer, moved);
+            values.setPlacement(moved == null ? Placement.BY_KEY : Placement.MIGRATING);
+        }
         byte[] firstUncommitted = Position.startOf(committed.revision() + 1).key();
         RecordCursor uncommitted = reader.cursor(Table.CHANGES, firstUncommitted, null);
         if (writable && uncommitted.peek() != null) {
@@ -214,6 +234,10 @@ public final class EngineVersionStorage implements VersionStorage {
     public @Nullable EngineException failure() {
         EngineException failure = engine.failure();
         return failure == null ? corruption.found() : failure;
+    }
+
+    public ValueRecords values() {
+        return values;
     }
 
     CountedIndex index() {
@@ -344,7 +368,7 @@ public final class EngineVersionStorage implements VersionStorage {
         }
         return () ->
                 reader.cursor(Table.KEYS, Records.leasedKey(id, from), Records.leasedKeysEnd(id))
-                        .startWith(1)
+                        .startWith(FIRST_LEASED_KEYS)
                         .map(record -> Records.keyOfLeased(record.key()));
     }
 
@@ -371,7 +395,15 @@ public final class EngineVersionStorage implements VersionStorage {
             setMetadata(Records.HISTORIES_KEY, histories.encode());
             historiesChanged = false;
         }
-        buffer.put(Table.METADATA, Records.COMMIT_KEY, Records.encode(new Commit(state, nextId)));
+        buffer.put(
+                Table.METADATA,
+                Records.COMMIT_KEY,
+                Records.encode(new Commit(state, nextId, ordersValues)));
+        if (ordersValues && values.placement() == Placement.BY_ID) {
+            // Only at a commit, so that an undo knows where the uncommitted values lie.
+            migration = nextId == 1 ? null : ValueMigration.start(this, buffer, state.revision());
+            values.setPlacement(migration == null ? Placement.BY_KEY : Placement.MIGRATING);
+        }
         committed = state;
         awaitsCommit = false;
         if (buffer.bytes() >= memory.bufferedCommitBytes()) {
@@ -439,10 +471,55 @@ public final class EngineVersionStorage implements VersionStorage {
         }
     }
 
+    public void orderValues() {
+        ordersValues = true;
+    }
+
+    public boolean ordersValues() {
+        return ordersValues;
+    }
+
+    public long migratedRevision() {
+        return migration == null ? completedRevision : migration.nextRevision() - 1;
+    }
+
+    public boolean isMigrating() {
+        return migration != null;
+    }
+
+    /**
+     * Each move leaves a deleted record behind, so the migration waits while the engine has to give
+     * their space back. Corruption stops it, since the store is then copied or replaced.
+     */
+    public boolean migrate(long bytes) {
+        requireWritable();
+        if (migration == null
+                || failure() != null
+                || engine.isSpaceLow()
+                || reclaimer.isDue(committed)) {
+            return false;
+        }
+        try {
+            collector.addFreed(migration.step(bytes));
+        } catch (EngineException failure) {
+            if (!failure.isCorruption()) {
+                throw failure;
+            }
+            return false;
+        }
+        if (values.placement() == Placement.BY_KEY) {
+            migration = null;
+        }
+        if (!awaitsCommit || buffer.isFull()) {
+            writeCommits();
+        }
+        return migration != null;
+    }
+
     /** The new record hides an unreadable one from gets. Call this between two commands. */
     public void overwriteValue(StoredVersion version, Value copy) {
         requireWritable();
-        buffer.put(Table.VALUES, Records.valueKey(version.id()), copy.array());
+        values.rewrite(version, copy.array());
         buffer.writeIfFull();
     }
 

@@ -46,14 +46,17 @@ final class SpaceReclaimer {
             buffer.write();
             var unused = engine.flush();
         }
-        long share = engine.isSpaceLow() ? 0 : committed.totals().bytes() / 100 * FREED_PERCENT_MIN;
-        long enough = Math.max(FREED_BYTES_MIN, share);
-        if (collector.freedBytes() >= enough
-                && !collector.hasGarbage(committed.compactRevision())) {
+        if (isDue(committed) && !collector.hasGarbage(committed.compactRevision())) {
             runningBytes = collector.freedBytes();
             buffer.write();
             running = engine.reclaimSpace();
         }
+    }
+
+    /** Whether enough was freed for a run. That stays true until the run has ended. */
+    boolean isDue(StoreState committed) {
+        long share = engine.isSpaceLow() ? 0 : committed.totals().bytes() / 100 * FREED_PERCENT_MIN;
+        return collector.freedBytes() >= Math.max(FREED_BYTES_MIN, share);
     }
 
     boolean isRunning() {

@@ -38,7 +38,7 @@ final class StoredPairCollector implements PairCollector {
     /** The heap in which a streamed list keeps its keys, which saves a second scan. */
     private final long keyBytesMax;
 
-    /** Whether the budget's owner grants that heap instead. */
+    /** Whether the budget's owner may grant more heap for them. */
     private final boolean asksForKeyBytes;
 
     /** Whether the versions move to {@link #keys} once the result is streamed. */
@@ -72,7 +72,7 @@ final class StoredPairCollector implements PairCollector {
         boolean scans = scan != null && !scan.range().span().isSingleKey();
         this.keyBytesMax =
                 scans ? Math.min(budget.freeKeyBytes(), reader.memory().readAheadBytes()) : 0;
-        this.asksForKeyBytes = scans && keysOnly && budget.mayKeepKeys();
+        this.asksForKeyBytes = scans && budget.mayKeepKeys();
         this.packsKeys = asksForKeyBytes || keyBytesMax > 0;
         this.counted = new PairSizes(keysOnly);
         this.candidates = new PairSizes(keysOnly);
@@ -94,15 +94,14 @@ final class StoredPairCollector implements PairCollector {
     private void pack(StoredVersion version) {
         PackedKeys packed = keys == null ? packList() : keys;
         packed.add(version);
-        if (asksForKeyBytes
-                ? budget.tryKeepKeys(packed.heapBytes())
-                : packed.heapBytes() <= keyBytesMax && !budget.isRescanning()) {
+        boolean isFree = keepsIds() && packed.heapBytes() <= keyBytesMax && !budget.isRescanning();
+        if (isFree || (asksForKeyBytes && budget.tryKeepKeys(packed.heapBytes()))) {
             keys = packed;
             return;
         }
         packsKeys = false;
         keys = null;
-        if (!asksForKeyBytes && !budget.isRescanning()) {
+        if (keepsIds() && !budget.isRescanning()) {
             list = new VersionList(reader);
             for (int index = 0; index < packed.size(); index++) {
                 list.add(packed.version(index), true);
@@ -110,9 +109,14 @@ final class StoredPairCollector implements PairCollector {
         }
     }
 
+    /** Whether the packed keys have what it takes to load a value, or to become a list again. */
+    private boolean keepsIds() {
+        return !keysOnly || !asksForKeyBytes;
+    }
+
     private PackedKeys packList() {
         VersionList held = requireNonNull(list);
-        PackedKeys packed = new PackedKeys(!asksForKeyBytes);
+        PackedKeys packed = new PackedKeys(keepsIds());
         for (int index = 0; index < held.size(); index++) {
             packed.add(held.version(index));
         }

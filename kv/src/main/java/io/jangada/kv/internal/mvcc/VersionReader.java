@@ -19,6 +19,9 @@ public interface VersionReader {
     /** The versions of a key; null if it has none. */
     @Nullable KeyVersions get(Key key);
 
+    /** Returns what {@link #get} would for each of these ascending keys, and caches none. */
+    List<@Nullable KeyVersions> getAll(List<Key> keys);
+
     /** The keys of an interval, in order. */
     Iterable<? extends KeyVersions> in(KeyInterval interval);
 

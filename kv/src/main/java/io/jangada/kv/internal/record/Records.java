@@ -25,7 +25,13 @@ import java.util.Arrays;
 @SuppressWarnings("MutablePublicArray") // an engine takes its keys as arrays, and changes none
 public final class Records {
 
-    static final int FORMAT_VERSION = 1;
+    /** The format in which every value lies under its id. */
+    private static final int FORMAT_BY_ID = 1;
+
+    private static final int FORMAT_BY_KEY = 2;
+
+    /** The key of a value has this much of its version's key, which bounds the engine's index. */
+    private static final int VALUE_KEY_PREFIX_BYTES_MAX = 256;
 
     /** A value up to this size is stored in the records of its version. */
     public static final int INLINE_VALUE_BYTES_MAX = 64;
@@ -39,12 +45,14 @@ public final class Records {
     public static final byte[] COMMIT_KEY = {0, 'c'};
     public static final byte[] GARBAGE_KEY = {0, 'g'};
     public static final byte[] HISTORIES_KEY = {0, 'h'};
+    public static final byte[] MIGRATION_KEY = {0, 'm'};
 
     private static final int HEAD = 'k';
     private static final int HISTORY = 'h';
     private static final int LEASE = 'l';
     private static final int EVENT_ORDER = 'o';
 
+    static final byte[] HISTORY_END = {HISTORY + 1};
     public static final byte[] HEADS_END = {HEAD + 1};
     public static final byte[] LEASES_START = {0, LEASE};
     public static final byte[] LEASES_END = {0, LEASE + 1};
@@ -107,8 +115,12 @@ public final class Records {
      */
     public record Summary(long changes, long discardedBytes, boolean reordered) {}
 
-    /** The commit record: the store's state, and the id of the next version. */
-    public record Commit(StoreState state, long nextId) {}
+    /**
+     * The commit record: the store's state, and the id of the next version.
+     *
+     * @param ordersValues whether new values may go under their keys
+     */
+    public record Commit(StoreState state, long nextId, boolean ordersValues) {}
 
     private final CorruptionLatch corruption;
 
@@ -171,6 +183,16 @@ public final class Records {
         byte[] key = new byte[Long.BYTES];
         RecordOutput.setLong(key, 0, id);
         return key;
+    }
+
+    /** The key of a value that lies in key order. These follow all keys that are only an id. */
+    public static byte[] valueKey(Key key, long id) {
+        int prefix = Math.min(key.size(), VALUE_KEY_PREFIX_BYTES_MAX);
+        byte[] valueKey = new byte[1 + prefix + Long.BYTES];
+        valueKey[0] = HEAD;
+        System.arraycopy(key.array(), 0, valueKey, 1, prefix);
+        RecordOutput.setLong(valueKey, 1 + prefix, id);
+        return valueKey;
     }
 
     /** The key of the {@link Position} with these numbers. */
@@ -361,7 +383,7 @@ public final class Records {
     public static byte[] encode(Commit commit) {
         StoreState state = commit.state;
         return new RecordOutput(2 * NUMBERS_BYTES)
-                .putVarint(FORMAT_VERSION)
+                .putVarint(commit.ordersValues ? FORMAT_BY_KEY : FORMAT_BY_ID)
                 .putVarint(commit.nextId)
                 .putVarint(state.revision())
                 .putZigZag(state.compactRevision())
@@ -380,10 +402,10 @@ public final class Records {
     public Commit commit(byte[] record) {
         RecordInput in = corruption.input(record, "the commit record");
         long format = in.getVarint();
-        if (format > FORMAT_VERSION) {
+        if (format > FORMAT_BY_KEY) {
             throw EngineException.failure(
-                    "the store has format version %d, but this release reads only version %d; start the release that wrote it"
-                            .formatted(format, FORMAT_VERSION),
+                    "the store has format version %d, but this release reads only up to version %d; start the release that wrote it"
+                            .formatted(format, FORMAT_BY_KEY),
                     null);
         }
         long nextId = in.getVarint();
@@ -398,9 +420,9 @@ public final class Records {
                         in.getLong(),
                         in.getVarint(),
                         in.getVarint());
-        in.check(format == FORMAT_VERSION && nextId >= 1 && state.revision() >= 1);
+        in.check(format >= FORMAT_BY_ID && nextId >= 1 && state.revision() >= 1);
         in.check(state.compactRevision() >= -1 && state.compactRevision() <= state.revision());
         in.end();
-        return new Commit(state, nextId);
+        return new Commit(state, nextId, format == FORMAT_BY_KEY);
     }
 }

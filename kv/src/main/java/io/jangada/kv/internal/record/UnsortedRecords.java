@@ -40,8 +40,8 @@ final class UnsortedRecords {
         }
     }
 
-    /** A hash table with linear probing, which never grows. */
-    private final @Nullable Entry[] slots;
+    /** A hash table with linear probing. A larger one replaces it when it is half full. */
+    private volatile @Nullable Entry[] slots;
 
     /** The entries up to {@link #lastSorted}, and those that have found no free slot. */
     private final ConcurrentSkipListMap<byte[], Entry> sorted =
@@ -58,7 +58,7 @@ final class UnsortedRecords {
     private int size;
 
     /**
-     * @param capacity how many keys are expected; any further ones cost more
+     * @param capacity how many keys are expected
      */
     UnsortedRecords(int capacity) {
         slots = new Entry[2 * capacity + PROBES_MAX];
@@ -70,8 +70,11 @@ final class UnsortedRecords {
     }
 
     void put(byte[] key, byte[] value) {
+        if (2 * size > slots.length) {
+            grow();
+        }
         int hash = Arrays.hashCode(key);
-        int slot = probe(key, hash);
+        int slot = probe(slots, key, hash);
         Entry known = slot < 0 ? sorted.get(key) : slots[slot];
         if (known != null) {
             known.value = value;
@@ -88,16 +91,30 @@ final class UnsortedRecords {
         size++;
     }
 
+    private void grow() {
+        @Nullable Entry[] larger = new Entry[2 * slots.length];
+        for (Entry entry = start.next; entry != null; entry = entry.next) {
+            int slot = probe(larger, entry.key, entry.hash);
+            if (slot < 0) {
+                sorted.putIfAbsent(entry.key, entry);
+            } else {
+                larger[slot] = entry;
+            }
+        }
+        slots = larger;
+    }
+
     byte @Nullable [] get(byte[] key) {
         int hash = Arrays.hashCode(key);
-        int slot = probe(key, hash);
-        Entry entry = slot < 0 ? sorted.get(key) : (Entry) SLOT.getAcquire(slots, slot);
+        @Nullable Entry[] table = slots;
+        int slot = probe(table, key, hash);
+        Entry entry = slot < 0 ? sorted.get(key) : (Entry) SLOT.getAcquire(table, slot);
         // The writer may have given a free slot to another key meanwhile.
         return entry != null && entry.hasKey(key, hash) ? entry.value : null;
     }
 
     /** Returns the slot that holds {@code key} or is free for it, or -1 if all are taken. */
-    private int probe(byte[] key, int hash) {
+    private static int probe(@Nullable Entry[] slots, byte[] key, int hash) {
         long mixed = Integer.toUnsignedLong(hash * 0x9e3779b9);
         int first = (int) ((mixed * (slots.length - PROBES_MAX)) >>> Integer.SIZE);
         for (int slot = first; slot < first + PROBES_MAX; slot++) {

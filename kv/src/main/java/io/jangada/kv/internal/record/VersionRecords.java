@@ -18,10 +18,12 @@ public final class VersionRecords {
     private static final byte[] PRESENT = {};
 
     private final WriteBuffer buffer;
+    private final ValueRecords values;
     private final RecordOutput out = new RecordOutput(0);
 
-    public VersionRecords(WriteBuffer buffer) {
+    public VersionRecords(WriteBuffer buffer, ValueRecords values) {
         this.buffer = buffer;
+        this.values = values;
     }
 
     /**
@@ -31,7 +33,7 @@ public final class VersionRecords {
         byte[] head =
                 Records.putVersion(out.clear(), pair, id, replaced != null, pair.value()).copy();
         if (!Records.isInline(pair.value().size())) {
-            buffer.put(Table.VALUES, Records.valueKey(id), pair.value().array());
+            values.put(pair.key(), id, pair.value().array());
         }
         buffer.put(
                 Table.CHANGES,
@@ -114,9 +116,7 @@ public final class VersionRecords {
 
     /** Deletes the other records of a version whose key has its committed head again. */
     private void remove(StoredVersion version, EngineReader engine, Records records) {
-        if (!version.isInline()) {
-            buffer.delete(Table.VALUES, Records.valueKey(version.id()));
-        }
+        values.delete(version);
         if (version.hasPrevious()) {
             buffer.delete(Table.KEYS, Records.historyKey(version));
         }

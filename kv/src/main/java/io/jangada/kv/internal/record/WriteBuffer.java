@@ -12,6 +12,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * The writes that the engine has not received yet. Readers see them on top of the engine, so many
@@ -30,11 +32,23 @@ public final class WriteBuffer {
 
     private static final List<Table> TABLES = List.of(Table.values());
 
+    /**
+     * The buffer keeps older versions, heads and leased keys apart; these end the first two. A
+     * command that walks keys in order thus only appends, and a scan sorts only the kind it reads.
+     */
+    private static final List<byte[]> KEY_KIND_ENDS =
+            List.of(Records.HISTORY_END, Records.HEADS_END);
+
+    /** The table of each {@link BufferedTable}. */
+    private static final List<Table> PARTS =
+            Stream.concat(TABLES.stream(), KEY_KIND_ENDS.stream().map(ignored -> Table.KEYS))
+                    .toList();
+
     private final StorageEngine engine;
     private final long bytesMax;
     private final WriteBatch batch = new WriteBatch();
     private volatile Contents contents =
-            new Contents(TABLES.stream().map(ignored -> new BufferedTable()).toList(), null);
+            new Contents(PARTS.stream().map(ignored -> new BufferedTable()).toList(), null);
     private long bytes;
 
     /**
@@ -44,8 +58,9 @@ public final class WriteBuffer {
     private record Contents(List<BufferedTable> tables, byte @Nullable [] storedChangesEnd) {
 
         @SuppressWarnings("EnumOrdinal")
-        BufferedTable of(Table table) {
-            return tables.get(table.ordinal());
+        BufferedTable of(Table table, byte[] key) {
+            int kind = kindOf(table, key);
+            return tables.get(kind == 0 ? table.ordinal() : TABLES.size() + kind - 1);
         }
 
         boolean hasAllFrom(Table table, byte[] from) {
@@ -55,7 +70,7 @@ public final class WriteBuffer {
         }
 
         Contents afterWrite() {
-            byte[] last = of(Table.CHANGES).lastKey();
+            byte[] last = of(Table.CHANGES, new byte[0]).lastKey();
             return new Contents(
                     tables.stream().map(BufferedTable::successor).toList(),
                     last != null && hasAllFrom(Table.CHANGES, last)
@@ -69,8 +84,26 @@ public final class WriteBuffer {
         this.bytesMax = bytesMax;
     }
 
-    private BufferedTable of(Table table) {
-        return contents.of(table);
+    private static int kindOf(Table table, byte[] key) {
+        int kind = 0;
+        if (table == Table.KEYS && key.length > 0) {
+            while (kind < KEY_KIND_ENDS.size()
+                    && Byte.toUnsignedInt(key[0]) >= KEY_KIND_ENDS.get(kind)[0]) {
+                kind++;
+            }
+        }
+        return kind;
+    }
+
+    /** The key at which a range passes from one kind to the next; null if it does not. */
+    private static byte @Nullable [] endOfFirstKind(
+            Table table, byte[] from, byte @Nullable [] to) {
+        int kind = kindOf(table, from);
+        if (table != Table.KEYS || kind == KEY_KIND_ENDS.size()) {
+            return null;
+        }
+        byte[] end = KEY_KIND_ENDS.get(kind);
+        return to == null || Arrays.compareUnsigned(end, to) < 0 ? end : null;
     }
 
     /**
@@ -82,14 +115,14 @@ public final class WriteBuffer {
     }
 
     public void put(Table table, byte[] key, byte[] value) {
-        of(table).put(key, value);
+        contents.of(table, key).put(key, value);
 
         bytes += RECORD_OVERHEAD + (long) key.length + value.length;
     }
 
     /** Announces a record that is put after higher ones, so that it need not be sorted in. */
     public void reserve(Table table, byte[] key) {
-        of(table).reserve(key);
+        contents.of(table, key).reserve(key);
     }
 
     public void delete(Table table, byte[] key) {
@@ -118,8 +151,9 @@ public final class WriteBuffer {
             return;
         }
         try {
-            for (Table table : TABLES) {
-                of(table).forEach((key, value) -> addToBatch(table, key, value));
+            for (int part = 0; part < PARTS.size(); part++) {
+                Table table = PARTS.get(part);
+                contents.tables.get(part).forEach((key, value) -> addToBatch(table, key, value));
             }
             engine.write(batch);
         } finally {
@@ -148,7 +182,7 @@ public final class WriteBuffer {
         return new EngineReader() {
             @Override
             public byte @Nullable [] get(Table table, byte[] key) {
-                byte[] buffered = of(table).get(key);
+                byte[] buffered = contents.of(table, key).get(key);
                 if (buffered == null) {
                     return stored.get(table, key);
                 }
@@ -157,15 +191,27 @@ public final class WriteBuffer {
 
             @Override
             public List<byte @Nullable []> getAll(Table table, List<byte[]> keys) {
+                return getEach(table, keys, rest -> stored.getAll(table, rest));
+            }
+
+            @Override
+            public List<byte @Nullable []> getAdjacent(Table table, List<byte[]> keys) {
+                return getEach(table, keys, rest -> stored.getAdjacent(table, rest));
+            }
+
+            private List<byte @Nullable []> getEach(
+                    Table table,
+                    List<byte[]> keys,
+                    Function<List<byte[]>, List<byte @Nullable []>> fetch) {
                 List<byte @Nullable []> values = new ArrayList<>(keys.size());
                 List<byte[]> unbuffered = new ArrayList<>(keys.size());
                 for (byte[] key : keys) {
-                    values.add(of(table).get(key));
+                    values.add(contents.of(table, key).get(key));
                     if (values.getLast() == null) {
                         unbuffered.add(key);
                     }
                 }
-                Iterator<byte @Nullable []> rest = stored.getAll(table, unbuffered).iterator();
+                Iterator<byte @Nullable []> rest = fetch.apply(unbuffered).iterator();
                 for (int i = 0; i < values.size(); i++) {
                     byte[] buffered = values.get(i);
                     values.set(
@@ -181,21 +227,27 @@ public final class WriteBuffer {
                     return;
                 }
                 Contents now = contents;
-                Merge merge = new Merge(now.of(table).cursor(from, to), visitor);
+                byte[] kindEnd = endOfFirstKind(table, from, to);
+                byte[] end = kindEnd == null ? to : kindEnd;
+                Merge merge = new Merge(now.of(table, from).cursor(from, end), visitor);
                 if (!now.hasAllFrom(table, from)) {
-                    stored.scan(table, from, to, merge);
+                    stored.scan(table, from, end, merge);
                 }
                 merge.visitRest();
+                if (kindEnd != null && merge.continues) {
+                    scan(table, kindEnd, to, visitor);
+                }
             }
 
             @Override
             public List<byte @Nullable []> firstOfEach(
                     Table table, List<byte[]> from, List<byte[]> to) {
-                BufferedTable buffered = of(table);
+                Contents now = contents;
                 List<byte @Nullable []> values =
                         new ArrayList<>(stored.firstOfEach(table, from, to));
                 for (int i = 0; i < values.size(); i++) {
-                    if (buffered.hasKeyIn(from.get(i), to.get(i))) {
+                    if (endOfFirstKind(table, from.get(i), to.get(i)) != null
+                            || now.of(table, from.get(i)).hasKeyIn(from.get(i), to.get(i))) {
                         values.set(
                                 i,
                                 EngineReader.super

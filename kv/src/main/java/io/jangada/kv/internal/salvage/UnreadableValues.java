@@ -5,11 +5,9 @@ import io.jangada.kv.Span;
 import io.jangada.kv.Store;
 import io.jangada.kv.Value;
 import io.jangada.kv.engine.EngineException;
-import io.jangada.kv.engine.Table;
 import io.jangada.kv.internal.disk.EngineVersionStorage;
 import io.jangada.kv.internal.mvcc.KeyVersion;
 import io.jangada.kv.internal.mvcc.KeyVersions;
-import io.jangada.kv.internal.record.Records;
 import io.jangada.kv.internal.record.StoredVersion;
 
 import org.jspecify.annotations.Nullable;
@@ -123,7 +121,7 @@ public final class UnreadableValues {
             return true;
         }
         try {
-            byte[] value = storage.buffered().get(Table.VALUES, Records.valueKey(version.id()));
+            byte[] value = storage.values().get(storage.buffered(), version);
             return value != null && value.length == version.valueSize();
         } catch (EngineException failure) {
             if (!failure.isCorruption()) {

@@ -25,6 +25,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
+import java.util.stream.IntStream;
 
 /** Holds a buffer over an engine to a sorted map, and reads it while it is written. */
 final class WriteBufferTest {
@@ -110,6 +111,31 @@ final class WriteBufferTest {
         byte[] first =
                 reader.firstOfEach(TABLE, List.of(bytes(from)), List.of(bytes(to))).getFirst();
         assertThat(number(first)).isEqualTo(within.isEmpty() ? null : within.getFirst().getValue());
+    }
+
+    @Test
+    void scanPassesThroughAllKindsOfKeys() {
+        List<Integer> keys =
+                IntStream.rangeClosed('g', 'm').map(first -> first << 24).boxed().toList();
+        for (int key : keys.reversed()) {
+            buffer.put(Table.KEYS, bytes(key), bytes(key));
+            if (key == 'k' << 24) {
+                buffer.write();
+            }
+        }
+        for (int count = 1; count <= keys.size(); count++) {
+            int wanted = count;
+            List<@Nullable Integer> found = new ArrayList<>();
+            reader.scan(
+                    Table.KEYS,
+                    new byte[0],
+                    null,
+                    (key, _) -> found.add(number(key)) && found.size() < wanted);
+            assertThat(found).isEqualTo(keys.subList(0, count));
+        }
+        List<byte[]> afterHistory = List.of(bytes(('h' << 24) + 1));
+        assertThat(reader.firstOfEach(Table.KEYS, afterHistory, List.of(bytes('z' << 24))))
+                .containsExactly(bytes('i' << 24));
     }
 
     @Test

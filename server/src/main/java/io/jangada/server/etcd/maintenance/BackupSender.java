@@ -9,6 +9,7 @@ import io.jangada.backup.BackupFormat;
 import io.jangada.backup.BackupStream;
 import io.jangada.frontend.call.CallContext;
 import io.jangada.frontend.call.ResponseStream;
+import io.jangada.frontend.memory.CallMemory;
 import io.jangada.frontend.memory.HeapCost;
 import io.jangada.frontend.memory.MemoryKind;
 import io.jangada.frontend.memory.Reservation;
@@ -26,6 +27,8 @@ import io.jangada.transport.internal.text.ExceptionMessages;
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ScheduledFuture;
@@ -46,6 +49,10 @@ final class BackupSender {
     /** The record that is being sent, and the next, which has shown that the page is full. */
     private static final int RECORDS_HELD = 2;
 
+    /** A chunk of the batch that is read ahead, and the encoding of one that is being sent. */
+    private static final int CHUNK_COST_BYTES =
+            (1 + CallMemory.RESPONSE_COPIES) * BackupStream.BLOB_BYTES;
+
     private final Consumer<Consumer<ImageOutcome>> snapshots;
     private final BackupEncoder encoder;
     private final BackupLimits limits;
@@ -60,18 +67,25 @@ final class BackupSender {
      * @param backupsMax the most concurrent backups
      * @param stallCheckInterval the interval at which a client's progress is checked
      * @param chunksPerIntervalMin the fewest chunks that a client must read per interval
+     * @param batchChunks the chunks that are read while the previous ones are on their way, and
+     *     then sent together
      */
     record BackupLimits(
             IntSupplier backupsMax,
             Duration stallCheckInterval,
             int chunksPerIntervalMin,
+            int batchChunks,
             BackupDiskLimit disk) {
         /**
          * Two backups, or one of a store with oversized keys, each read at a MiB a minute or more.
          */
         static BackupLimits standard(BackupDiskLimit disk, BooleanSupplier oversizedKeys) {
             return new BackupLimits(
-                    () -> oversizedKeys.getAsBoolean() ? 1 : 2, Duration.ofSeconds(60), 32, disk);
+                    () -> oversizedKeys.getAsBoolean() ? 1 : 2,
+                    Duration.ofSeconds(60),
+                    32,
+                    8,
+                    disk);
         }
     }
 
@@ -132,6 +146,8 @@ final class BackupSender {
 
         private BackupLog.@Nullable Summary summary;
 
+        private final List<SnapshotResponse> batch = new ArrayList<>();
+        private boolean readAll;
         private boolean ended;
         private int wakesAtLastCheck;
         private long chunks;
@@ -202,8 +218,14 @@ final class BackupSender {
                     start(arrived);
                 }
                 BackupStream source = stream;
-                while (source != null && !abortIfAbandoned() && out.isReady()) {
-                    sendChunk(source);
+                while (source != null && !abortIfAbandoned()) {
+                    if (!readAll && batch.size() < limits.batchChunks) {
+                        readChunk(source);
+                    } else if (out.isReady()) {
+                        sendBatch();
+                    } else {
+                        break;
+                    }
                 }
             } catch (CancellationException _) {
                 // The backup was aborted while it was measured.
@@ -273,23 +295,34 @@ final class BackupSender {
             return ended;
         }
 
-        private void sendChunk(BackupStream source) {
+        private void readChunk(BackupStream source) {
             Bytes chunk = source.next();
             if (chunk == null) {
-                log.sent(Objects.requireNonNull(summary), sentBytes);
-                end();
-                out.onCompleted();
+                readAll = true;
                 return;
             }
-            records.forceResize(RECORDS_HELD * HeapCost.ofArray(source.currentRecordBytes()));
-            sentChunks = ++chunks;
+            records.forceResize(
+                    (long) CHUNK_COST_BYTES * limits.batchChunks
+                            + RECORDS_HELD * HeapCost.ofArray(source.currentRecordBytes()));
             sentBytes += chunk.size();
-            out.onNext(
+            batch.add(
                     SnapshotResponse.newBuilder()
                             .setRemainingBytes(source.remainingBytes())
                             .setBlob(UnsafeByteOperations.unsafeWrap(chunk.buffer()))
                             .setVersion(ReportedVersions.STORAGE)
                             .build());
+        }
+
+        private void sendBatch() {
+            chunks += batch.size();
+            sentChunks = chunks;
+            batch.forEach(out::onNext);
+            batch.clear();
+            if (readAll) {
+                log.sent(Objects.requireNonNull(summary), sentBytes);
+                end();
+                out.onCompleted();
+            }
         }
 
         private void abort(StatusRuntimeException error, String reason) {
@@ -308,6 +341,7 @@ final class BackupSender {
             stallCheck.cancel(false);
             resourceCheck.cancel(false);
             stream = null;
+            batch.clear();
             inProgress.decrementAndGet();
             release.run();
             release = () -> {};

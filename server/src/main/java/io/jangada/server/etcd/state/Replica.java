@@ -338,7 +338,7 @@ public final class Replica implements TimerHost {
     @Override
     public void confirmLeadership(Consumer<Boolean> callback) {
         CompletableFuture<?> _ =
-                node.read(ReadMode.READ_INDEX)
+                node.readDirect(ReadMode.READ_INDEX)
                         .thenAccept(outcome ->
                                 callback.accept(
                                         outcome instanceof ReadOutcome.Ready && isLeader()));

@@ -102,7 +102,6 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
     private final WriteBudgets budgets;
     private final ResultBudget noResult = ResultBudget.none();
     private final CompactionProgress compactions = new CompactionProgress();
-    private volatile boolean compactionAwaitsWatches;
 
     /**
      * @param database a database that is already open
@@ -377,20 +376,22 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
         if (!more) {
             compactions.markDeleted(Math.min(pinned, database.store().compactRevision()));
         }
-        compactionAwaitsWatches = pinned < database.store().compactRevision();
         return more;
     }
 
     @Override
     public boolean needsMaintenance() {
-        return compactionAwaitsWatches || database.needsMaintenance() || tokens.isExpiryDue();
+        return database.needsMaintenance() || tokens.isExpiryDue();
     }
 
     public CompactionProgress compactionProgress() {
         return compactions;
     }
 
-    /** The watch thread always holds a pin, which a physical compaction has to wait for. */
+    /**
+     * The watch thread always holds a pin, which a physical compaction has to wait for. That thread
+     * must ask for {@link #maintain} when it moves the pin off compacted history.
+     */
     public void readWatchPinFrom(LongSupplier pinnedRevision) {
         revisionPinnedByWatches = pinnedRevision;
     }

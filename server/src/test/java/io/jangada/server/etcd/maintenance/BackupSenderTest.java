@@ -60,6 +60,7 @@ class BackupSenderTest {
 
     private final AtomicLong freeBytes = new AtomicLong();
     private long smallStoreBytes = Long.MAX_VALUE;
+    private int batchChunks = 1;
 
     @BeforeEach
     void fill() {
@@ -115,7 +116,8 @@ class BackupSenderTest {
         return new BackupSender(
                 snapshots,
                 new BackupEncoder(7, 1, () -> ClusterVersion.LATEST, () -> false),
-                new BackupSender.BackupLimits(() -> backupsMax, stallCheckInterval, 2, disk),
+                new BackupSender.BackupLimits(
+                        () -> backupsMax, stallCheckInterval, 2, batchChunks, disk),
                 LOG);
     }
 
@@ -214,6 +216,21 @@ class BackupSenderTest {
         Await.until(() -> client.received == 2);
         assertThat(call.memory().bytes()).isGreaterThan(100_000);
         client.cancel();
+    }
+
+    @Test
+    void sendsWholeBatchesOfTheSameChunks() {
+        FakeClient single = send(backups(LONG), 1_000);
+        assertThat(single.awaitStatus()).isEqualTo(Status.OK);
+        batchChunks = 8;
+
+        FakeClient client = send(backups(LONG), 1);
+
+        Await.until(() -> client.received == 8);
+        client.allow(1_000);
+        assertThat(client.awaitStatus()).isEqualTo(Status.OK);
+        assertThat(client.responses.equals(single.responses)).isTrue();
+        assertThat(openSnapshots).hasValue(0);
     }
 
     /** The store has two megabytes, but only the chunks that the client can take are produced. */

@@ -1,0 +1,57 @@
+package io.jangada.kv.internal.disk;
+
+import io.jangada.kv.KeyValue;
+import io.jangada.kv.internal.mvcc.KeyVersion;
+import io.jangada.kv.internal.mvcc.SizeAccounting;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+
+/**
+ * Loads the values for a walk over many versions, one read-ahead at a time. Used by one thread,
+ * which must have pinned the versions.
+ */
+public final class BatchLoader {
+
+    private final EngineVersionReader reader;
+    private final Supplier<@Nullable KeyVersion> versions;
+    private final ArrayDeque<KeyValue> loaded = new ArrayDeque<>();
+
+    /** Taken from the walk and not loaded, so that a call after a failure skips none. */
+    private final List<KeyVersion> batch = new ArrayList<>();
+
+    /**
+     * @param versions returns null after the last, and on every later call
+     */
+    public BatchLoader(EngineVersionReader reader, Supplier<@Nullable KeyVersion> versions) {
+        this.reader = reader;
+        this.versions = versions;
+    }
+
+    /** Returns null after the last version. */
+    public @Nullable KeyValue next() {
+        if (loaded.isEmpty()) {
+            if (batch.isEmpty()) {
+                takeBatch();
+            }
+            loaded.addAll(reader.loadAll(batch, false));
+            batch.clear();
+        }
+        return loaded.poll();
+    }
+
+    private void takeBatch() {
+        for (long room = reader.memory().readAheadBytes(); room >= 0; ) {
+            KeyVersion version = versions.get();
+            if (version == null) {
+                return;
+            }
+            batch.add(version);
+            room -= SizeAccounting.cost(version);
+        }
+    }
+}

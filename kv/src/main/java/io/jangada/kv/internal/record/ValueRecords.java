@@ -1,0 +1,150 @@
+package io.jangada.kv.internal.record;
+
+import io.jangada.kv.Key;
+import io.jangada.kv.engine.EngineReader;
+import io.jangada.kv.engine.Table;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
+
+/**
+ * Reads and writes the values that are not inline. One of medium size lies under its key, so that a
+ * range finds the next one beside it. Any other lies under its id, where the engine only appends
+ * it. Only the writer changes the records, and any thread may read.
+ */
+public final class ValueRecords {
+
+    /** A smaller or a larger value lies under its id. Both limits are part of the format. */
+    public static final int ORDERED_BYTES_MIN = 512;
+
+    public static final int ORDERED_BYTES_MAX = 4096;
+
+    /** Where the values between those limits lie. A store passes through these in their order. */
+    public enum Placement {
+        /** Under their ids, as releases up to 0.7.0 expect. */
+        BY_ID,
+        /** New ones under their keys, and each older one in either place. */
+        MIGRATING,
+        BY_KEY
+    }
+
+    /** The key of a value's record, and the place of its version in a list. */
+    @SuppressWarnings("ArrayRecordComponent")
+    private record Lookup(int index, byte[] key) {}
+
+    private final WriteBuffer buffer;
+    private volatile Placement placement;
+
+    public ValueRecords(WriteBuffer buffer, Placement placement) {
+        this.buffer = buffer;
+        this.placement = placement;
+    }
+
+    public Placement placement() {
+        return placement;
+    }
+
+    public void setPlacement(Placement next) {
+        placement = next;
+    }
+
+    /** Whether a value of this size belongs under its key. */
+    public static boolean isOrdered(int valueSize) {
+        return valueSize >= ORDERED_BYTES_MIN && valueSize <= ORDERED_BYTES_MAX;
+    }
+
+    void put(Key key, long id, byte[] value) {
+        boolean byKey = isOrdered(value.length) && placement != Placement.BY_ID;
+        buffer.put(Table.VALUES, byKey ? Records.valueKey(key, id) : Records.valueKey(id), value);
+    }
+
+    /** Writes a stored version's value again, to where a new one would go. */
+    public void rewrite(StoredVersion version, byte[] value) {
+        if (isOrdered(version.valueSize()) && placement != Placement.BY_ID) {
+            // Before the delete, as a reader that misses the old record looks for this one.
+            buffer.put(Table.VALUES, keyByKey(version), value);
+            buffer.delete(Table.VALUES, Records.valueKey(version.id()));
+        } else {
+            buffer.put(Table.VALUES, Records.valueKey(version.id()), value);
+        }
+    }
+
+    /** Deletes the value of a version, unless it is inline. */
+    public void delete(StoredVersion version) {
+        boolean ordered = isOrdered(version.valueSize());
+        if (ordered && placement != Placement.BY_ID) {
+            buffer.delete(Table.VALUES, keyByKey(version));
+        }
+        if (ordered ? placement != Placement.BY_KEY : !version.isInline()) {
+            buffer.delete(Table.VALUES, Records.valueKey(version.id()));
+        }
+    }
+
+    private static byte[] keyByKey(StoredVersion version) {
+        return Records.valueKey(version.key(), version.id());
+    }
+
+    /** Returns the value of a version that is not inline; null if it is missing. */
+    public byte @Nullable [] get(EngineReader engine, StoredVersion version) {
+        if (isOrdered(version.valueSize()) && placement == Placement.BY_KEY) {
+            return engine.get(Table.VALUES, keyByKey(version));
+        }
+        return orMoved(engine.get(Table.VALUES, Records.valueKey(version.id())), engine, version);
+    }
+
+    /** A value moves only from its id to its key, so a reader that looks in this order finds it. */
+    private static byte @Nullable [] orMoved(
+            byte @Nullable [] byId, EngineReader engine, StoredVersion version) {
+        return byId == null && isOrdered(version.valueSize())
+                ? engine.get(Table.VALUES, keyByKey(version))
+                : byId;
+    }
+
+    /** Returns what {@link #get} would for each version. It is fastest if their keys ascend. */
+    public List<byte @Nullable []> getAll(EngineReader engine, List<StoredVersion> versions) {
+        boolean migrated = placement == Placement.BY_KEY;
+        List<Lookup> byKey = new ArrayList<>(versions.size());
+        List<Lookup> byId = new ArrayList<>();
+        boolean ascending = true;
+        for (int i = 0; i < versions.size(); i++) {
+            StoredVersion version = versions.get(i);
+            if (migrated && isOrdered(version.valueSize())) {
+                byKey.add(new Lookup(i, keyByKey(version)));
+            } else {
+                byId.add(new Lookup(i, Records.valueKey(version.id())));
+            }
+            ascending =
+                    ascending
+                            && (i == 0 || versions.get(i - 1).key().compareTo(version.key()) <= 0);
+        }
+        byte[] @Nullable [] values = new byte[versions.size()][];
+        if (!byKey.isEmpty()) {
+            List<byte[]> keys = sort(byKey);
+            Iterator<byte @Nullable []> found =
+                    (ascending
+                                    ? engine.getAdjacent(Table.VALUES, keys)
+                                    : engine.getAll(Table.VALUES, keys))
+                            .iterator();
+            byKey.forEach(each -> values[each.index] = found.next());
+        }
+        if (!byId.isEmpty()) {
+            Iterator<byte @Nullable []> found = engine.getAll(Table.VALUES, sort(byId)).iterator();
+            byId.forEach(each ->
+                    values[each.index] = orMoved(found.next(), engine, versions.get(each.index)));
+        }
+        return Arrays.asList(values);
+    }
+
+    /** Sorts the lookups, so that more in a row share a block, and returns their keys. */
+    private static List<byte[]> sort(List<Lookup> lookups) {
+        lookups.sort(Comparator.comparing(Lookup::key, Arrays::compareUnsigned));
+        List<byte[]> keys = new ArrayList<>(lookups.size());
+        lookups.forEach(each -> keys.add(each.key));
+        return keys;
+    }
+}
