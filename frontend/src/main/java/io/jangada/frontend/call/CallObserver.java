@@ -3,6 +3,7 @@ package io.jangada.frontend.call;
 import com.google.protobuf.MessageLite;
 
 import io.grpc.Status;
+import io.jangada.frontend.encoding.MessageLayout;
 import io.jangada.frontend.streaming.MessageBatch;
 import io.jangada.frontend.streaming.StreamedMessage;
 import io.jangada.kv.Result;
@@ -20,7 +21,8 @@ public interface CallObserver {
     default void onResult(Result.Answer result) {}
 
     /**
-     * The service has sent a protobuf message, a {@link MessageBatch} or a {@link StreamedMessage}.
+     * The service has sent a protobuf message, a {@link MessageLayout}, a {@link MessageBatch} or a
+     * {@link StreamedMessage}.
      */
     default void onResponse(Object response) {}
 
@@ -42,6 +44,9 @@ public interface CallObserver {
         // A switch over types would make a member's first call wait for a generated class.
         if (message instanceof MessageLite whole) {
             return whole.getSerializedSize();
+        }
+        if (message instanceof MessageLayout layout) {
+            return (int) layout.bytes();
         }
         return message instanceof MessageBatch batch
                 ? batch.bytes()

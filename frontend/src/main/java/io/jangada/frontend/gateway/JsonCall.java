@@ -7,8 +7,10 @@ import io.grpc.Status;
 import io.jangada.frontend.admission.ResponseErrors;
 import io.jangada.frontend.call.ServiceCall;
 import io.jangada.frontend.call.ServiceMethod;
+import io.jangada.frontend.encoding.JsonFieldWriter;
+import io.jangada.frontend.encoding.MessageEncoder;
+import io.jangada.frontend.encoding.MessageLayout;
 import io.jangada.frontend.http.HttpExchange;
-import io.jangada.frontend.streaming.JsonEncoding;
 import io.jangada.frontend.streaming.MessageBatch;
 import io.jangada.frontend.streaming.StreamedMessage;
 import io.netty.handler.codec.http2.Http2Headers;
@@ -20,8 +22,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * A gRPC call whose messages are JSON. A unary response is the whole body. Each response of a
- * stream is one line. A response is a protobuf message, a {@link MessageBatch} or a {@link
- * StreamedMessage}.
+ * stream is one line. A response is a protobuf message, a {@link MessageLayout}, a {@link
+ * MessageBatch} or a {@link StreamedMessage}.
  */
 final class JsonCall extends ServiceCall {
     private static final Status OUT_OF_MEMORY =
@@ -89,7 +91,7 @@ final class JsonCall extends ServiceCall {
             out.writeLine(before, streamed, after, this::markRead);
             return;
         }
-        JsonText text = print(before, (Message) message, after);
+        JsonText text = print(before, message, after);
         if (text == null) {
             abort(OUT_OF_MEMORY);
             return;
@@ -108,10 +110,14 @@ final class JsonCall extends ServiceCall {
      * Prints a message as JSON. Returns null if memory runs out, so that the client gets an error
      * instead of waiting forever.
      */
-    private static @Nullable JsonText print(String before, Message message, String after) {
+    private static @Nullable JsonText print(String before, Object message, String after) {
         try {
             JsonText text = new JsonText().append(before);
-            JsonEncoding.PRINTER.appendTo(message, text);
+            if (message instanceof MessageLayout layout) {
+                text.appendUtf8(MessageEncoder.toJson(layout));
+            } else {
+                JsonFieldWriter.PRINTER.appendTo((Message) message, text);
+            }
             return text.append(after);
         } catch (OutOfMemoryError _) {
             return null;
@@ -131,11 +137,11 @@ final class JsonCall extends ServiceCall {
         } else if (response == null) {
             out.close();
         } else {
-            closeWithBody((Message) response);
+            closeWithBody(response);
         }
     }
 
-    private void closeWithBody(Message response) {
+    private void closeWithBody(Object response) {
         JsonText body = print("", response, "");
         if (body == null) {
             out.closeWithError(OUT_OF_MEMORY, NO_TRAILERS, false);

@@ -3,6 +3,7 @@ package io.jangada.frontend.gateway;
 import io.grpc.Metadata;
 import io.jangada.frontend.http.HttpExchange;
 import io.jangada.frontend.http.WebSocket;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -31,17 +32,19 @@ sealed interface JsonResponseSink {
      */
     void writeStatus(HttpResponseStatus status, long bytes, Metadata trailers);
 
-    /** Writes a piece of a response. The result succeeds when the socket has taken it. */
-    Future<?> writePiece(byte[] piece, boolean first, boolean last);
+    /**
+     * Writes and releases a piece of a response. The result succeeds when the socket has taken it.
+     */
+    Future<?> writePiece(ByteBuf piece, boolean first, boolean last);
 
     /** Writes a whole response, which is not empty. */
     default Future<?> write(JsonText text) {
         List<byte[]> pieces = text.pieces();
         int last = pieces.size() - 1;
         for (int i = 0; i < last; i++) {
-            Future<?> _ = writePiece(pieces.get(i), i == 0, false);
+            Future<?> _ = writePiece(Unpooled.wrappedBuffer(pieces.get(i)), i == 0, false);
         }
-        return writePiece(pieces.getLast(), last == 0, true);
+        return writePiece(Unpooled.wrappedBuffer(pieces.getLast()), last == 0, true);
     }
 
     void close();
@@ -75,8 +78,8 @@ sealed interface JsonResponseSink {
         }
 
         @Override
-        public Future<?> writePiece(byte[] piece, boolean first, boolean last) {
-            return exchange.writeData(Unpooled.wrappedBuffer(piece), false);
+        public Future<?> writePiece(ByteBuf piece, boolean first, boolean last) {
+            return exchange.writeData(piece, false);
         }
 
         /** Each write becomes one HTTP chunk, and some clients decode every chunk by itself. */
@@ -105,7 +108,7 @@ sealed interface JsonResponseSink {
         public void writeStatus(HttpResponseStatus status, long bytes, Metadata trailers) {}
 
         @Override
-        public Future<?> writePiece(byte[] piece, boolean first, boolean last) {
+        public Future<?> writePiece(ByteBuf piece, boolean first, boolean last) {
             return socket.writeText(piece, first, last);
         }
 

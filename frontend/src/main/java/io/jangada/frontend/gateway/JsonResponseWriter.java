@@ -108,7 +108,12 @@ final class JsonResponseWriter {
             written =
                     written.thenCompose(_ ->
                                     PieceWriter.writeJson(
-                                            before, message, after, exchange.eventLoop(), pieces))
+                                            before,
+                                            message,
+                                            after,
+                                            exchange.allocator(),
+                                            exchange.eventLoop(),
+                                            pieces))
                             .thenAccept(status -> endStreamed(status, onSent, streaming));
         });
     }

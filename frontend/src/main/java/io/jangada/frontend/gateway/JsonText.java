@@ -37,13 +37,22 @@ final class JsonText implements Appendable {
         return this;
     }
 
+    /** Appends text that is already encoded, without a copy. */
+    void appendUtf8(byte[] text) {
+        pieces().add(text);
+    }
+
     private void finishPiece() {
         pieces.add(current.toString().getBytes(StandardCharsets.UTF_8));
         current.setLength(0);
     }
 
     long bytes() {
-        return pieces().stream().mapToLong(piece -> piece.length).sum();
+        long bytes = 0;
+        for (byte[] piece : pieces()) {
+            bytes += piece.length;
+        }
+        return bytes;
     }
 
     /** Returns the whole text in UTF-8. */

@@ -8,6 +8,7 @@ import io.jangada.frontend.http.HttpExchange;
 import io.jangada.frontend.http.RequestTarget;
 import io.jangada.frontend.http.RouteHandler;
 import io.jangada.frontend.http.WebSocket;
+import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.cookie.Cookie;
 import io.netty.handler.codec.http.cookie.ServerCookieDecoder;
@@ -64,7 +65,9 @@ public record WebSocketGateway(JsonGateway gateway, int frameBytesMax) implement
     private static void refuse(WebSocket socket, Status status) {
         var _ =
                 socket.writeText(
-                        JsonErrors.body(status).getBytes(StandardCharsets.UTF_8), true, true);
+                        Unpooled.copiedBuffer(JsonErrors.body(status), StandardCharsets.UTF_8),
+                        true,
+                        true);
         socket.close();
     }
 

@@ -1,13 +1,12 @@
 package io.jangada.frontend.grpc;
 
-import com.google.protobuf.MessageLite;
-
 import io.grpc.Decompressor;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.jangada.frontend.admission.AdmissionController;
 import io.jangada.frontend.admission.RequestErrors;
 import io.jangada.frontend.admission.ResponseErrors;
+import io.jangada.frontend.call.CallObserver;
 import io.jangada.frontend.call.ClientKind;
 import io.jangada.frontend.call.RequestHeaders;
 import io.jangada.frontend.call.ServiceCall;
@@ -17,6 +16,7 @@ import io.jangada.frontend.http.Http2Exchange;
 import io.jangada.frontend.memory.CallMemory;
 import io.jangada.frontend.memory.MemoryAccount;
 import io.jangada.frontend.streaming.MessageBatch;
+import io.jangada.frontend.streaming.StreamedMessage;
 import io.netty.handler.codec.http2.Http2Headers;
 
 import org.jspecify.annotations.Nullable;
@@ -111,6 +111,10 @@ final class GrpcCall extends ServiceCall implements CallMemory.Compactable {
             return;
         }
 
+        if (exchange.eventLoop().inEventLoop() && reader.isDelivering()) {
+            reader.addDemand(messages); // The reader goes on when this request has been handled.
+            return;
+        }
         // In a task of its own, so that no request is delivered while another is being handled.
         exchange.eventLoop()
                 .execute(() -> {
@@ -143,7 +147,7 @@ final class GrpcCall extends ServiceCall implements CallMemory.Compactable {
         if (message instanceof MessageBatch batch) {
             return batch.encodedBytes();
         }
-        return message instanceof MessageLite whole ? whole.getSerializedSize() : READY_BYTES;
+        return message instanceof StreamedMessage ? READY_BYTES : CallObserver.bytesOf(message);
     }
 
     private void onSent(long bytes) {
@@ -155,8 +159,9 @@ final class GrpcCall extends ServiceCall implements CallMemory.Compactable {
 
     @Override
     protected void finish(@Nullable Object response, Status status, Metadata trailers) {
-        if (response instanceof MessageLite whole
-                && !memory().tryKeepResponse(whole.getSerializedSize())) {
+        if (response != null
+                && !(response instanceof StreamedMessage)
+                && !memory().tryKeepResponse(CallObserver.bytesOf(response))) {
             finish(null, ResponseErrors.NO_MEMORY, NO_TRAILERS);
             return;
         }

@@ -48,6 +48,7 @@ final class GrpcRequestReader implements RequestBody.Listener, CallMemory.WaitLi
     private int elements;
     private MessageDeframer.@Nullable Message received;
     private long demand;
+    private boolean delivering;
 
     GrpcRequestReader(
             GrpcCall call,
@@ -68,6 +69,11 @@ final class GrpcRequestReader implements RequestBody.Listener, CallMemory.WaitLi
     /** Allows further requests, which {@link #resume} then delivers. */
     void addDemand(int messages) {
         demand += messages;
+    }
+
+    /** Whether the service is handling a request of a stream. */
+    boolean isDelivering() {
+        return delivering;
     }
 
     void resume() {
@@ -194,7 +200,12 @@ final class GrpcRequestReader implements RequestBody.Listener, CallMemory.WaitLi
         } else {
             state = State.PREFIX;
             body.setIdle(true);
-            call.onRequest(request);
+            delivering = true;
+            try {
+                call.onRequest(request);
+            } finally {
+                delivering = false;
+            }
             memory.releaseRequest(); // The service reserves what it keeps.
         }
     }

@@ -6,8 +6,11 @@ import com.google.protobuf.MessageLite;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.jangada.frontend.call.CallContext;
+import io.jangada.frontend.encoding.MessageEncoder;
+import io.jangada.frontend.encoding.MessageLayout;
 import io.jangada.frontend.http.Http2Exchange;
 import io.jangada.frontend.http.HttpExchange;
+import io.jangada.frontend.memory.CallMemory;
 import io.jangada.frontend.streaming.MessageBatch;
 import io.jangada.frontend.streaming.PieceWriter;
 import io.jangada.frontend.streaming.StreamedMessage;
@@ -25,8 +28,8 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Writes the response of one call: headers, messages and trailers. A message is a protobuf object,
- * a {@link MessageBatch} or a {@link StreamedMessage}, and is never compressed. Owned by the call's
- * event loop.
+ * a {@link MessageLayout}, a {@link MessageBatch} or a {@link StreamedMessage}, and is never
+ * compressed. Owned by the call's event loop.
  */
 final class GrpcResponseWriter {
     private final Http2Exchange exchange;
@@ -52,8 +55,7 @@ final class GrpcResponseWriter {
             return;
         }
         try {
-            byte[] framed = frame((MessageLite) message);
-            exchange.writeWhole(GrpcHeaders.RESPONSE, framed, GrpcHeaders.OK);
+            exchange.writeWhole(GrpcHeaders.RESPONSE, encode(message), GrpcHeaders.OK);
             finished = true;
         } catch (RuntimeException | OutOfMemoryError fault) {
             close(CallContext.logFailure(fault), new Metadata());
@@ -78,10 +80,7 @@ final class GrpcResponseWriter {
     private void writeWhole(Object message, @Nullable Runnable onSent) {
         ByteBuf data;
         try {
-            data =
-                    message instanceof MessageBatch batch
-                            ? batch.encode(exchange.allocator())
-                            : Unpooled.wrappedBuffer(frame((MessageLite) message));
+            data = encode(message);
         } catch (RuntimeException | OutOfMemoryError fault) {
             close(CallContext.logFailure(fault), new Metadata());
             return;
@@ -100,7 +99,32 @@ final class GrpcResponseWriter {
         }
     }
 
-    /** A message waits on the heap, and takes direct memory only as the socket takes it. */
+    private ByteBuf encode(Object message) {
+        if (message instanceof MessageLayout layout) {
+            return frame(layout);
+        }
+        return message instanceof MessageBatch batch
+                ? batch.encode(exchange.allocator())
+                : Unpooled.wrappedBuffer(frame((MessageLite) message));
+    }
+
+    /** A short message is copied into a batch of frames, and a long one is sent from its buffer. */
+    private ByteBuf frame(MessageLayout layout) {
+        int bytes = MessageEncoder.GRPC_PREFIX_BYTES + (int) layout.bytes();
+        ByteBuf framed =
+                bytes <= CallMemory.INCLUDED_BYTES
+                        ? Unpooled.wrappedBuffer(new byte[bytes])
+                        : exchange.allocator().directBuffer(bytes);
+        try {
+            boolean _ = MessageEncoder.grpc(layout).fill(framed.nioBuffer(0, bytes));
+        } catch (RuntimeException | OutOfMemoryError fault) {
+            framed.release();
+            throw fault;
+        }
+        return framed.writerIndex(bytes);
+    }
+
+    /** A protobuf object waits on the heap, and takes direct memory only as the socket takes it. */
     private static byte[] frame(MessageLite message) {
         int bytes = message.getSerializedSize();
         byte[] framed = new byte[MessageDeframer.PREFIX_BYTES + bytes];
@@ -122,11 +146,9 @@ final class GrpcResponseWriter {
         Queue<Runnable> following = new ArrayDeque<>();
         afterStreamed = following;
         PieceWriter.Sink sink =
-                (piece, _, _) ->
-                        PieceWriter.toStage(
-                                exchange.writeData(Unpooled.wrappedBuffer(piece), false));
+                (piece, _, _) -> PieceWriter.toStage(exchange.writeData(piece, false));
         CompletableFuture<?> _ =
-                PieceWriter.writeGrpc(message, exchange.eventLoop(), sink)
+                PieceWriter.writeGrpc(message, exchange.allocator(), exchange.eventLoop(), sink)
                         .thenAccept(status -> {
                             afterStreamed = null;
                             if (!status.isOk()) {

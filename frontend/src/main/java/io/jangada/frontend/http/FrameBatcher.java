@@ -1,7 +1,6 @@
 package io.jangada.frontend.http;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundBuffer;
@@ -134,28 +133,6 @@ final class FrameBatcher extends ChannelOutboundHandlerAdapter {
             writeBatch(context);
         }
         return promise;
-    }
-
-    /** Like the {@link #writer}'s method, for a part of an array that does not end its stream. */
-    ChannelFuture writeData(
-            ChannelHandlerContext context,
-            int streamId,
-            byte[] data,
-            int offset,
-            int bytes,
-            ChannelPromise promise) {
-        if (ownContext == null || bytes > PAYLOAD_BYTES_MAX) {
-            return writer.writeData(
-                    context,
-                    streamId,
-                    Unpooled.wrappedBuffer(data, offset, bytes),
-                    0,
-                    false,
-                    promise);
-        }
-        beginFrame(ownContext, bytes, Http2FrameTypes.DATA, 0, streamId)
-                .writeBytes(data, offset, bytes);
-        return endFrame(ownContext, promise);
     }
 
     private final class Writer extends DefaultHttp2FrameWriter {

@@ -9,6 +9,7 @@ import io.netty.handler.codec.http2.DefaultHttp2RemoteFlowController;
 import io.netty.handler.codec.http2.Http2Connection;
 import io.netty.handler.codec.http2.Http2ConnectionDecoder;
 import io.netty.handler.codec.http2.Http2ConnectionEncoder;
+import io.netty.handler.codec.http2.Http2PromisedRequestVerifier;
 import io.netty.handler.codec.http2.UniformStreamByteDistributor;
 
 /**
@@ -29,7 +30,7 @@ public final class Http2Codec {
     private final Http2ConnectionEncoder encoder;
     private final Http2ConnectionDecoder decoder;
 
-    private Http2Codec(boolean server, int remoteStreamsMax) {
+    private Http2Codec(boolean server, long remoteStreamsMax, boolean autoAckPing) {
         Http2Connection streams = new DefaultHttp2Connection(server);
         // Clients of etcd set no priorities, and Netty's default keeps a tree of them.
         var distributor = new UniformStreamByteDistributor(streams);
@@ -41,19 +42,30 @@ public final class Http2Codec {
                                 streams,
                                 DefaultHttp2LocalFlowController.DEFAULT_WINDOW_UPDATE_RATIO,
                                 /* autoRefillConnectionWindow= */ true));
-        streams.remote().maxActiveStreams(remoteStreamsMax);
+        streams.remote().maxActiveStreams(Math.clamp(remoteStreamsMax, 0, Integer.MAX_VALUE));
         encoder = new DefaultHttp2ConnectionEncoder(streams, batcher.writer());
         decoder =
                 new DefaultHttp2ConnectionDecoder(
-                        streams, encoder, ConnectionLimits.newHttp2Reader(headers));
+                        streams,
+                        encoder,
+                        ConnectionLimits.newHttp2Reader(headers),
+                        Http2PromisedRequestVerifier.ALWAYS_VERIFY,
+                        /* autoAckSettings= */ true,
+                        autoAckPing,
+                        /* validateHeaders= */ true);
     }
 
     public static Http2Codec forServer(long streamsMax) {
-        return new Http2Codec(true, Math.clamp(streamsMax, 0, Integer.MAX_VALUE));
+        return new Http2Codec(true, streamsMax, /* autoAckPing= */ true);
+    }
+
+    /** Like {@link #forServer}, but leaves pings to a {@link PingAcknowledger}. */
+    static Http2Codec forClientPort(long streamsMax) {
+        return new Http2Codec(true, streamsMax, /* autoAckPing= */ false);
     }
 
     public static Http2Codec forClient() {
-        return new Http2Codec(false, 0);
+        return new Http2Codec(false, 0, /* autoAckPing= */ true);
     }
 
     public Http2ConnectionEncoder encoder() {

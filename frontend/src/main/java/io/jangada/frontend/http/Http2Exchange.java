@@ -59,16 +59,17 @@ public final class Http2Exchange extends HttpExchange {
     }
 
     /**
-     * Writes a whole response that ends with trailers, as gRPC's do.
+     * Writes a whole response that ends with trailers, as gRPC's do, and releases {@code body}.
      *
      * @param body not empty
      */
     public void writeWhole(
-            ReadOnlyHttp2Headers headers, byte[] body, ReadOnlyHttp2Headers trailers) {
+            ReadOnlyHttp2Headers headers, ByteBuf body, ReadOnlyHttp2Headers trailers) {
         if (isResponseClosed() || stream.isResetSent()) {
+            body.release();
             return;
         }
-        noteWait(body.length);
+        noteWait(body.readableBytes());
         ChannelFuture _ =
                 http2.encoder()
                         .frameWriter()

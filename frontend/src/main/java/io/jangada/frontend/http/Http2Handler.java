@@ -53,6 +53,7 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
     private final ConnectionSteering steering;
     private final Http2FrameScanner frames = new Http2FrameScanner(this::countFrame);
     private final FloodGuard floodGuard;
+    private final PingAcknowledger pings;
 
     /** The streams of the current read that were refused with a body, which needs a window. */
     private final List<Http2Stream> refusedStreams = new ArrayList<>();
@@ -71,6 +72,7 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
         this.steering = steering;
         this.client = client;
         this.readGate = new ReadGate(client.meter);
+        this.pings = new PingAcknowledger(codec.encoder(), client);
         this.floodGuard = new FloodGuard(client.channel.eventLoop().ticker().nanoTime());
         gracefulShutdownTimeoutMillis(Http2CodecUtil.DEFAULT_GRACEFUL_SHUTDOWN_TIMEOUT_MILLIS);
         this.exchangeKey = connection().newKey();
@@ -101,7 +103,7 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
 
     private static Http2Handler create(ClientConnection client, HttpServer.Settings settings) {
         return new Http2Handler(
-                Http2Codec.forServer(settings.streamsMax()),
+                Http2Codec.forClientPort(settings.streamsMax()),
                 client.http2Settings,
                 client,
                 settings.steering());
@@ -149,6 +151,12 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
             flush(context); // Before the next read, which a lagging client does not get.
             resetUnsentRefusals(context);
         }
+    }
+
+    @Override
+    public void flush(ChannelHandlerContext context) {
+        pings.beforeFlush(context);
+        super.flush(context);
     }
 
     /** Netty has not seen the frames of this read yet. */
@@ -361,6 +369,11 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
                 }
             }
             return consumed;
+        }
+
+        @Override
+        public void onPingRead(ChannelHandlerContext context, long payload) {
+            pings.onPing(context, payload);
         }
 
         @Override

@@ -1,5 +1,6 @@
 package io.jangada.frontend.http;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
@@ -17,7 +18,8 @@ final class LastMessage implements Http2RemoteFlowController.FlowControlled, Cha
     private final Http2Handler http2;
     private final Http2Stream stream;
     private final ResponseOutput output;
-    private final byte[] body;
+    private final ByteBuf body;
+    private final int bodyBytes;
     private final Http2Headers trailers;
     private final ChannelPromise written;
     private int sentBytes;
@@ -26,29 +28,30 @@ final class LastMessage implements Http2RemoteFlowController.FlowControlled, Cha
     private int lastSliceBytes;
 
     /**
-     * @param body not empty
+     * @param body not empty; it is released when {@code written} completes
      * @param written succeeds when the socket has taken the trailers
      */
     LastMessage(
             Http2Handler http2,
             Http2Stream stream,
             ResponseOutput output,
-            byte[] body,
+            ByteBuf body,
             Http2Headers trailers,
             ChannelPromise written) {
         this.http2 = http2;
         this.stream = stream;
         this.output = output;
         this.body = body;
+        this.bodyBytes = body.readableBytes();
         this.trailers = trailers;
         this.written = written;
-        output.begin(body.length);
+        output.begin(bodyBytes);
         ChannelFuture _ = written.addListener(this);
     }
 
     @Override
     public int size() {
-        return body.length - sentBytes;
+        return bodyBytes - sentBytes;
     }
 
     @Override
@@ -69,7 +72,15 @@ final class LastMessage implements Http2RemoteFlowController.FlowControlled, Cha
     private ChannelFuture writeSlice(
             ChannelHandlerContext context, int bytes, ChannelPromise promise) {
         ChannelFuture slice =
-                http2.batcher.writeData(context, stream.id(), body, sentBytes, bytes, promise);
+                http2.encoder()
+                        .frameWriter()
+                        .writeData(
+                                context,
+                                stream.id(),
+                                body.readRetainedSlice(bytes),
+                                0,
+                                false,
+                                promise);
         sentBytes += bytes;
         return slice;
     }
@@ -83,7 +94,8 @@ final class LastMessage implements Http2RemoteFlowController.FlowControlled, Cha
         if (result.isSuccess()) {
             output.slicer.onSent(lastSliceBytes, output);
         }
-        output.end(body.length);
+        body.release();
+        output.end(bodyBytes);
         if (size() == 0) {
             http2.closeStreamLocal(stream, result);
         }

@@ -126,14 +126,15 @@ public final class WebSocket implements RequestSource {
     }
 
     /**
-     * Writes a fragment of a text message. The result succeeds when the socket has taken it, and
-     * fails if the client has gone.
+     * Writes and releases a fragment of a text message. The result succeeds when the socket has
+     * taken it, and fails if the client has gone.
      */
-    public Future<?> writeText(byte[] utf8, boolean first, boolean last) {
+    public Future<?> writeText(ByteBuf content, boolean first, boolean last) {
         if (closeFrame != null) {
+            content.release();
             return channel.newFailedFuture(new ClosedChannelException());
         }
-        ByteBuf content = Unpooled.wrappedBuffer(utf8);
+
         return write(
                 first
                         ? new TextWebSocketFrame(last, 0, content)

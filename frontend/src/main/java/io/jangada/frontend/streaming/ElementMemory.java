@@ -1,5 +1,6 @@
 package io.jangada.frontend.streaming;
 
+import io.jangada.frontend.encoding.MessageLayout;
 import io.jangada.frontend.memory.CallMemory;
 import io.jangada.frontend.memory.HeapCost;
 import io.jangada.frontend.memory.Reservation;
@@ -28,6 +29,10 @@ final class ElementMemory {
         return bytes > StreamedMessage.PIECE_BYTES && bytes <= ELEMENT_BYTES_MAX;
     }
 
+    boolean isReleased() {
+        return released;
+    }
+
     /** Returns true if the caller must drop the element. */
     boolean releaseIfContended() {
         if (released || !call.isContended(response)) {
@@ -39,15 +44,11 @@ final class ElementMemory {
     }
 
     /**
-     * Runs {@code onReserved}, on any thread, when an element may be loaded. It may never run if
-     * the call ends. The wait passes new responses, which would otherwise take the room that the
-     * begun ones need in order to finish.
+     * Runs {@code onReserved}, on any thread, when a released element may be loaded. It may never
+     * run if the call ends. The wait passes new responses, which would otherwise take the room that
+     * the begun ones need in order to finish.
      */
     void reserve(Runnable onReserved) {
-        if (!released) {
-            onReserved.run();
-            return;
-        }
         released = false;
         long bytes = response.bytes() + elementBytes;
         // A response that has begun cannot be refused, so it outwaits the limit for new ones.

@@ -1,68 +1,81 @@
 package io.jangada.frontend.streaming;
 
 import io.grpc.Status;
+import io.jangada.frontend.encoding.MessageEncoder;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 
 import org.jspecify.annotations.Nullable;
 
+import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 
 /**
- * Writes a {@link StreamedMessage} under backpressure: it encodes a piece on the message's
- * executor, writes it on the event loop, and encodes the next only when the socket has taken it.
+ * Writes a {@link StreamedMessage} under backpressure: it encodes pieces on the message's executor,
+ * and writes them on the event loop. Unless the message has a {@link PieceWindow}, it encodes the
+ * next piece only when the socket has taken the last.
  */
 public final class PieceWriter {
     /** The transport of the pieces. Called on the event loop. */
     public interface Sink {
         /**
-         * Returns a stage that completes when the socket has taken the piece, and fails if the
-         * client has gone.
+         * Writes and releases {@code piece}. Returns a stage that completes when the socket has
+         * taken it, and fails if the client has gone.
          */
-        CompletionStage<?> write(byte[] piece, boolean first, boolean last);
+        CompletionStage<?> write(ByteBuf piece, boolean first, boolean last);
     }
 
     /** How often a message that can reload its element checks whether others need the memory. */
     private static final long CHECK_INTERVAL_MILLIS = 50;
 
     private enum State {
-        ENCODING,
-        WRITING,
+        /** Only the socket has work, if any. */
+        IDLE,
         RESERVING,
+        ENCODING,
         FINISHED
     }
 
     private final StreamedMessage message;
     private final @Nullable ElementMemory elementMemory;
-    private final Function<MessageLayout, PieceEncoder> encoding;
+    private final @Nullable PieceWindow window;
+    private final ByteBufAllocator allocator;
     private final ScheduledExecutorService loop;
     private final Sink sink;
     private final CompletableFuture<Status> result = new CompletableFuture<>();
+
+    /** Used by the message's executor while it encodes, and otherwise by the event loop. */
+    private final MessageEncoder encoder;
 
     // Owned by the event loop.
     private Status whenClosed = Status.CANCELLED;
     private @Nullable Future<?> timer;
     private @Nullable Future<?> checks;
-    private State state = State.ENCODING;
+    private State state = State.IDLE;
+    private int unsentPieces;
     private boolean wroteAny;
+
+    /** Set when no further piece will be encoded. */
+    private @Nullable Status outcome;
 
     /** Whether a check has found the latest write pending. */
     private boolean clientLags;
 
-    /** Used by the message's executor while it encodes, and otherwise by the event loop. */
-    private @Nullable PieceEncoder encoder;
-
     private PieceWriter(
             StreamedMessage message,
-            Function<MessageLayout, PieceEncoder> encoding,
+            MessageEncoder encoder,
+            ByteBufAllocator allocator,
             ScheduledExecutorService loop,
             Sink sink) {
         this.message = message;
         this.elementMemory = message.elementMemory();
-        this.encoding = encoding;
+        this.window = message.window();
+        this.encoder = encoder;
+        this.allocator = allocator;
         this.loop = loop;
         this.sink = sink;
     }
@@ -72,8 +85,12 @@ public final class PieceWriter {
      * loop} when no write is pending. Any status but OK means that the message is incomplete.
      */
     public static CompletableFuture<Status> writeGrpc(
-            StreamedMessage message, ScheduledExecutorService loop, Sink sink) {
-        return new PieceWriter(message, GrpcEncoding::of, loop, sink).start();
+            StreamedMessage message,
+            ByteBufAllocator allocator,
+            ScheduledExecutorService loop,
+            Sink sink) {
+        MessageEncoder encoder = MessageEncoder.grpc(message.layout());
+        return new PieceWriter(message, encoder, allocator, loop, sink).start();
     }
 
     /** Like {@link #writeGrpc}, but writes JSON between two texts. */
@@ -81,11 +98,11 @@ public final class PieceWriter {
             String before,
             StreamedMessage message,
             String after,
+            ByteBufAllocator allocator,
             ScheduledExecutorService loop,
             Sink sink) {
-        return new PieceWriter(
-                        message, layout -> JsonEncoding.of(before, layout, after), loop, sink)
-                .start();
+        MessageEncoder encoder = MessageEncoder.json(before, message.layout(), after);
+        return new PieceWriter(message, encoder, allocator, loop, sink).start();
     }
 
     /** Converts the result of a write to what a {@link Sink} returns. */
@@ -123,13 +140,13 @@ public final class PieceWriter {
                                 CHECK_INTERVAL_MILLIS,
                                 TimeUnit.MILLISECONDS);
             }
-            requestPiece();
+            advance();
         });
         return result;
     }
 
     private void check() {
-        if (state == State.WRITING) {
+        if (state == State.IDLE) {
             clientLags = true;
             unloadIfContended();
         } else if (state == State.RESERVING && message.isClosed()) {
@@ -138,75 +155,117 @@ public final class PieceWriter {
     }
 
     private void unloadIfContended() {
-        if (encoder != null && elementMemory != null && elementMemory.releaseIfContended()) {
-            encoder.unloadGroup();
+        if (elementMemory != null && elementMemory.releaseIfContended()) {
+            encoder.unload();
         }
     }
 
-    private void reserveNextPiece() {
-        if (elementMemory == null) {
-            requestPiece();
-        } else {
-            state = State.RESERVING;
-            elementMemory.reserve(() -> loop.execute(this::requestPiece));
+    /** Takes the next step, after a piece was sent or the executor has finished. */
+    private void advance() {
+        if (state != State.IDLE) {
+            return;
+        }
+        if (window != null) {
+            window.shrinkTo(unsentPieces);
+        }
+        if (outcome != null) {
+            if (unsentPieces == 0) {
+                finish(outcome);
+            }
+        } else if (elementMemory != null && elementMemory.isReleased()) {
+            if (unsentPieces == 0) {
+                state = State.RESERVING;
+                elementMemory.reserve(() -> loop.execute(() -> startEncoding(1)));
+            }
+        } else if (window != null && window.tryOpen(unsentPieces)) {
+            startEncoding(window.pieces() - unsentPieces);
+        } else if (unsentPieces == 0) {
+            startEncoding(1);
         }
     }
 
-    private void requestPiece() {
+    private void startEncoding(int pieces) {
         if (state == State.FINISHED) {
             return;
         }
-        state = State.ENCODING;
-        if (message.tryBeginPiece()) {
-            message.executor().execute(this::encodePiece);
+        if (message.tryBeginEncoding()) {
+            state = State.ENCODING;
+            message.executor().execute(() -> encode(pieces));
         } else {
-            finish(whenClosed);
+            state = State.IDLE;
+            outcome = whenClosed;
+            advance();
         }
     }
 
-    private void encodePiece() {
-        Runnable next;
+    /** Runs on the message's executor. */
+    private void encode(int pieces) {
+        Status end = null;
         try {
-            if (encoder == null) {
-                encoder = encoding.apply(message.layout());
+            for (int i = 0; i < pieces && end == null && !message.isClosed(); i++) {
+                end = encodePiece() ? Status.OK : null;
             }
-            byte[] piece = encoder.next(StreamedMessage.PIECE_BYTES);
-            boolean last = !encoder.hasNext();
-            if (last) {
+        } catch (RuntimeException | OutOfMemoryError fault) {
+            end = message.statusOf(fault);
+        } finally {
+            if (end != null) {
                 message.close();
             }
-            next = () -> write(piece, last);
-        } catch (RuntimeException | OutOfMemoryError fault) {
-            message.close();
-            Status status = message.statusOf(fault);
-            next = () -> finish(status);
-        } finally {
-            message.endPiece();
+            message.endEncoding();
         }
-        loop.execute(next);
+        Status status = end;
+        loop.execute(() -> onEncoded(status));
     }
 
-    private void write(byte[] piece, boolean last) {
-        boolean first = !wroteAny;
-        wroteAny = true;
-        state = State.WRITING;
-        if (clientLags) {
-            clientLags = false;
+    /** Passes the next piece to the event loop, and returns whether it is the last. */
+    private boolean encodePiece() {
+        ByteBuf piece = allocator.directBuffer(StreamedMessage.PIECE_BYTES);
+        try {
+            ByteBuffer target = piece.nioBuffer(0, StreamedMessage.PIECE_BYTES);
+            boolean last = encoder.fill(target);
+            // A short last piece moves to a smaller buffer, because a stream pays only for that.
+            piece.writerIndex(target.position()).capacity(target.position());
+            loop.execute(() -> write(piece, last));
+            return last;
+        } catch (RuntimeException | Error fault) {
+            piece.release();
+            throw fault;
+        }
+    }
+
+    private void onEncoded(@Nullable Status end) {
+        if (state == State.FINISHED) {
+            return;
+        }
+        state = State.IDLE;
+        outcome = end;
+        if (clientLags && unsentPieces > 0) {
             unloadIfContended();
         }
+        clientLags = false;
+        advance();
+    }
+
+    private void write(ByteBuf piece, boolean last) {
+        if (state == State.FINISHED) {
+            piece.release();
+            return;
+        }
+        boolean first = !wroteAny;
+        wroteAny = true;
+        unsentPieces++;
         CompletionStage<?> _ =
                 sink.write(piece, first, last)
-                        .whenCompleteAsync(
-                                (_, failure) -> {
-                                    if (failure != null) {
-                                        finish(Status.CANCELLED);
-                                    } else if (last) {
-                                        finish(Status.OK);
-                                    } else {
-                                        reserveNextPiece();
-                                    }
-                                },
-                                loop);
+                        .whenCompleteAsync((_, failure) -> onSent(failure == null), loop);
+    }
+
+    private void onSent(boolean succeeded) {
+        unsentPieces--;
+        if (succeeded) {
+            advance();
+        } else if (state != State.FINISHED) {
+            finish(Status.CANCELLED);
+        }
     }
 
     private void finish(Status status) {
@@ -219,6 +278,9 @@ public final class PieceWriter {
         }
         if (timer != null) {
             timer.cancel(false);
+        }
+        if (window != null) {
+            window.shrinkTo(0);
         }
         message.close();
         result.complete(status);

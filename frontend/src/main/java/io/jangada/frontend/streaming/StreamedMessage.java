@@ -2,6 +2,7 @@ package io.jangada.frontend.streaming;
 
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import io.jangada.frontend.encoding.MessageLayout;
 import io.jangada.frontend.memory.CallMemory;
 import io.jangada.frontend.memory.HeapCost;
 
@@ -16,8 +17,11 @@ import java.util.function.Function;
  * A call that has ended may drop it, so its creator also closes it when the call ends. Thread-safe.
  */
 public final class StreamedMessage implements AutoCloseable {
-    /** Below half of G1's smallest region, so that a piece is an ordinary young object. */
+    /** The size of the pooled direct buffers in which a message is sent. */
     public static final int PIECE_BYTES = 128 << 10;
+
+    /** The account charges direct memory at twice its size. */
+    static final long PIECE_COST_BYTES = 2L * PIECE_BYTES;
 
     /** The largest message that protobuf can parse. */
     public static final long BYTES_MAX = Integer.MAX_VALUE;
@@ -29,6 +33,7 @@ public final class StreamedMessage implements AutoCloseable {
 
     private volatile @Nullable Deadline deadline;
     private volatile @Nullable ElementMemory elementMemory;
+    private volatile @Nullable PieceWindow window;
 
     // Guarded by this.
     private boolean encoding;
@@ -57,15 +62,9 @@ public final class StreamedMessage implements AutoCloseable {
         this.release = release;
     }
 
-    /**
-     * Returns the memory that sending {@code layout} takes: a piece, its copy for the socket, and
-     * one loaded element with a slice of its encoding.
-     */
-    public static long workingBytes(MessageLayout layout, boolean json) {
-        long sliceBytes = Math.min(layout.elementBytesMax(), PieceEncoder.SLICE_BYTES);
-        return 2L * PIECE_BYTES
-                + HeapCost.ofArray(layout.elementBytesMax())
-                + sliceBytes * (json ? 2 : 1);
+    /** Returns the memory that sending {@code layout} takes: a piece and one loaded element. */
+    public static long workingBytes(MessageLayout layout) {
+        return PIECE_COST_BYTES + HeapCost.ofArray(layout.elementBytesMax());
     }
 
     /**
@@ -77,6 +76,14 @@ public final class StreamedMessage implements AutoCloseable {
         if (ElementMemory.isWorthReleasing(layout)) {
             elementMemory = new ElementMemory(call, layout);
         }
+    }
+
+    /**
+     * Lets the message encode several pieces ahead of the socket while memory is plentiful. It is
+     * for the only message of {@code call}, which pays for them.
+     */
+    public void allowEncodingAhead(CallMemory call) {
+        window = new PieceWindow(call, layout);
     }
 
     /** Sends this message as the next response of a call whose responses have the layout's type. */
@@ -133,6 +140,10 @@ public final class StreamedMessage implements AutoCloseable {
         return elementMemory;
     }
 
+    @Nullable PieceWindow window() {
+        return window;
+    }
+
     synchronized boolean isClosed() {
         return closed;
     }
@@ -141,8 +152,8 @@ public final class StreamedMessage implements AutoCloseable {
         return statusOfFault.apply(fault);
     }
 
-    /** Returns false if the message is closed. Otherwise {@link #endPiece} must follow. */
-    synchronized boolean tryBeginPiece() {
+    /** Returns false if the message is closed. Otherwise {@link #endEncoding} must follow. */
+    synchronized boolean tryBeginEncoding() {
         if (closed) {
             return false;
         }
@@ -151,7 +162,7 @@ public final class StreamedMessage implements AutoCloseable {
     }
 
     /** Called on the executor. */
-    void endPiece() {
+    void endEncoding() {
         synchronized (this) {
             encoding = false;
             if (!closed) {

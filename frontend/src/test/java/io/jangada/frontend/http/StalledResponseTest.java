@@ -15,6 +15,8 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2FrameTypes;
+import io.netty.handler.codec.http2.ReadOnlyHttp2Headers;
+import io.netty.util.AsciiString;
 import io.netty.util.concurrent.Future;
 
 import org.junit.jupiter.api.Test;
@@ -94,7 +96,8 @@ final class StalledResponseTest {
                                 """);
                 exchange.upgradeToWebSocket("none", 1024, sockets::add);
                 exchange.body().resume();
-                yield sockets.getFirst().writeText(new byte[LENGTH], true, true);
+                yield sockets.getFirst()
+                        .writeText(Unpooled.wrappedBuffer(new byte[LENGTH]), true, true);
             }
         };
     }
@@ -162,6 +165,42 @@ final class StalledResponseTest {
         var _ = respondBeforeOwnWaiter(windowUpdate(1, LENGTH));
         readFor(10, LENGTH);
         assertThat(received).endsWith(RESET_WITH_INTERNAL_ERROR);
+    }
+
+    enum Ending {
+        READ,
+        CLIENT_RESETS,
+        SERVER_RESETS,
+        CONNECTION_CLOSES,
+        RESET_BEFORE_THE_RESPONSE
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void wholeResponseReleasesItsBuffer(Ending ending) {
+        var exchange = (Http2Exchange) request(PREFACE + GET_ON_STREAM_1);
+        ByteBuf body = Unpooled.directBuffer(LENGTH).writeZero(LENGTH);
+        String reset = RESET_WITH_INTERNAL_ERROR;
+        if (ending == Ending.RESET_BEFORE_THE_RESPONSE) {
+            client.writeInbound(Unpooled.copiedBuffer(reset, ISO_8859_1));
+        }
+        exchange.writeWhole(
+                ReadOnlyHttp2Headers.serverHeaders(false, AsciiString.of("200")),
+                body,
+                ReadOnlyHttp2Headers.trailers(false));
+        readFor(1, 1000);
+
+        switch (ending) {
+            case READ -> client.writeInbound(Unpooled.copiedBuffer(WIDE_WINDOWS, ISO_8859_1));
+            case CLIENT_RESETS -> client.writeInbound(Unpooled.copiedBuffer(reset, ISO_8859_1));
+            case SERVER_RESETS -> exchange.reset();
+            case CONNECTION_CLOSES -> exchange.connection.closeNow();
+            case RESET_BEFORE_THE_RESPONSE -> {}
+        }
+        readFor(3, LENGTH);
+
+        assertThat(exchange.hasEnded()).isTrue();
+        assertThat(body.refCnt()).isZero();
     }
 
     private static String windowUpdate(int stream, int bytes) {

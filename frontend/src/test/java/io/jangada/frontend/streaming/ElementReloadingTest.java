@@ -3,15 +3,20 @@ package io.jangada.frontend.streaming;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.Message;
 
 import io.grpc.Status;
 import io.jangada.api.etcdserverpb.RangeResponse;
 import io.jangada.api.mvccpb.KeyValue;
+import io.jangada.frontend.encoding.Field;
+import io.jangada.frontend.encoding.FieldWriter;
+import io.jangada.frontend.encoding.JsonFieldWriter;
+import io.jangada.frontend.encoding.MessageLayout;
+import io.jangada.frontend.encoding.MessagePart;
 import io.jangada.frontend.memory.CallMemory;
 import io.jangada.frontend.memory.MemoryAccount;
 import io.jangada.frontend.memory.MemoryKind;
 import io.jangada.frontend.memory.Reservation;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.embedded.EmbeddedChannel;
 
 import org.junit.jupiter.api.Test;
@@ -28,6 +33,8 @@ import java.util.stream.Stream;
 
 /** A client takes one piece at a time, on a clock that the test advances. */
 final class ElementReloadingTest {
+    private static final Field KVS =
+            new Field(RangeResponse.getDescriptor(), RangeResponse.KVS_FIELD_NUMBER);
     private static final RangeResponse WHOLE =
             RangeResponse.newBuilder()
                     .addKvs(pair(5, 1_400_000))
@@ -43,8 +50,12 @@ final class ElementReloadingTest {
     private final ByteArrayOutputStream received = new ByteArrayOutputStream();
     private final StreamedMessage message =
             new StreamedMessage(
-                    new MessageLayout(RangeResponse.getDescriptor())
-                            .addElements(RangeResponse.KVS_FIELD_NUMBER, new Pairs()),
+                    new MessageLayout()
+                            .addMeasured(
+                                    WHOLE.getKvsCount(),
+                                    this::load,
+                                    WHOLE.getSerializedSize(),
+                                    WHOLE.getKvs(0).getSerializedSize()),
                     Runnable::run,
                     Status::fromThrowable,
                     () -> {});
@@ -69,7 +80,7 @@ final class ElementReloadingTest {
         ByteString expected =
                 json
                         ? ByteString.copyFrom(
-                                JsonEncoding.PRINTER.print(WHOLE), StandardCharsets.UTF_8)
+                                JsonFieldWriter.PRINTER.print(WHOLE), StandardCharsets.UTF_8)
                         : WHOLE.toByteString();
         assertThat(
                         ByteString.copyFrom(received.toByteArray())
@@ -96,7 +107,7 @@ final class ElementReloadingTest {
         assertThat(newcomer.resizeOrWait(1 << 20, () -> {})).isFalse();
         other.forceResize(
                 account.attainableBytes(MemoryKind.RESPONSES)
-                        - StreamedMessage.workingBytes(message.layout(), false));
+                        - StreamedMessage.workingBytes(message.layout()));
         assertThat(newcomer.bytes()).isZero();
         newcomer.close();
         readToEnd(result);
@@ -139,17 +150,18 @@ final class ElementReloadingTest {
 
     private CompletableFuture<Status> start(boolean json) {
         channel.freezeTime();
-        call.response().forceResize(StreamedMessage.workingBytes(message.layout(), json));
+        call.response().forceResize(StreamedMessage.workingBytes(message.layout()));
         message.allowReloading(call);
         PieceWriter.Sink sink =
                 (piece, _, _) -> {
-                    received.writeBytes(piece);
+                    received.writeBytes(ByteBufUtil.getBytes(piece));
+                    piece.release();
                     pendingWrite = new CompletableFuture<>();
                     return pendingWrite;
                 };
         return json
-                ? PieceWriter.writeJson("", message, "", channel.eventLoop(), sink)
-                : PieceWriter.writeGrpc(message, channel.eventLoop(), sink);
+                ? PieceWriter.writeJson("", message, "", channel.alloc(), channel.eventLoop(), sink)
+                : PieceWriter.writeGrpc(message, channel.alloc(), channel.eventLoop(), sink);
     }
 
     private void passTime() {
@@ -176,21 +188,20 @@ final class ElementReloadingTest {
                 .build();
     }
 
-    private final class Pairs implements MessageLayout.Elements {
-        @Override
-        public int count() {
-            return WHOLE.getKvsCount();
-        }
+    private MessagePart load(int index) {
+        loads++;
+        return new MessagePart() {
+            @Override
+            public long bytes() {
+                return KVS.sizeOfMessage(WHOLE.getKvs(index).getSerializedSize());
+            }
 
-        @Override
-        public int bytes(int index) {
-            return WHOLE.getKvs(index).getSerializedSize();
-        }
-
-        @Override
-        public Message load(int index) {
-            loads++;
-            return WHOLE.getKvs(index);
-        }
+            @Override
+            public void writeTo(FieldWriter out) {
+                out.beginMessage(KVS, WHOLE.getKvs(index).getSerializedSize());
+                out.writeFields(WHOLE.getKvs(index));
+                out.endMessage(KVS);
+            }
+        };
     }
 }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.Message;
 
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
@@ -15,10 +14,16 @@ import io.jangada.api.etcdserverpb.RangeRequest;
 import io.jangada.api.etcdserverpb.RangeResponse;
 import io.jangada.api.etcdserverpb.RangeStreamResponse;
 import io.jangada.api.mvccpb.KeyValue;
+import io.jangada.frontend.call.CallContext;
+import io.jangada.frontend.encoding.Field;
+import io.jangada.frontend.encoding.JsonFieldWriter;
+import io.jangada.frontend.encoding.MessageLayout;
+import io.jangada.frontend.encoding.MessagePart;
 import io.jangada.frontend.http.HttpServer;
-import io.jangada.frontend.streaming.JsonEncoding;
-import io.jangada.frontend.streaming.MessageLayout;
 import io.jangada.frontend.streaming.StreamedMessage;
+import io.jangada.kv.Key;
+import io.jangada.kv.Value;
+import io.jangada.server.etcd.rpc.PairField;
 import io.jangada.testing.frontend.TestHttpServer;
 
 import org.junit.jupiter.api.AfterAll;
@@ -44,6 +49,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 
 /**
  * Sends streamed messages along each transport. A request's limit is the number of pairs, and its
@@ -51,7 +57,10 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 @Tag("long")
 final class StreamedMessageTest {
-    private static final ByteString VALUE = ByteString.copyFromUtf8("v".repeat(50_000));
+    private static final byte[] VALUE = Value.of("v".repeat(50_000)).array();
+    private static final Field KVS =
+            new Field(RangeResponse.getDescriptor(), RangeResponse.KVS_FIELD_NUMBER);
+    private static final Field CHUNK = new Field(RangeStreamResponse.getDescriptor(), 1);
     private static final ExecutorService ENCODERS = Executors.newCachedThreadPool();
     private static final Semaphore RELEASED = new Semaphore(0);
     private static final AtomicInteger LOADED = new AtomicInteger();
@@ -153,7 +162,7 @@ final class StreamedMessageTest {
                 http.send(
                         json("/v3/kv/range", "{\"limit\":20}").build(),
                         HttpResponse.BodyHandlers.ofString());
-        assertThat(response.body()).isEqualTo(JsonEncoding.PRINTER.print(whole(20)));
+        assertThat(response.body()).isEqualTo(JsonFieldWriter.PRINTER.print(whole(20)));
         awaitRelease();
     }
 
@@ -179,7 +188,7 @@ final class StreamedMessageTest {
         WebSocket socket = http.newWebSocketBuilder().buildAsync(uri, listener).join();
         socket.sendText("{\"limit\":20}", true).join();
         assertThat(message.get(1, TimeUnit.MINUTES))
-                .isEqualTo(JsonEncoding.PRINTER.print(whole(20)));
+                .isEqualTo(JsonFieldWriter.PRINTER.print(whole(20)));
         awaitRelease();
     }
 
@@ -223,7 +232,7 @@ final class StreamedMessageTest {
     private static KeyValue pair(int index) {
         return KeyValue.newBuilder()
                 .setKey(ByteString.copyFromUtf8("k" + index))
-                .setValue(VALUE)
+                .setValue(ByteString.copyFrom(VALUE))
                 .build();
     }
 
@@ -235,26 +244,26 @@ final class StreamedMessageTest {
         return response.build();
     }
 
-    private record Pairs(int count, long failing) implements MessageLayout.Elements {
-        @Override
-        public int bytes(int index) {
-            return pair(index).getSerializedSize();
+    private static MessagePart load(int index, long failing) {
+        LOADED.incrementAndGet();
+        if (index > 0 && index == failing) {
+            throw new IllegalStateException("cannot load " + index);
         }
+        return part(index);
+    }
 
-        @Override
-        public Message load(int index) {
-            LOADED.incrementAndGet();
-            if (index > 0 && index == failing) {
-                throw new IllegalStateException("cannot load " + index);
-            }
-            return pair(index);
-        }
+    private static MessagePart part(int index) {
+        return new PairField(
+                KVS,
+                new io.jangada.kv.KeyValue(Key.of("k" + index), 0, 0, 0, Value.wrap(VALUE), 0));
     }
 
     private static final class PairService extends KVGrpc.KVImplBase {
         @Override
         public void range(RangeRequest request, StreamObserver<RangeResponse> out) {
-            streamed(layout(request)).sendTo(out);
+            StreamedMessage message = streamed(addPairs(new MessageLayout(), request));
+            message.allowEncodingAhead(CallContext.current().memory());
+            message.sendTo(out);
             out.onCompleted();
         }
 
@@ -262,20 +271,18 @@ final class StreamedMessageTest {
         public void rangeStream(RangeRequest request, StreamObserver<RangeStreamResponse> out) {
             for (int pairs = 1; pairs <= 2; pairs++) {
                 out.onNext(RangeStreamResponse.newBuilder().setRangeResponse(whole(pairs)).build());
-                streamed(
-                                new MessageLayout(RangeStreamResponse.getDescriptor())
-                                        .addNested(1, List.of(layout(request))))
-                        .sendTo(out);
+                MessageLayout layout = new MessageLayout();
+                streamed(layout.addMessage(CHUNK, () -> addPairs(layout, request))).sendTo(out);
             }
             out.onCompleted();
         }
 
-        private static MessageLayout layout(RangeRequest request) {
-            return new MessageLayout(RangeResponse.getDescriptor())
-                    .addElements(
-                            RangeResponse.KVS_FIELD_NUMBER,
-                            new Pairs((int) request.getLimit(), request.getRevision()))
-                    .addFields(RangeResponse.newBuilder().setCount(request.getLimit()).build());
+        private static MessageLayout addPairs(MessageLayout layout, RangeRequest request) {
+            int count = (int) request.getLimit();
+            long bytes = IntStream.range(0, count).mapToLong(i -> part(i).bytes()).sum();
+            return layout.addMeasured(
+                            count, i -> load(i, request.getRevision()), bytes, VALUE.length)
+                    .addFields(RangeResponse.newBuilder().setCount(count).build());
         }
 
         private static StreamedMessage streamed(MessageLayout layout) {

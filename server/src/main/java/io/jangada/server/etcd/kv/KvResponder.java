@@ -6,13 +6,12 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.jangada.frontend.call.CallContext;
-import io.jangada.frontend.streaming.MessageLayout;
+import io.jangada.frontend.encoding.MessageLayout;
 import io.jangada.frontend.streaming.StreamedMessage;
 import io.jangada.kv.Result;
 import io.jangada.kv.ResultBudget;
 import io.jangada.kv.StoredPairs;
 import io.jangada.server.etcd.rpc.RequestExecutor;
-import io.jangada.server.etcd.rpc.ResponseMapper;
 import io.jangada.server.etcd.rpc.ResponseReservation;
 import io.jangada.server.etcd.rpc.StoreReaders;
 import io.jangada.server.etcd.state.ResultMemory;
@@ -21,13 +20,13 @@ import io.jangada.server.etcd.state.ResultSizeLimits;
 import java.util.concurrent.Executor;
 
 /**
- * Turns the result of one unary call into its response: a protobuf object if it is small, and
- * otherwise a streamed message. Used by one thread at a time.
+ * Turns the result of one unary call into its response: a whole message if it is small, and
+ * otherwise a streamed one. Used by one thread at a time.
  */
 final class KvResponder {
     final CallContext call = CallContext.current();
     final RequestExecutor executor;
-    final StreamObserver<Message> out;
+    final StreamObserver<Object> out;
 
     /** A response that is ready to be sent once {@code bytes} are reserved for it. */
     record Streamed(StreamedMessage message, long bytes) {}
@@ -35,10 +34,10 @@ final class KvResponder {
     @SuppressWarnings("unchecked") // The kind of a result follows from the call's method.
     KvResponder(RequestExecutor executor, StreamObserver<? extends Message> out) {
         this.executor = executor;
-        this.out = (StreamObserver<Message>) out;
+        this.out = (StreamObserver<Object>) (StreamObserver<?>) out;
     }
 
-    /** Returns whether the response to {@code result} is sent as one object. */
+    /** Returns whether the response to {@code result} is encoded at once. */
     static boolean isWhole(Result result) {
         return ResultBudget.bytesOf(result) <= ResultSizeLimits.INLINE_BYTES_MAX;
     }
@@ -49,7 +48,7 @@ final class KvResponder {
     }
 
     void sendWhole(Result.Answer result) {
-        out.onNext(ResponseMapper.of(executor.header(result.revision()), result));
+        out.onNext(ResultLayout.of(executor.header(result.revision()), result));
         out.onCompleted();
     }
 
@@ -70,12 +69,13 @@ final class KvResponder {
                     new StreamedMessage(
                             layout, threadsFor(result), StoreReaders::statusOf, release);
             message.allowReloading(call.memory());
+            message.allowEncodingAhead(call.memory());
             return new Streamed(
                     message,
                     ResultMemory.heapBytes(result)
                             + ResultMemory.scanBytes(result)
                             + readAheadBytes(result, layout.elementBytesMax())
-                            + StreamedMessage.workingBytes(layout, call.isJson()));
+                            + StreamedMessage.workingBytes(layout));
         } catch (RuntimeException | OutOfMemoryError failure) {
             release.run();
             throw failure;

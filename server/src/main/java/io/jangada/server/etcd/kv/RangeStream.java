@@ -4,8 +4,8 @@ import io.jangada.api.etcdserverpb.RangeResponse;
 import io.jangada.api.etcdserverpb.RangeStreamResponse;
 import io.jangada.frontend.call.CallContext;
 import io.jangada.frontend.call.ResponseStream;
+import io.jangada.frontend.encoding.MessageLayout;
 import io.jangada.frontend.memory.CallMemory;
-import io.jangada.frontend.streaming.MessageLayout;
 import io.jangada.frontend.streaming.StreamedMessage;
 import io.jangada.kv.Key;
 import io.jangada.kv.KeyValue;
@@ -119,9 +119,8 @@ final class RangeStream {
         Chunk chunk = readChunk();
 
         Result pairs = new Result.RangeResult(revision, chunk.pairs, false, 0);
-        MessageLayout layout = layout(chunk);
-        long bytes =
-                ResultMemory.heapBytes(pairs) + StreamedMessage.workingBytes(layout, call.isJson());
+        MessageLayout layout = ResultLayout.ofChunk(chunk.rest, chunk.pairs);
+        long bytes = ResultMemory.heapBytes(pairs) + StreamedMessage.workingBytes(layout);
         if (!share.resizeOrWait(bytes)) {
             call.memory().response().clear();
         } else if (reservation.reserveOrReadAgain(bytes)) {
@@ -176,13 +175,6 @@ final class RangeStream {
                     ended = true;
                     out.onCompleted();
                 });
-    }
-
-    private static MessageLayout layout(Chunk chunk) {
-        return new MessageLayout(RangeStreamResponse.getDescriptor())
-                .addNested(
-                        RangeStreamResponse.RANGE_RESPONSE_FIELD_NUMBER,
-                        List.of(ResultLayout.range(chunk.rest, chunk.pairs)));
     }
 
     /** The call reports that it is ready long before the client has read a streamed message. */

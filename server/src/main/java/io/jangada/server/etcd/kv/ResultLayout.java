@@ -1,183 +1,169 @@
 package io.jangada.server.etcd.kv;
 
-import com.google.protobuf.CodedOutputStream;
-import com.google.protobuf.Message;
-
 import io.jangada.api.etcdserverpb.DeleteRangeResponse;
 import io.jangada.api.etcdserverpb.PutResponse;
 import io.jangada.api.etcdserverpb.RangeResponse;
+import io.jangada.api.etcdserverpb.RangeStreamResponse;
 import io.jangada.api.etcdserverpb.ResponseHeader;
 import io.jangada.api.etcdserverpb.ResponseOp;
 import io.jangada.api.etcdserverpb.TxnResponse;
-import io.jangada.frontend.streaming.MessageLayout;
+import io.jangada.frontend.encoding.Field;
+import io.jangada.frontend.encoding.MessageLayout;
+import io.jangada.frontend.encoding.MessagePart;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Result;
 import io.jangada.kv.StoredPairs;
-import io.jangada.server.etcd.rpc.ResponseMapper;
+import io.jangada.server.etcd.rpc.HeaderField;
+import io.jangada.server.etcd.rpc.PairField;
 
 import java.util.List;
 
-/**
- * Describes the response to a result without loading its values. The response is the one that
- * {@link ResponseMapper} builds.
- */
-final class ResultLayout {
-    /** Every field of a KeyValue has a number below 16. */
-    private static final int TAG_BYTES = 1;
-
+/** Describes the response to a result without loading its values. */
+public final class ResultLayout {
     /** The stored pairs that a response loads at once, unless one is larger. */
     static final int READ_AHEAD_BYTES = 64 << 10;
+
+    private static final Field KVS =
+            new Field(RangeResponse.getDescriptor(), RangeResponse.KVS_FIELD_NUMBER);
+    private static final Field MORE =
+            new Field(RangeResponse.getDescriptor(), RangeResponse.MORE_FIELD_NUMBER);
+    private static final Field COUNT =
+            new Field(RangeResponse.getDescriptor(), RangeResponse.COUNT_FIELD_NUMBER);
+    private static final Field CHUNK =
+            new Field(
+                    RangeStreamResponse.getDescriptor(),
+                    RangeStreamResponse.RANGE_RESPONSE_FIELD_NUMBER);
+    private static final Field PREV_KV =
+            new Field(PutResponse.getDescriptor(), PutResponse.PREV_KV_FIELD_NUMBER);
+    private static final Field DELETED =
+            new Field(
+                    DeleteRangeResponse.getDescriptor(), DeleteRangeResponse.DELETED_FIELD_NUMBER);
+    private static final Field PREV_KVS =
+            new Field(
+                    DeleteRangeResponse.getDescriptor(), DeleteRangeResponse.PREV_KVS_FIELD_NUMBER);
+    private static final Field SUCCEEDED =
+            new Field(TxnResponse.getDescriptor(), TxnResponse.SUCCEEDED_FIELD_NUMBER);
+    private static final Field RESPONSES =
+            new Field(TxnResponse.getDescriptor(), TxnResponse.RESPONSES_FIELD_NUMBER);
+    private static final Field RANGE =
+            new Field(ResponseOp.getDescriptor(), ResponseOp.RESPONSE_RANGE_FIELD_NUMBER);
+    private static final Field PUT =
+            new Field(ResponseOp.getDescriptor(), ResponseOp.RESPONSE_PUT_FIELD_NUMBER);
+    private static final Field DELETE =
+            new Field(ResponseOp.getDescriptor(), ResponseOp.RESPONSE_DELETE_RANGE_FIELD_NUMBER);
+    private static final Field TXN =
+            new Field(ResponseOp.getDescriptor(), ResponseOp.RESPONSE_TXN_FIELD_NUMBER);
+
+    private final MessageLayout layout = new MessageLayout();
 
     private ResultLayout() {}
 
     /** Returns the layout of the response to a range, put, delete or transaction. */
-    static MessageLayout of(ResponseHeader header, Result.Answer result) {
-        return switch (result) {
-            case Result.RangeResult range ->
-                    range(
-                            RangeResponse.newBuilder()
-                                    .setHeader(header)
-                                    .setMore(range.more())
-                                    .setCount(range.count())
-                                    .build(),
-                            range.kvs());
-            case Result.PutResult put ->
-                    addPairs(
-                            startingWith(PutResponse.newBuilder().setHeader(header)),
-                            PutResponse.PREV_KV_FIELD_NUMBER,
-                            put.prev() == null ? List.of() : List.of(put.prev()));
-            case Result.DeleteResult delete ->
-                    addPairs(
-                            startingWith(
-                                    DeleteRangeResponse.newBuilder()
-                                            .setHeader(header)
-                                            .setDeleted(delete.deleted())),
-                            DeleteRangeResponse.PREV_KVS_FIELD_NUMBER,
-                            delete.prevs());
-            case Result.TxnResult txn ->
-                    startingWith(
-                                    TxnResponse.newBuilder()
-                                            .setHeader(header)
-                                            .setSucceeded(txn.succeeded()))
-                            .addNested(
-                                    TxnResponse.RESPONSES_FIELD_NUMBER,
-                                    txn.results().stream().map(ResultLayout::operation).toList());
+    public static MessageLayout of(ResponseHeader header, Result.Answer result) {
+        ResultLayout response = new ResultLayout();
+        response.addResult(header, result);
+        return response.layout;
+    }
+
+    /** Returns the layout of a stream's chunk: {@code rest}, which has no pairs, and these. */
+    static MessageLayout ofChunk(RangeResponse rest, List<KeyValue> pairs) {
+        ResultLayout response = new ResultLayout();
+        return response.layout.addMessage(
+                CHUNK,
+                () -> {
+                    if (rest.hasHeader()) {
+                        response.layout.add(new HeaderField(rest.getHeader()));
+                    }
+                    response.addRange(pairs, rest.getMore(), rest.getCount());
+                });
+    }
+
+    private void addResult(ResponseHeader header, Result.Answer result) {
+        layout.add(new HeaderField(header));
+        switch (result) {
+            case Result.RangeResult range -> addRange(range.kvs(), range.more(), range.count());
+            case Result.PutResult put -> {
+                if (put.prev() != null) {
+                    addPairs(PREV_KV, List.of(put.prev()));
+                }
+            }
+            case Result.DeleteResult delete -> {
+                layout.addNumber(DELETED, delete.deleted());
+                addPairs(PREV_KVS, delete.prevs());
+            }
+            case Result.TxnResult txn -> {
+                layout.addNumber(SUCCEEDED, txn.succeeded() ? 1 : 0);
+                for (Result.Answer inner : txn.results()) {
+                    layout.addMessage(RESPONSES, () -> addOperation(inner));
+                }
+            }
             case Result.CompactResult _, Result.Done _ ->
                     throw new IllegalArgumentException("no key-value response for " + result);
-        };
-    }
-
-    /** Returns the layout of {@code rest}, which has no pairs, with {@code pairs} added. */
-    static MessageLayout range(RangeResponse rest, List<KeyValue> pairs) {
-        MessageLayout start = startingWith(rest.toBuilder().clearMore().clearCount());
-        return addPairs(start, RangeResponse.KVS_FIELD_NUMBER, pairs)
-                .addFields(rest.toBuilder().clearHeader().build());
-    }
-
-    private static MessageLayout addPairs(MessageLayout layout, int field, List<KeyValue> pairs) {
-        if (!(pairs instanceof StoredPairs stored)) {
-            return layout.addElements(field, new Pairs(pairs));
         }
-
-        return layout.addMeasured(
-                field,
-                new ReadAheadPairs(stored),
-                stored.encodedBytes(),
-                stored.largestEncodedBytes());
     }
 
-    private static MessageLayout startingWith(Message.Builder fields) {
-        return new MessageLayout(fields.getDescriptorForType()).addFields(fields.build());
+    private void addRange(List<KeyValue> pairs, boolean more, long count) {
+        addPairs(KVS, pairs);
+        layout.addNumber(MORE, more ? 1 : 0).addNumber(COUNT, count);
     }
 
-    private static MessageLayout operation(Result.Answer result) {
-        int field =
+    private void addPairs(Field field, List<KeyValue> pairs) {
+        if (pairs instanceof StoredPairs stored) {
+            layout.addMeasured(
+                    stored.size(),
+                    new ReadAheadPairs(field, stored)::load,
+                    stored.encodedBytes(),
+                    stored.largestEncodedBytes());
+        } else {
+            layout.addElements(pairs.size(), i -> new PairField(field, pairs.get(i)));
+        }
+    }
+
+    /**
+     * Inside a transaction, a header carries only the revision. The header of a nested transaction
+     * is empty.
+     */
+    private void addOperation(Result.Answer result) {
+        Field field =
                 switch (result) {
-                    case Result.RangeResult _ -> ResponseOp.RESPONSE_RANGE_FIELD_NUMBER;
-                    case Result.PutResult _ -> ResponseOp.RESPONSE_PUT_FIELD_NUMBER;
-                    case Result.DeleteResult _ -> ResponseOp.RESPONSE_DELETE_RANGE_FIELD_NUMBER;
-                    case Result.TxnResult _ -> ResponseOp.RESPONSE_TXN_FIELD_NUMBER;
+                    case Result.RangeResult _ -> RANGE;
+                    case Result.PutResult _ -> PUT;
+                    case Result.DeleteResult _ -> DELETE;
+                    case Result.TxnResult _ -> TXN;
                     case Result.CompactResult _, Result.Done _ ->
                             throw new IllegalStateException(
                                     "a transaction cannot contain the result " + result);
                 };
-        return new MessageLayout(ResponseOp.getDescriptor())
-                .addNested(field, List.of(of(ResponseMapper.operationHeader(result), result)));
-    }
-
-    private record Pairs(List<KeyValue> pairs) implements MessageLayout.Elements {
-        @Override
-        public int count() {
-            return pairs.size();
-        }
-
-        @Override
-        public int bytes(int index) {
-            return pairBytes(pairs.get(index));
-        }
-
-        @Override
-        public Message load(int index) {
-            return ResponseMapper.keyValue(pairs.get(index));
-        }
+        long revision = result instanceof Result.TxnResult ? 0 : result.revision();
+        ResponseHeader header = ResponseHeader.newBuilder().setRevision(revision).build();
+        layout.addMessage(field, () -> addResult(header, result));
     }
 
     /**
      * Loads stored pairs in batches. A pair that is loaded again comes from its batch, because a
      * list that scans may have passed it.
      */
-    static final class ReadAheadPairs implements MessageLayout.Elements {
+    static final class ReadAheadPairs {
+        private final Field field;
         private final StoredPairs stored;
         private List<KeyValue> batch = List.of();
         private int start;
 
-        ReadAheadPairs(StoredPairs stored) {
+        ReadAheadPairs(Field field, StoredPairs stored) {
+            this.field = field;
             this.stored = stored;
         }
 
-        @Override
-        public int count() {
-            return stored.size();
-        }
-
-        @Override
-        public int bytes(int index) {
-            return pairBytes(pair(index));
-        }
-
-        @Override
-        public Message load(int index) {
-            KeyValue pair = pair(index);
-            if (index == count() - 1 || pairBytes(pair) > READ_AHEAD_BYTES) {
-                batch = List.of(); // The response's memory covers one batch of small pairs.
-            }
-            return ResponseMapper.keyValue(pair);
-        }
-
-        private KeyValue pair(int index) {
+        MessagePart load(int index) {
             if (index < start || index >= start + batch.size()) {
                 batch = stored.read(index, READ_AHEAD_BYTES);
                 start = index;
             }
-            return batch.get(index - start);
+            PairField pair = new PairField(field, batch.get(index - start));
+            if (index == stored.size() - 1 || pair.bytes() > READ_AHEAD_BYTES) {
+                batch = List.of(); // The response's memory covers one batch of small pairs.
+            }
+            return pair;
         }
-    }
-
-    /** Returns the size of a pair in protobuf's encoding. */
-    private static int pairBytes(KeyValue pair) {
-        return bytesField(pair.key().size())
-                + numberField(pair.createRevision())
-                + numberField(pair.modRevision())
-                + numberField(pair.version())
-                + bytesField(pair.value().size())
-                + numberField(pair.lease());
-    }
-
-    private static int bytesField(int size) {
-        return size == 0 ? 0 : TAG_BYTES + CodedOutputStream.computeUInt32SizeNoTag(size) + size;
-    }
-
-    private static int numberField(long value) {
-        return value == 0 ? 0 : TAG_BYTES + CodedOutputStream.computeInt64SizeNoTag(value);
     }
 }

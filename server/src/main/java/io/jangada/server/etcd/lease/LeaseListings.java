@@ -8,7 +8,10 @@ import io.jangada.api.etcdserverpb.LeaseLeasesResponse;
 import io.jangada.api.etcdserverpb.LeaseStatus;
 import io.jangada.api.etcdserverpb.LeaseTimeToLiveResponse;
 import io.jangada.frontend.call.CallContext;
-import io.jangada.frontend.streaming.MessageLayout;
+import io.jangada.frontend.encoding.Field;
+import io.jangada.frontend.encoding.FieldWriter;
+import io.jangada.frontend.encoding.MessageLayout;
+import io.jangada.frontend.encoding.MessagePart;
 import io.jangada.frontend.streaming.StreamedMessage;
 import io.jangada.kv.Key;
 import io.jangada.kv.Store;
@@ -30,6 +33,28 @@ record LeaseListings(ResponseReservation reservation) {
     /** The heap of one element of such a response, beyond its encoding. */
     private static final int ELEMENT_BYTES = 128;
 
+    /** An element of the list of all leases. */
+    private record LeaseField(long id) implements MessagePart {
+        private static final Field LEASES =
+                new Field(
+                        LeaseLeasesResponse.getDescriptor(),
+                        LeaseLeasesResponse.LEASES_FIELD_NUMBER);
+        private static final Field ID =
+                new Field(LeaseStatus.getDescriptor(), LeaseStatus.ID_FIELD_NUMBER);
+
+        @Override
+        public long bytes() {
+            return LEASES.sizeOfMessage(ID.sizeOfNumber(id));
+        }
+
+        @Override
+        public void writeTo(FieldWriter out) {
+            out.beginMessage(LEASES, ID.sizeOfNumber(id));
+            out.writeNumber(ID, id);
+            out.endMessage(LEASES);
+        }
+    }
+
     /** Sends {@code head} with the keys of its lease. */
     void sendKeys(
             Store store,
@@ -37,7 +62,7 @@ record LeaseListings(ResponseReservation reservation) {
             StreamObserver<LeaseTimeToLiveResponse> out) {
         long id = head.getID();
         List<Key> keys = store.leasedKeys(id, Key.EMPTY, LeasedKeys.PAGE_BYTES);
-        if (keys.isEmpty() || store.nextLeasedKey(id, keys.getLast().successor()) == null) {
+        if (!LeasedKeys.fillsPage(keys)) {
             LeaseTimeToLiveResponse.Builder response = head.toBuilder();
             keys.forEach(key -> response.addKeys(ResponseMapper.bytes(key)));
             sendWhole(response.build(), keys.size(), out);
@@ -45,9 +70,8 @@ record LeaseListings(ResponseReservation reservation) {
         }
         LeasedKeys all = new LeasedKeys(store, id, keys.getFirst());
         try {
-            MessageLayout layout =
-                    new MessageLayout(LeaseTimeToLiveResponse.getDescriptor()).addFields(head);
-            all.addTo(layout, LeaseTimeToLiveResponse.KEYS_FIELD_NUMBER);
+            MessageLayout layout = new MessageLayout().addFields(head);
+            all.addTo(layout);
             sendStreamed(layout, LeasedKeys.PAGE_BYTES, all::close);
         } catch (RuntimeException | OutOfMemoryError failure) {
             all.close();
@@ -60,37 +84,16 @@ record LeaseListings(ResponseReservation reservation) {
         if (ids.length <= WHOLE_LEASES_MAX) {
             LeaseLeasesResponse.Builder response = head.toBuilder();
             for (long id : ids) {
-                response.addLeases(status(id));
+                response.addLeases(LeaseStatus.newBuilder().setID(id));
             }
             sendWhole(response.build(), ids.length, out);
             return;
         }
-        MessageLayout.Elements leases =
-                new MessageLayout.Elements() {
-                    @Override
-                    public int count() {
-                        return ids.length;
-                    }
-
-                    @Override
-                    public int bytes(int index) {
-                        return load(index).getSerializedSize();
-                    }
-
-                    @Override
-                    public Message load(int index) {
-                        return status(ids[index]);
-                    }
-                };
         MessageLayout layout =
-                new MessageLayout(LeaseLeasesResponse.getDescriptor())
+                new MessageLayout()
                         .addFields(head)
-                        .addElements(LeaseLeasesResponse.LEASES_FIELD_NUMBER, leases);
+                        .addElements(ids.length, i -> new LeaseField(ids[i]));
         sendStreamed(layout, (long) Long.BYTES * ids.length, () -> {});
-    }
-
-    private static LeaseStatus status(long id) {
-        return LeaseStatus.newBuilder().setID(id).build();
     }
 
     private <T extends Message> void sendWhole(T response, int elements, StreamObserver<T> out) {
@@ -111,8 +114,7 @@ record LeaseListings(ResponseReservation reservation) {
                                     + " message; ask without keys")
                     .asRuntimeException();
         }
-        if (!reservation.reserveOrReadAgain(
-                heldBytes + StreamedMessage.workingBytes(layout, call.isJson()))) {
+        if (!reservation.reserveOrReadAgain(heldBytes + StreamedMessage.workingBytes(layout))) {
             release.run();
             return;
         }

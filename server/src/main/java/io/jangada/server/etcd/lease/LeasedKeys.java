@@ -2,10 +2,11 @@ package io.jangada.server.etcd.lease;
 
 import static java.util.Objects.requireNonNull;
 
-import com.google.protobuf.BytesValue;
-import com.google.protobuf.Message;
-
-import io.jangada.frontend.streaming.MessageLayout;
+import io.jangada.api.etcdserverpb.LeaseTimeToLiveResponse;
+import io.jangada.frontend.encoding.Field;
+import io.jangada.frontend.encoding.FieldWriter;
+import io.jangada.frontend.encoding.MessageLayout;
+import io.jangada.frontend.encoding.MessagePart;
 import io.jangada.frontend.streaming.StreamedMessage;
 import io.jangada.kv.Key;
 import io.jangada.kv.KeyValue;
@@ -13,7 +14,6 @@ import io.jangada.kv.Page;
 import io.jangada.kv.Pin;
 import io.jangada.kv.Span;
 import io.jangada.kv.Store;
-import io.jangada.server.etcd.rpc.ResponseMapper;
 
 import org.jspecify.annotations.Nullable;
 
@@ -27,9 +27,28 @@ import java.util.List;
  * lease's keys has no history, so it only gives the range, which is then read at a pinned revision.
  * Used by one thread at a time, which may wait for the disk.
  */
-final class LeasedKeys implements MessageLayout.Elements, AutoCloseable {
-    /** What is read at once, counting 256 bytes more for each key. */
+final class LeasedKeys implements AutoCloseable {
+    /** What is read at once, counting {@link #KEY_OVERHEAD_BYTES} more for each key. */
     static final long PAGE_BYTES = 1 << 20;
+
+    private static final int KEY_OVERHEAD_BYTES = 256;
+
+    private static final Field KEYS =
+            new Field(
+                    LeaseTimeToLiveResponse.getDescriptor(),
+                    LeaseTimeToLiveResponse.KEYS_FIELD_NUMBER);
+
+    private record KeyField(Key key) implements MessagePart {
+        @Override
+        public long bytes() {
+            return KEYS.sizeOfBytes(key.size());
+        }
+
+        @Override
+        public void writeTo(FieldWriter out) {
+            out.writeBytes(KEYS, key.array());
+        }
+    }
 
     private final Store store;
     private final Pin pin;
@@ -37,13 +56,10 @@ final class LeasedKeys implements MessageLayout.Elements, AutoCloseable {
     private final Key first;
 
     private Key end = Key.EMPTY;
-    private int count;
 
     // The position of the current pass.
     private @Nullable Key nextPage;
     private Iterator<KeyValue> page = Collections.emptyIterator();
-    private int index = -1;
-    private Key current = Key.EMPTY;
 
     LeasedKeys(Store store, long lease, Key first) {
         this.store = store;
@@ -52,21 +68,29 @@ final class LeasedKeys implements MessageLayout.Elements, AutoCloseable {
         this.first = first;
     }
 
+    /** Whether further keys may follow {@code keys}, which were read as one page. */
+    static boolean fillsPage(List<Key> keys) {
+        long bytes = 0;
+        for (Key key : keys) {
+            bytes += KEY_OVERHEAD_BYTES + key.size();
+        }
+        return bytes >= PAGE_BYTES;
+    }
+
     /** Measures the keys, up to the size of a message, and adds them to {@code layout}. */
-    void addTo(MessageLayout layout, int fieldNumber) {
+    void addTo(MessageLayout layout) {
         end = findEnd();
         nextPage = first;
+        int count = 0;
         long bytes = 0;
         int largest = 0;
         for (Key key = next(); key != null && bytes <= StreamedMessage.BYTES_MAX; key = next()) {
             count++;
-            bytes += MessageLayout.fieldBytes(fieldNumber, key.size());
+            bytes += KEYS.sizeOfBytes(key.size());
             largest = Math.max(largest, key.size());
         }
         nextPage = first;
-        if (count > 0) {
-            layout.addMeasured(fieldNumber, this, bytes, largest);
-        }
+        layout.addMeasured(count, _ -> new KeyField(requireNonNull(next())), bytes, largest);
     }
 
     private Key findEnd() {
@@ -94,28 +118,6 @@ final class LeasedKeys implements MessageLayout.Elements, AutoCloseable {
             page = read.kvs().iterator();
             nextPage = read.next();
         }
-    }
-
-    private Key moveTo(int at) {
-        for (; index < at; index++) {
-            current = requireNonNull(next());
-        }
-        return current;
-    }
-
-    @Override
-    public int count() {
-        return count;
-    }
-
-    @Override
-    public int bytes(int at) {
-        return moveTo(at).size();
-    }
-
-    @Override
-    public Message load(int at) {
-        return BytesValue.of(ResponseMapper.bytes(moveTo(at)));
     }
 
     @Override

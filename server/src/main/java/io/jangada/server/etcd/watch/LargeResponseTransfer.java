@@ -111,7 +111,7 @@ final class LargeResponseTransfer implements AutoCloseable {
                     "etcdserver: the events up to revision %d exceed the 2 GiB of one message; watch with the option fragment or without prev_kv, or read the keys again and watch from the current revision"
                             .formatted(response.revision()));
         }
-        long bytes = StreamedMessage.workingBytes(part.layout(), call.isJson());
+        long bytes = StreamedMessage.workingBytes(part.layout());
         MemoryAccount memory = call.memory().client().account();
         long bytesMax = memory.totalBytes() / 2;
         if (bytes > bytesMax) {

@@ -1,15 +1,10 @@
 package io.jangada.server.etcd.watch;
 
-import com.google.protobuf.CodedOutputStream;
-import com.google.protobuf.Message;
-
 import io.jangada.api.etcdserverpb.WatchResponse;
-import io.jangada.api.mvccpb.Event;
-import io.jangada.api.mvccpb.KeyValue;
-import io.jangada.frontend.streaming.MessageLayout;
+import io.jangada.frontend.encoding.MessageLayout;
 import io.jangada.frontend.streaming.StreamedMessage;
 import io.jangada.kv.StoredEvents;
-import io.jangada.server.etcd.rpc.ResponseMapper;
+import io.jangada.server.etcd.rpc.EventField;
 
 import org.jspecify.annotations.Nullable;
 
@@ -95,12 +90,12 @@ final class LargeWatchResponse implements AutoCloseable {
                 }
                 pendingBytes = sizeOf(measuring);
             }
-            long field = MessageLayout.fieldBytes(WatchResponse.EVENTS_FIELD_NUMBER, pendingBytes);
-            if ((count > 0 && bytes + field >= room) || bytes > StreamedMessage.BYTES_MAX) {
+
+            if ((count > 0 && bytes + pendingBytes >= room) || bytes > StreamedMessage.BYTES_MAX) {
                 return finishPart(fragment);
             }
             count++;
-            bytes += field;
+            bytes += pendingBytes;
             eventBytesMax = Math.max(eventBytesMax, pendingBytes);
             pendingBytes = 0;
         }
@@ -110,13 +105,9 @@ final class LargeWatchResponse implements AutoCloseable {
     private Part finishPart(WatchResponse fields) {
         measured += count;
         MessageLayout layout =
-                new MessageLayout(WatchResponse.getDescriptor())
+                new MessageLayout()
                         .addFields(fields)
-                        .addMeasured(
-                                WatchResponse.EVENTS_FIELD_NUMBER,
-                                new PartEvents(count),
-                                bytes,
-                                eventBytesMax);
+                        .addMeasured(count, _ -> read(this::loadNext), bytes, eventBytesMax);
         Part part = new Part(layout, count, measured == events.size());
         count = 0;
         bytes = 0;
@@ -124,67 +115,21 @@ final class LargeWatchResponse implements AutoCloseable {
         return part;
     }
 
-    /** The events of one message, which are asked for in ascending order. */
-    private final class PartEvents implements MessageLayout.Elements {
-        private final int size;
-        private int index = -1;
-
-        PartEvents(int size) {
-            this.size = size;
+    /** The messages load each of their events once, and in order. */
+    private EventField loadNext() {
+        if (loading == null) {
+            loading = events.cursor();
         }
-
-        @Override
-        public int count() {
-            return size;
+        if (!loading.next()) {
+            throw new IllegalStateException("the revision has fewer events than were measured");
         }
-
-        @Override
-        public int bytes(int at) {
-            return read(() -> sizeOf(moveTo(at)));
-        }
-
-        @Override
-        public Message load(int at) {
-            return read(() -> ResponseMapper.event(moveTo(at).load(), true));
-        }
-
-        private StoredEvents.Cursor moveTo(int at) {
-            if (loading == null) {
-                loading = events.cursor();
-            }
-            while (index < at && loading.next()) {
-                index++;
-            }
-            return loading;
-        }
+        return new EventField(loading.load());
     }
 
-    /** Returns the size of the message that {@link ResponseMapper#event} builds. */
     private static int sizeOf(StoredEvents.Cursor cursor) {
-        io.jangada.kv.Event event = cursor.outline();
-        long size =
-                MessageLayout.fieldBytes(
-                        Event.KV_FIELD_NUMBER, sizeOf(event.kv(), cursor.valueSize()));
-        if (event.kv().isTombstone()) {
-            size +=
-                    CodedOutputStream.computeEnumSize(
-                            Event.TYPE_FIELD_NUMBER, Event.EventType.DELETE_VALUE);
-        }
-        if (event.prev() != null) {
-            size +=
-                    MessageLayout.fieldBytes(
-                            Event.PREV_KV_FIELD_NUMBER,
-                            sizeOf(event.prev(), cursor.previousValueSize()));
-        }
-        return Math.toIntExact(size);
-    }
-
-    private static long sizeOf(io.jangada.kv.KeyValue pair, int valueSize) {
-        boolean lacksValue = valueSize > 0 && pair.value().isEmpty();
-        return ResponseMapper.keyValue(pair).getSerializedSize()
-                + (lacksValue
-                        ? MessageLayout.fieldBytes(KeyValue.VALUE_FIELD_NUMBER, valueSize)
-                        : 0);
+        return Math.toIntExact(
+                EventField.bytesOf(
+                        cursor.outline(), cursor.valueSize(), cursor.previousValueSize()));
     }
 
     private <T extends @Nullable Object> T read(Supplier<T> work) {

@@ -1,12 +1,16 @@
 package io.jangada.server.etcd.watch;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 
 import io.jangada.api.etcdserverpb.ResponseHeader;
 import io.jangada.api.etcdserverpb.WatchResponse;
+import io.jangada.frontend.encoding.MessageEncoder;
+import io.jangada.frontend.encoding.MessageLayout;
 import io.jangada.kv.Event;
+import io.jangada.server.etcd.rpc.EventField;
+import io.jangada.server.etcd.rpc.HeaderField;
 import io.jangada.server.etcd.rpc.RequestExecutor;
-import io.jangada.server.etcd.rpc.ResponseMapper;
 
 import java.util.List;
 
@@ -15,7 +19,6 @@ import java.util.List;
  * events. Owned by the watch thread.
  */
 final class WatchEventEncoder {
-    private static final int BATCH_EVENTS = 512;
 
     private static final EncodedWatchResponse EMPTY =
             EncodedWatchResponse.of(WatchResponse.getDefaultInstance());
@@ -38,22 +41,17 @@ final class WatchEventEncoder {
         return cached;
     }
 
-    /**
-     * Encodes a batch of events at a time, because the protobuf objects of a large revision take
-     * several times its encoded size. Encoded messages that follow each other parse as one.
-     */
     private static EncodedWatchResponse encode(List<Event> events, ResponseHeader header) {
-        ByteString encoded = ByteString.EMPTY;
-        for (int first = 0; first < events.size(); first += BATCH_EVENTS) {
-            WatchResponse.Builder batch = WatchResponse.newBuilder();
-            for (Event event :
-                    events.subList(first, Math.min(events.size(), first + BATCH_EVENTS))) {
-                batch.addEvents(ResponseMapper.event(event, true));
-            }
-            encoded = encoded.concat(batch.build().toByteString());
-        }
-        ByteString head = WatchResponse.newBuilder().setHeader(header).build().toByteString();
-        return new EncodedWatchResponse(head, encoded, events.size());
+        return new EncodedWatchResponse(
+                encode(new MessageLayout().add(new HeaderField(header))),
+                encode(
+                        new MessageLayout()
+                                .addElements(events.size(), i -> new EventField(events.get(i)))),
+                events.size());
+    }
+
+    private static ByteString encode(MessageLayout fields) {
+        return UnsafeByteOperations.unsafeWrap(MessageEncoder.toProtobuf(fields));
     }
 
     /** Drops the cached response, so that it can be garbage collected. */

@@ -1,7 +1,6 @@
 package io.jangada.server.etcd.watch;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.UnsafeByteOperations;
 
 import io.grpc.Status;
 import io.jangada.frontend.call.CallContext;
@@ -12,6 +11,7 @@ import io.jangada.frontend.streaming.PieceWriter;
 import io.jangada.frontend.streaming.StreamedMessage;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.watch.WatchSendQueue.Entry;
+import io.netty.buffer.ByteBufAllocator;
 
 import org.jspecify.annotations.Nullable;
 
@@ -289,17 +289,21 @@ final class WatchSender {
         PieceWriter.Sink sink =
                 (piece, _, last) -> {
                     CompletableFuture<Boolean> taken = new CompletableFuture<>();
+                    // A piece may wait long for its slices, so it leaves the direct buffer.
+                    ByteString bytes;
+                    try {
+                        bytes = ByteString.copyFrom(piece.nioBuffer());
+                    } finally {
+                        piece.release();
+                    }
                     if (!closed) {
-                        slice(
-                                UnsafeByteOperations.unsafeWrap(piece),
-                                last ? message.bytes() : 0,
-                                () -> taken.complete(true));
+                        slice(bytes, last ? message.bytes() : 0, () -> taken.complete(true));
                         drain();
                     }
                     return taken;
                 };
         CompletableFuture<?> _ =
-                PieceWriter.writeGrpc(message, call.eventLoop(), sink)
+                PieceWriter.writeGrpc(message, ByteBufAllocator.DEFAULT, call.eventLoop(), sink)
                         .thenAccept(status -> {
                             writing = null;
                             if (status.isOk()) {

@@ -62,6 +62,12 @@ final class WatchStream
     /** Beyond this many waiting progress requests, further ones share their notifications. */
     private static final int PROGRESS_WAITING_MAX = 1000;
 
+    /**
+     * While fewer responses are queued, requests are read without waiting for the write in flight,
+     * so that the next write carries all their responses.
+     */
+    private static final int READ_AHEAD_RESPONSES_MAX = 256;
+
     private final RequestExecutor executor;
     private final WatchDispatcher dispatcher;
     private final ServiceLimits limits;
@@ -97,6 +103,7 @@ final class WatchStream
     private long created;
 
     private boolean ended;
+    private boolean wakeScheduled;
 
     /** Whether the watch thread has a request for the whole stream's progress. */
     private boolean progressInFlight;
@@ -192,7 +199,11 @@ final class WatchStream
     private void resumeReading() {
         if (readingPaused && !ended && !queue.isOverdrawn()) {
             readingPaused = false;
-            out.request(1);
+            if (queue.size() < READ_AHEAD_RESPONSES_MAX) {
+                out.requestEvenIfNotReady();
+            } else {
+                out.request(1);
+            }
         }
     }
 
@@ -240,8 +251,19 @@ final class WatchStream
         boolean _ = forgetCompacted(id);
         created++;
         dispatcher.watches().add(subscription.watcher());
-        dispatcher.wake();
         send(responseBuilder(id, revision).setCreated(true).build());
+        wakeDispatcherOnce();
+    }
+
+    /** Wakes the watch thread after all requests that have arrived together. */
+    private void wakeDispatcherOnce() {
+        if (!wakeScheduled) {
+            wakeScheduled = true;
+            call.execute(() -> {
+                wakeScheduled = false;
+                dispatcher.wake();
+            });
+        }
     }
 
     /** Returns why this client may not watch {@code span}, or null if it may. */

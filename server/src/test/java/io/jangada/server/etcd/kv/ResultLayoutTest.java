@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.Message;
 
 import io.grpc.Status;
+import io.jangada.api.etcdserverpb.RangeResponse;
 import io.jangada.api.etcdserverpb.ResponseHeader;
-import io.jangada.frontend.streaming.JsonEncoding;
-import io.jangada.frontend.streaming.MessageLayout;
+import io.jangada.frontend.encoding.Field;
+import io.jangada.frontend.encoding.JsonFieldWriter;
+import io.jangada.frontend.encoding.MessageEncoder;
+import io.jangada.frontend.encoding.MessageLayout;
 import io.jangada.frontend.streaming.PieceWriter;
 import io.jangada.frontend.streaming.StreamedMessage;
 import io.jangada.kv.Command;
@@ -24,8 +27,10 @@ import io.jangada.kv.StoredPairs;
 import io.jangada.kv.Txn;
 import io.jangada.kv.Value;
 import io.jangada.kv.engine.MemoryEngineDirectory;
-import io.jangada.server.etcd.rpc.ResponseMapper;
+import io.jangada.server.etcd.rpc.ProtobufResponses;
 import io.jangada.server.etcd.state.ResultMemory;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.ByteBufUtil;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -94,7 +99,7 @@ final class ResultLayoutTest {
                         none)) {
             Result.RangeResult result = (Result.RangeResult) store.range(range, streaming());
             assertSameEncoding(
-                    ResultLayout.of(HEADER, result), ResponseMapper.range(HEADER, result));
+                    ResultLayout.of(HEADER, result), ProtobufResponses.range(HEADER, result));
         }
 
         Put withPrevious = new Put(Key.of("k41"), Value.EMPTY, 0, true, false, false);
@@ -115,31 +120,36 @@ final class ResultLayoutTest {
                                                 ALL),
                                         List.of()));
         assertThat(ResultMemory.hasStoredPairs(txn)).isTrue();
-        assertSameEncoding(ResultLayout.of(HEADER, txn), ResponseMapper.txn(HEADER, txn));
+        assertSameEncoding(ResultLayout.of(HEADER, txn), ProtobufResponses.txn(HEADER, txn));
 
         Result.PutResult put = (Result.PutResult) apply(store, withPrevious);
-        assertSameEncoding(ResultLayout.of(HEADER, put), ResponseMapper.put(HEADER, put));
+        assertSameEncoding(ResultLayout.of(HEADER, put), ProtobufResponses.put(HEADER, put));
 
         Result.DeleteResult delete =
                 (Result.DeleteResult) apply(store, new DeleteRange(Span.ALL, true));
-        assertSameEncoding(ResultLayout.of(HEADER, delete), ResponseMapper.delete(HEADER, delete));
+        assertSameEncoding(
+                ResultLayout.of(HEADER, delete), ProtobufResponses.delete(HEADER, delete));
     }
 
     @Test
     void loadsASmallPairAgainWithoutTheStore() {
         StoredPairs stored =
                 (StoredPairs) ((Result.RangeResult) filled().range(ALL, streaming())).kvs();
-        MessageLayout.Elements pairs = new ResultLayout.ReadAheadPairs(stored);
-        Message first = pairs.load(0);
+        var pairs =
+                new ResultLayout.ReadAheadPairs(
+                        new Field(RangeResponse.getDescriptor(), RangeResponse.KVS_FIELD_NUMBER),
+                        stored);
+        byte[] first = MessageEncoder.toProtobuf(new MessageLayout().add(pairs.load(0)));
         stored.close();
 
-        assertThat(pairs.load(0)).isEqualTo(first);
+        assertThat(MessageEncoder.toProtobuf(new MessageLayout().add(pairs.load(0))))
+                .isEqualTo(first);
     }
 
     @Test
     void measuresAListWithoutTheStore() {
         Result.RangeResult result = (Result.RangeResult) filled().range(ALL, streaming());
-        var whole = ResponseMapper.range(HEADER, result);
+        var whole = ProtobufResponses.range(HEADER, result);
         StoredPairs.release(result);
 
         MessageLayout layout = ResultLayout.of(HEADER, result);
@@ -169,11 +179,16 @@ final class ResultLayoutTest {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         PieceWriter.Sink sink =
                 (piece, _, _) -> {
-                    out.writeBytes(piece);
+                    out.writeBytes(ByteBufUtil.getBytes(piece));
+                    piece.release();
                     return CompletableFuture.completedFuture(true);
                 };
         byte[] encoded = whole.toByteArray();
-        assertThat(PieceWriter.writeGrpc(message(layout), thread, sink).get()).isEqualTo(Status.OK);
+        assertThat(
+                        PieceWriter.writeGrpc(
+                                        message(layout), ByteBufAllocator.DEFAULT, thread, sink)
+                                .get())
+                .isEqualTo(Status.OK);
         assertThat(out.toByteArray())
                 .isEqualTo(
                         ByteBuffer.allocate(5 + encoded.length)
@@ -183,10 +198,18 @@ final class ResultLayoutTest {
                                 .array());
 
         out.reset();
-        assertThat(PieceWriter.writeJson("<", message(layout), ">", thread, sink).get())
+        assertThat(
+                        PieceWriter.writeJson(
+                                        "<",
+                                        message(layout),
+                                        ">",
+                                        ByteBufAllocator.DEFAULT,
+                                        thread,
+                                        sink)
+                                .get())
                 .isEqualTo(Status.OK);
         assertThat(out.toString(StandardCharsets.UTF_8))
-                .isEqualTo('<' + JsonEncoding.PRINTER.print(whole) + '>');
+                .isEqualTo('<' + JsonFieldWriter.PRINTER.print(whole) + '>');
     }
 
     private StreamedMessage message(MessageLayout layout) {

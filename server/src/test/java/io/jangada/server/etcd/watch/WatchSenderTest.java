@@ -29,7 +29,7 @@ import io.jangada.kv.Value;
 import io.jangada.kv.Watcher;
 import io.jangada.kv.Watches;
 import io.jangada.kv.engine.MemoryEngineDirectory;
-import io.jangada.server.etcd.rpc.ResponseMapper;
+import io.jangada.server.etcd.rpc.ProtobufResponses;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.handler.codec.http2.Http2Headers;
@@ -148,7 +148,7 @@ final class WatchSenderTest {
         Store store = storeOnDisk();
         StoredEvents events = deleteLarge(store, 5);
         WatchResponse.Builder expected = head().toBuilder();
-        events.load().forEach(event -> expected.addEvents(ResponseMapper.event(event, true)));
+        events.load().forEach(event -> expected.addEvents(ProtobufResponses.event(event)));
         Client client = new Client(Integer.MAX_VALUE);
         client.queue(events);
 

@@ -1,0 +1,189 @@
+package io.jangada.frontend.encoding;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+
+/**
+ * Writes a {@link MessageLayout} into consecutive buffers of any sizes. A part that crosses the end
+ * of a buffer is written again into the next, without the bytes that are done. So a value is copied
+ * only once, and at most one element is held between two buffers. Used by one thread at a time.
+ */
+public final class MessageEncoder {
+    /** The prefix of a gRPC message: a compression flag and the length. */
+    public static final int GRPC_PREFIX_BYTES = 1 + Integer.BYTES;
+
+    private static final long UNKNOWN_LENGTH = -1;
+    private static final byte[] NO_BYTES = {};
+
+    /** What precedes or follows the message's fields. */
+    private static final class Framing implements MessagePart {
+        private final byte[] literal;
+
+        Framing(byte[] literal) {
+            this.literal = literal;
+        }
+
+        @Override
+        public long bytes() {
+            return literal.length;
+        }
+
+        @Override
+        public void writeTo(FieldWriter writer) {
+            writer.endFields();
+            writer.out.put(literal);
+        }
+    }
+
+    private final FieldWriter writer;
+    private final List<MessagePart> parts;
+    private final Framing before;
+    private final Framing after;
+    private final long expectedBytes;
+
+    private long writtenBytes;
+
+    /** -1 stands for {@link #before}, and the number of parts for {@link #after}. */
+    private int partIndex = -1;
+
+    private int elementIndex;
+
+    /** The part or the element at those indexes, if it is loaded. */
+    private @Nullable MessagePart current;
+
+    /** How much of it the earlier buffers have got. */
+    private long currentOffset;
+
+    private MessageEncoder(
+            FieldWriter writer,
+            byte[] before,
+            MessageLayout layout,
+            byte[] after,
+            long expectedBytes) {
+        this.writer = writer;
+        this.parts = layout.parts;
+        this.before = new Framing(before);
+        this.after = new Framing(after);
+        this.expectedBytes = expectedBytes;
+    }
+
+    /** Returns the encoder of one uncompressed gRPC message. */
+    public static MessageEncoder grpc(MessageLayout layout) {
+        byte[] prefix =
+                ByteBuffer.allocate(GRPC_PREFIX_BYTES)
+                        .putInt(1, Math.toIntExact(layout.bytes()))
+                        .array();
+        return protobuf(prefix, layout);
+    }
+
+    private static MessageEncoder protobuf(byte[] prefix, MessageLayout layout) {
+        return new MessageEncoder(
+                new ProtobufFieldWriter(),
+                prefix,
+                layout,
+                NO_BYTES,
+                prefix.length + layout.bytes());
+    }
+
+    /** Returns the encoder of a JSON object between two texts. */
+    public static MessageEncoder json(String before, MessageLayout layout, String after) {
+        return new MessageEncoder(
+                new JsonFieldWriter(),
+                before.concat("{").getBytes(StandardCharsets.UTF_8),
+                layout,
+                "}".concat(after).getBytes(StandardCharsets.UTF_8),
+                UNKNOWN_LENGTH);
+    }
+
+    /** Returns the whole message in protobuf's encoding. */
+    public static byte[] toProtobuf(MessageLayout layout) {
+        return protobuf(NO_BYTES, layout).toArray(layout.bytes());
+    }
+
+    /** Returns the whole message as JSON, in UTF-8. It loads each element twice. */
+    public static byte[] toJson(MessageLayout layout) {
+        FieldWriter counter = new JsonFieldWriter();
+        for (MessagePart part : layout.parts) {
+            part.writeTo(counter);
+        }
+        counter.endFields();
+        return json("", layout, "").toArray("{}".length() + counter.out.excessBytes());
+    }
+
+    private byte[] toArray(long length) {
+        byte[] bytes = new byte[Math.toIntExact(length)];
+        boolean _ = fill(ByteBuffer.wrap(bytes));
+        return bytes;
+    }
+
+    /**
+     * Writes the next bytes until {@code target} is full. Returns true if the message is complete,
+     * and false if at least one byte remains.
+     *
+     * @throws IllegalStateException if the elements do not have the size that the layout states
+     */
+    public boolean fill(ByteBuffer target) {
+        int start = target.position();
+        while (partIndex <= parts.size() && tryWriteCurrent(target)) {
+            advance();
+        }
+        writtenBytes += target.position() - start;
+        boolean complete = partIndex > parts.size();
+        // The client would misread a message of another size, so it must not get its end.
+        if (expectedBytes != UNKNOWN_LENGTH
+                && (complete ? writtenBytes != expectedBytes : writtenBytes >= expectedBytes)) {
+            throw new IllegalStateException(
+                    "the message is %s than the %d bytes that were announced"
+                            .formatted(
+                                    writtenBytes < expectedBytes ? "shorter" : "longer",
+                                    expectedBytes));
+        }
+        return complete;
+    }
+
+    private boolean tryWriteCurrent(ByteBuffer target) {
+        if (current == null) {
+            MessagePart part = part();
+            current =
+                    part instanceof MessageLayout.Elements elements
+                            ? elements.load().apply(elementIndex)
+                            : part;
+        }
+        int start = target.position();
+        writer.mark();
+        writer.out.open(target, currentOffset);
+        current.writeTo(writer);
+        if (writer.out.excessBytes() == 0) {
+            return true;
+        }
+        writer.reset();
+        currentOffset += target.position() - start;
+        return false;
+    }
+
+    private MessagePart part() {
+        if (partIndex < 0) {
+            return before;
+        }
+        return partIndex < parts.size() ? parts.get(partIndex) : after;
+    }
+
+    private void advance() {
+        current = null;
+        currentOffset = 0;
+        elementIndex++;
+        if (!(part() instanceof MessageLayout.Elements elements)
+                || elementIndex == elements.count()) {
+            elementIndex = 0;
+            partIndex++;
+        }
+    }
+
+    /** Drops the element that is partly written, which {@link #fill} then loads again. */
+    public void unload() {
+        current = null;
+    }
+}

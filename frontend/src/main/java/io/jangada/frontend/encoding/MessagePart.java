@@ -1,0 +1,10 @@
+package io.jangada.frontend.encoding;
+
+/** Consecutive fields of a message, which can be written any number of times. */
+public interface MessagePart {
+    /** Returns the size in protobuf's encoding, with tags and lengths. */
+    long bytes();
+
+    /** Writes the same fields at every call. */
+    void writeTo(FieldWriter out);
+}

@@ -1,0 +1,51 @@
+package io.jangada.frontend.encoding;
+
+import com.google.protobuf.Message;
+import com.google.protobuf.WireFormat;
+
+/** Writes protobuf's binary encoding. */
+final class ProtobufFieldWriter extends FieldWriter {
+    private static final int WIRE_TYPE_BITS = 3;
+
+    @Override
+    public void writeNumber(Field field, long value) {
+        if (value != 0) {
+            writeTag(field, WireFormat.WIRETYPE_VARINT);
+            writeVarint(value);
+        }
+    }
+
+    @Override
+    public void writeBytes(Field field, byte[] value) {
+        if (!field.omits(value.length)) {
+            beginMessage(field, value.length);
+            out.put(value);
+        }
+    }
+
+    @Override
+    public void writeFields(Message message) {
+        out.put(message.toByteArray());
+    }
+
+    @Override
+    public void beginMessage(Field field, long contentBytes) {
+        writeTag(field, WireFormat.WIRETYPE_LENGTH_DELIMITED);
+        writeVarint(contentBytes);
+    }
+
+    @Override
+    public void endMessage(Field field) {}
+
+    private void writeTag(Field field, int wireType) {
+        writeVarint((long) field.number << WIRE_TYPE_BITS | wireType);
+    }
+
+    private void writeVarint(long value) {
+        long rest = value;
+        for (; (rest & ~0x7fL) != 0; rest >>>= 7) {
+            out.put((int) rest | 0x80);
+        }
+        out.put((int) rest);
+    }
+}
