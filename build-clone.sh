@@ -1,6 +1,6 @@
 #!/bin/bash
 # Builds a clone whose sources have changed, and trains the AOT caches. ./jangada, ./check and dist/assemble source this file; the
-# packages do not contain it. It uses the launcher's functions, and its variables root, jdk, client_cache and server_cache.
+# packages do not contain it. It uses the launcher's functions, and its variables root, jdk and those that end in _cache.
 # shellcheck disable=SC2154
 
 # How long the server's AOT cache is trained under load.
@@ -124,25 +124,31 @@ create_client_aot_cache() {
 }
 
 # Creates the AOT cache for members, by running a small cluster under load. With it, members start with their classes
-# linked, and compile their hot methods without profiling them first. The argument is a folder for temporary files.
+# linked, and compile their hot methods without profiling them first. Restoring that cluster's backup then creates the cache for
+# the snapshot commands. The argument is a folder for temporary files.
 create_server_aot_cache() {
   local -a flags
-  local cache=$server_cache folder=$1/training
-  rm -rf "$cache" "$folder"
+  local folder=$1/training
+  rm -rf "$server_cache" "$snapshot_cache" "$folder"
   set_program_flags server
-  # Cached adapters are machine code for this CPU, and JDK 25 runs them unchecked on any other (JDK-8388703).
-  flags+=(-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching)
-  if (
-    unset "${!ETCD_@}"
-    "$jdk/bin/java" "${flags[@]}" -XX:-CreateCoredumpOnCrash "-XX:ErrorFile=$1/train.log" \
-      "-XX:AOTCacheOutput=$cache.new" -cp "$(class_path server)" io.jangada.server.Training "$folder" "$training_seconds"
-  ) >"$1/training.log" 2>&1 </dev/null && [[ -e $cache.new ]]; then
-    mv "$cache.new" "$cache"
-  else
-    rm -f "$cache.new"
+  if train_server_module "$server_cache" "$1" Training "$folder" "$training_seconds" >"$1/training.log"; then
+    set_program_flags server snapshot
+    train_server_module "$snapshot_cache" "$1" SnapshotTraining "$folder" >>"$1/training.log" || :
   fi
   rm -rf "$folder"
 }
+
+# train_server_module CACHE FOLDER CLASS ARGUMENT...
+train_server_module() (
+  local cache=$1
+  unset "${!ETCD_@}"
+  # Cached adapters are machine code for this CPU, and JDK 25 runs them unchecked on any other (JDK-8388703).
+  "$jdk/bin/java" "${flags[@]}" -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -XX:-CreateCoredumpOnCrash "-XX:ErrorFile=$2/train.log" \
+    "-XX:AOTCacheOutput=$cache.new" -cp "$(class_path server)" "io.jangada.server.$3" "${@:4}" 2>&1 </dev/null \
+    && [[ -e $cache.new ]] && mv "$cache.new" "$cache" && return
+  rm -f "$cache.new" "$cache.new.config"
+  return 1
+)
 
 # Summarizes the common build failures in one sentence. The log has the details. LANGUAGE=C has kept it in English.
 describe_build_failure() {

@@ -420,11 +420,24 @@ final class LauncherTest {
     }
 
     @Test
+    void commandsButNotMembersExitWithoutWaitingForNativeCode() throws Exception {
+        installJdkThatWritesCaches();
+        maven(building("server") + "; " + building("client"));
+        String flag = "-XX:UserThreadWaitAttemptsAtExit=0";
+        assertThat(run("get", "k").out().lines()).contains(flag);
+        assertThat(run("raft", "status").out().lines()).contains(flag);
+        assertThat(run("server").out().lines()).contains("server").doesNotContain(flag);
+    }
+
+    @Test
     void serverUsesAotCacheFromBuild() throws Exception {
         installJdkThatWritesCaches();
         maven(building("server"));
         String cache = "-XX:AOTCache=" + sandbox.tree().resolve("server/target/server.aot");
         assertThat(run("server").out().lines()).contains(cache);
+        assertThat(run("snapshot", "status", "f").out().lines())
+                .contains("-XX:AOTCache=" + sandbox.tree().resolve("server/target/snapshot.aot"))
+                .doesNotContain(cache);
         // The cache is tied to one collector, and a JVM with another would start without any cached
         // classes.
         sandbox.environment().put("JANGADA_JAVA_OPTS", "-XX:+UseZGC");

@@ -35,7 +35,6 @@ import java.util.concurrent.atomic.AtomicReference;
             ServerCommand.class,
             DemoCommand.class,
             ReplayCommand.class,
-            SnapshotCommand.class,
             BackupCommand.class,
             VerifyCommand.class,
             RepairCommand.class,
@@ -70,8 +69,17 @@ public final class Main {
         if (!isServer) {
             ToolMemoryGuard.install();
         }
-        System.exit(
-                isServer ? serve(List.of(arguments).subList(1, arguments.length)) : run(arguments));
+        int status =
+                isServer ? serve(List.of(arguments).subList(1, arguments.length)) : run(arguments);
+        if (isSnapshot(arguments)) {
+            // The command has cleaned up. System.exit would set up logging, to log the exit.
+            Runtime.getRuntime().halt(status);
+        }
+        System.exit(status);
+    }
+
+    private static boolean isSnapshot(String[] arguments) {
+        return arguments.length > 0 && arguments[0].equals("snapshot");
     }
 
     /** Sets the system properties that libraries read when they are loaded. */
@@ -111,25 +119,32 @@ public final class Main {
         }
     }
 
+    @SuppressWarnings("SystemOut")
     public static int run(String... arguments) {
+        int status = isSnapshot(arguments) ? runSnapshot(arguments) : runWithPicocli(arguments);
+        if (status == 0 && System.out.checkError()) {
+            var _ = printError("cannot write to standard output");
+            // The launcher sets this for the tools whose status 1 means that the data is corrupt.
+            return Integer.getInteger("jangada.tool.exitStatus", EXIT_FAILURE);
+        }
+        return status;
+    }
+
+    private static int runSnapshot(String... arguments) {
+        try {
+            SnapshotCommand.run(List.of(arguments).subList(1, arguments.length));
+            return 0;
+        } catch (StartupException | RuntimeException failure) {
+            return report(failure);
+        }
+    }
+
+    private static int runWithPicocli(String... arguments) {
         CommandLine line = new CommandLine(new Main());
         line.setExpandAtFiles(false);
-        // As in etcdutl, the last of a repeated flag wins.
-        Objects.requireNonNull(line.getSubcommands().get("snapshot"))
-                .setOverwrittenOptionsAllowed(true);
         // Only "server" has parameters: what follows it are etcd's flags, not picocli's.
         line.setUnmatchedOptionsArePositionalParams(true);
-        line.setExecutionExceptionHandler((failure, _, _) -> {
-            if (failure instanceof StartupException refused) {
-                return printError(refused.userMessage());
-            }
-            return printError(
-                    "the command failed: "
-                            + ExceptionMessages.describe(failure)
-                            + " (at "
-                            + ExceptionMessages.location(failure)
-                            + ")");
-        });
+        line.setExecutionExceptionHandler((failure, _, _) -> report(failure));
         line.setParameterExceptionHandler((invalid, _) -> {
             Object command = invalid.getCommandLine().getCommand();
             boolean tool =
@@ -140,6 +155,18 @@ public final class Main {
             return tool ? VerifyCommand.EXIT_USAGE : refused;
         });
         return line.execute(arguments);
+    }
+
+    private static int report(Exception failure) {
+        if (failure instanceof StartupException refused) {
+            return printError(refused.userMessage());
+        }
+        return printError(
+                "the command failed: "
+                        + ExceptionMessages.describe(failure)
+                        + " (at "
+                        + ExceptionMessages.location(failure)
+                        + ")");
     }
 
     @SuppressWarnings("SystemOut")

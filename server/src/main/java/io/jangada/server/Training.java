@@ -40,6 +40,10 @@ public final class Training {
     static final String CERTIFICATE = "training.crt";
     static final String KEY = "training.key";
 
+    // The clients leave these in the directory: a backup, and the gRPC methods that they called.
+    static final String BACKUP = "backup.db";
+    static final String CALLED_METHODS = "called-methods";
+
     private static final int MEMBERS = 3;
 
     /** The shortest run has this many writes, so that the logs are compacted before the join. */

@@ -2,16 +2,19 @@ package io.jangada.server;
 
 import com.google.protobuf.ByteString;
 
+import io.grpc.CallOptions;
+import io.grpc.Channel;
 import io.grpc.ChannelCredentials;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.TlsChannelCredentials;
 import io.grpc.netty.NettyChannelBuilder;
-import io.jangada.api.etcdserverpb.ClusterGrpc;
 import io.jangada.api.etcdserverpb.KVGrpc;
-import io.jangada.api.etcdserverpb.MemberAddRequest;
-import io.jangada.api.etcdserverpb.MemberListRequest;
 import io.jangada.api.etcdserverpb.RangeRequest;
 import io.jangada.tls.internal.Authority;
 import io.netty.util.internal.logging.InternalLoggerFactory;
@@ -26,6 +29,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntConsumer;
 
@@ -43,11 +48,24 @@ final class TrainingClients {
     private static final int ATTEMPTS_MAX = 600;
     private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
+    private static final Duration RARE_STEP_PAUSE = Duration.ofMillis(100);
+
+    private static final Set<String> CALLED_METHODS = new ConcurrentSkipListSet<>();
+
     private TrainingClients() {}
+
+    private static final class MethodRecorder implements ClientInterceptor {
+        @Override
+        public <Q, A> ClientCall<Q, A> interceptCall(
+                MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
+            CALLED_METHODS.add(method.getFullMethodName());
+            return next.newCall(method, options);
+        }
+    }
 
     /**
      * Starts the process. It creates the TLS files, waits for the members, loads them for {@code
-     * nanos}, adds a learner, and exits with 0.
+     * nanos}, saves a backup, adds a learner, and exits with 0.
      *
      * @param ports the client port of each member, which serves both plaintext and TLS
      */
@@ -91,14 +109,24 @@ final class TrainingClients {
                                 directory.resolve(Training.KEY).toFile())
                         .build();
         ChannelCredentials plaintext = InsecureChannelCredentials.create();
+        List<String> ports = List.of(arguments).subList(3, arguments.length);
+        List<Channel> members =
+                ports.stream().<Channel>map(port -> connect(port, plaintext)).toList();
+        ports.forEach(port -> connectAndGet(port, plaintext));
+        TrainingOperator operator = new TrainingOperator(members);
+        operator.runWithAuthentication();
+
         List<IntConsumer> clients = new ArrayList<>();
-        for (int i = 3; i < arguments.length; i++) {
-            ManagedChannel secure = connect(arguments[i], tls);
-            awaitReady(secure);
+        for (int i = 0; i < ports.size(); i++) {
             clients.addAll(
-                    new TrainingWorkload("resource-" + i, connect(arguments[i], plaintext), secure)
+                    new TrainingWorkload(
+                                    "resource-" + i, members.get(i), connect(ports.get(i), tls))
                             .newClients(CLIENTS));
         }
+        clients.add(paced(new TrainingCalls("/plaintext/", members.getFirst())));
+        clients.add(paced(new TrainingCalls("/tls/", connect(ports.getLast(), tls))));
+        clients.add(
+                paced(step -> connectAndGet(ports.getFirst(), step % 4 == 0 ? plaintext : tls)));
         long endNanos = System.nanoTime() + Long.parseLong(arguments[1]);
         List<Thread> threads = new ArrayList<>();
         clients.forEach(
@@ -106,9 +134,18 @@ final class TrainingClients {
         for (Thread thread : threads) {
             thread.join();
         }
-        ManagedChannel first = connect(arguments[3], plaintext);
-        retry(() -> addLearner(first, arguments[2]));
+        operator.maintain(directory.resolve(Training.BACKUP));
+        operator.addLearner(arguments[2]);
+        Files.write(directory.resolve(Training.CALLED_METHODS), CALLED_METHODS);
         System.exit(0);
+    }
+
+    /** Leaves most of the CPU to the frequent requests, whose profiles matter most. */
+    private static IntConsumer paced(IntConsumer client) {
+        return step -> {
+            client.accept(step);
+            LockSupport.parkNanos(RARE_STEP_PAUSE.toNanos());
+        };
     }
 
     /** With {@link Authority} in the cache, every start would verify Bouncy Castle's jars. */
@@ -140,14 +177,20 @@ final class TrainingClients {
                 .maxInboundMessageSize(Integer.MAX_VALUE)
                 .directExecutor()
                 .disableRetry()
+                .intercept(new MethodRecorder())
                 .build();
     }
 
-    private static void awaitReady(ManagedChannel channel) {
+    /** Makes a full handshake, because each channel has a TLS context of its own. */
+    private static void connectAndGet(String port, ChannelCredentials credentials) {
         RangeRequest get = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("key")).build();
         retry(() -> {
-            channel.resetConnectBackoff();
-            var _ = KVGrpc.newBlockingStub(channel).range(get);
+            ManagedChannel channel = connect(port, credentials);
+            try {
+                var _ = KVGrpc.newBlockingStub(channel).range(get);
+            } finally {
+                channel.shutdown();
+            }
         });
     }
 
@@ -159,31 +202,18 @@ final class TrainingClients {
     }
 
     /** On a busy machine, requests time out and leaders change. */
-    private static void retry(Runnable requests) {
+    static void retry(Runnable requests) {
         for (int attempt = 1; ; attempt++) {
             try {
                 requests.run();
                 return;
             } catch (StatusRuntimeException failure) {
-                if (attempt == ATTEMPTS_MAX) {
+                if (attempt == ATTEMPTS_MAX
+                        || failure.getStatus().getCode() == Status.Code.INVALID_ARGUMENT) {
                     throw failure;
                 }
                 LockSupport.parkNanos(RETRY_DELAY.toNanos());
             }
-        }
-    }
-
-    /** An attempt that has timed out may have added it. */
-    private static void addLearner(ManagedChannel channel, String url) {
-        ClusterGrpc.ClusterBlockingStub cluster = ClusterGrpc.newBlockingStub(channel);
-        if (cluster.memberList(MemberListRequest.getDefaultInstance()).getMembersList().stream()
-                .noneMatch(member -> member.getPeerURLsList().contains(url))) {
-            var _ =
-                    cluster.memberAdd(
-                            MemberAddRequest.newBuilder()
-                                    .addPeerURLs(url)
-                                    .setIsLearner(true)
-                                    .build());
         }
     }
 }

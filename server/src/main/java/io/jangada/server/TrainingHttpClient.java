@@ -35,6 +35,7 @@ record TrainingHttpClient(int port) {
         post("lease/grant", "{\"ID\": 1, \"TTL\": 60}");
         post("lease/keepalive", "{\"ID\": 1}");
         post("kv/txn", GATEWAY_TXN);
+        post("kv/put", "{\"key\": \"YQ==\", \"value\": \"YQ==\"}");
         post("kv/range", "{\"key\": \"YQ==\", \"range_end\": \"Yg==\"}");
         post("watch", "{\"create_request\": {\"key\": \"YQ==\", \"start_revision\": 1}}");
         post("kv/deleterange", "{\"key\": \"YQ==\"}");

@@ -255,7 +255,7 @@ final class TrainingWorkload {
     }
 
     /** Opens a stream whose responses are read and dropped. */
-    private static <Q, A> ClientCall<Q, A> open(Channel channel, MethodDescriptor<Q, A> method) {
+    static <Q, A> ClientCall<Q, A> open(Channel channel, MethodDescriptor<Q, A> method) {
         ClientCall<Q, A> stream = channel.newCall(method, CallOptions.DEFAULT.withWaitForReady());
         stream.start(new ClientCall.Listener<>() {}, new Metadata());
         stream.request(Integer.MAX_VALUE);
@@ -273,7 +273,7 @@ final class TrainingWorkload {
     }
 
     /** No key of the workload has a later character. */
-    private static ByteString endOf(String prefix) {
+    static ByteString endOf(String prefix) {
         return ByteString.copyFromUtf8(prefix + "~");
     }
 }

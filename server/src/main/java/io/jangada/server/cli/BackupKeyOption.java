@@ -23,15 +23,22 @@ final class BackupKeyOption {
         ScratchDirectory create() throws IOException;
     }
 
-    @Option(
-            names = "--backup-key-file",
-            paramLabel = "FILE",
-            description = "Keys of an encrypted continuous backup, as the members have them.")
+    static final String NAME = "--backup-key-file";
+    static final String DESCRIPTION =
+            "Keys of an encrypted continuous backup, as the members have them.";
+
+    @Option(names = NAME, paramLabel = "FILE", description = DESCRIPTION)
     private String keyFile = "";
+
+    BackupKeyOption() {}
+
+    BackupKeyOption(String keyFile) {
+        this.keyFile = keyFile;
+    }
 
     /** The flag as it was given, for another command. */
     List<String> asArguments() {
-        return keyFile.isEmpty() ? List.of() : List.of("--backup-key-file=" + keyFile);
+        return keyFile.isEmpty() ? List.of() : List.of(NAME + "=" + keyFile);
     }
 
     BackupKeys read() throws StartupException {

@@ -14,13 +14,14 @@ import io.jangada.api.etcdserverpb.WatchResponse;
 import io.jangada.database.Commands;
 import io.jangada.database.Database;
 import io.jangada.frontend.admission.RequestCost;
+import io.jangada.frontend.encoding.MessageEncoder;
 import io.jangada.frontend.http.EventLoops;
 import io.jangada.kv.Command;
 import io.jangada.kv.Limits;
 import io.jangada.kv.Result;
 import io.jangada.kv.Rules;
+import io.jangada.server.etcd.kv.ResultLayout;
 import io.jangada.server.etcd.rpc.RequestMapper;
-import io.jangada.server.etcd.rpc.ResponseMapper;
 import io.jangada.server.etcd.state.ServerCounters;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -52,7 +53,7 @@ final class RequestWarmUp {
         Result result = new Database().apply(1, Commands.encode(txn, Long.MAX_VALUE));
         new ServerCounters().recordResult(result);
         ResponseHeader header = ResponseHeader.newBuilder().setRevision(1).build();
-        var _ = ResponseMapper.of(header, (Result.Answer) result).toByteString();
+        var _ = MessageEncoder.toProtobuf(ResultLayout.of(header, (Result.Answer) result));
 
         WatchRequest.Builder watch = WatchRequest.newBuilder();
         watch.getCreateRequestBuilder().setKey(KEY).addFilters(WatchCreateRequest.FilterType.NOPUT);

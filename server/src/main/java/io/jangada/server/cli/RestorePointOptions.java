@@ -23,19 +23,24 @@ final class RestorePointOptions {
                     "(?i)(\\S+?)(?:T| +)([\\d:.,]+) *"
                             + "(?:Z|UTC|GMT|([+-][\\d:]+)(?: [A-Z]{3,5}| [+-]\\d+)?)");
 
-    @Option(
-            names = "--to-time",
-            paramLabel = "TIME",
-            description =
-                    "With --from, stop at this time, which needs a zone: 2030-01-31T12:00:00Z or"
-                            + " 2030-01-31T09:00:00-03:00 (default: the newest moment).")
+    static final String TIME_DESCRIPTION =
+            "With --from, stop at this time, which needs a zone: 2030-01-31T12:00:00Z or"
+                    + " 2030-01-31T09:00:00-03:00 (default: the newest moment).";
+    static final String REVISION_DESCRIPTION =
+            "With --from, stop at this revision (default: the newest moment).";
+
+    @Option(names = "--to-time", paramLabel = "TIME", description = TIME_DESCRIPTION)
     private @Nullable String time;
 
-    @Option(
-            names = "--to-revision",
-            paramLabel = "N",
-            description = "With --from, stop at this revision (default: the newest moment).")
+    @Option(names = "--to-revision", paramLabel = "N", description = REVISION_DESCRIPTION)
     private @Nullable String revision;
+
+    RestorePointOptions() {}
+
+    RestorePointOptions(@Nullable String time, @Nullable String revision) {
+        this.time = time;
+        this.revision = revision;
+    }
 
     boolean isSet() {
         return time != null || revision != null;

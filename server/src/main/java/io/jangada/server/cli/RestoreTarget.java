@@ -13,7 +13,6 @@ import io.jangada.server.recover.RestoreToken;
 
 import org.jspecify.annotations.Nullable;
 
-import picocli.CommandLine;
 import picocli.CommandLine.Option;
 
 import java.io.IOException;
@@ -193,16 +192,14 @@ final class RestoreTarget {
     }
 
     private static void replace(Path directory, List<String> arguments) throws StartupException {
-        var restore = new SnapshotCommand.RestoreCommand();
-        new CommandLine(restore)
-                .setExpandAtFiles(false)
-                .parseArgs(
+        var restore =
+                new RestoreCommand(
                         Stream.concat(
                                         arguments.stream().skip(2),
                                         Stream.of("--data-dir=" + directory))
-                                .toArray(String[]::new));
+                                .toList());
         if (!CopyReader.isDataDirectory(directory.toString())) {
-            restore.call();
+            restore.run();
             return;
         }
         KeptDirectory kept = KeptDirectory.in(directory, Instant.now());
@@ -210,7 +207,7 @@ final class RestoreTarget {
         System.out.println(
                 "Moved the old member to " + kept.path() + "; delete it when the cluster works.");
         try {
-            restore.call();
+            restore.run();
         } catch (StartupException failed) {
             throw new StartupException(
                     failed.userMessage()

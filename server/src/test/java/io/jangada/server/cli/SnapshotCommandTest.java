@@ -20,6 +20,7 @@ import io.jangada.backup.RestoreSource;
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.host.Host;
 import io.jangada.kv.History;
+import io.jangada.server.Main;
 import io.jangada.server.config.Flags;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
@@ -41,6 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -113,6 +115,19 @@ final class SnapshotCommandTest {
     }
 
     @Test
+    void lostOutputIsAFailure() {
+        PrintStream before = System.out;
+        PrintStream closed = new PrintStream(OutputStream.nullOutputStream());
+        closed.close();
+        System.setOut(closed);
+        try {
+            assertThat(Main.run("snapshot", "status", "--help")).isEqualTo(1);
+        } finally {
+            System.setOut(before);
+        }
+    }
+
+    @Test
     void statusPrintsEveryFormat() throws Exception {
         BackupFile file = BackupFile.read(backup, true, _ -> {});
         String hash = Integer.toHexString(file.hash());
@@ -160,6 +175,18 @@ final class SnapshotCommandTest {
         refused("snapshot status requires exactly one argument", "snapshot", "status", "a", "b");
         refused("unsupported output format", "snapshot", "status", "a", "-w", "xml");
         refused("unknown flag: --dir", "snapshot", "restore", "a", "--dir=b");
+        refused("flag needs an argument: -w", "snapshot", "status", "a", "-w");
+        refused("flag needs an argument: --name", "snapshot", "restore", "--name", "--data-dir=b");
+        refused(
+                "flag needs an argument: --data-dir",
+                "snapshot",
+                "restore",
+                "a",
+                "--data-dir",
+                "--nmae");
+        refused("unsupported output format", "snapshot", "status", "a", "-w=json", "-wxml");
+        refused("--hex must be true or false, was \"2\"", "snapshot", "status", "a", "--hex=2");
+        refused("-a: no such file", "snapshot", "status", "--hex=false", "--", "-a");
         Path missing = folder.resolve("missing");
         refused(missing + ": no such file", "snapshot", "status", missing.toString());
         refused("snapshot needs a subcommand: save, status or restore", "snapshot");
