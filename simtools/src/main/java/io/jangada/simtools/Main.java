@@ -4,6 +4,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
@@ -18,7 +19,10 @@ public final class Main {
     static final int EXIT_FAILURE = 1;
 
     /** The logging framework keeps a logger's level only while the logger is referenced. */
-    private static final Logger MEMBER_LOG = Logger.getLogger("io.jangada.node");
+    private static final List<Logger> MEMBER_LOGS =
+            List.of(
+                    Logger.getLogger("io.jangada.node"),
+                    Logger.getLogger("io.jangada.database.internal.engine"));
 
     private Main() {}
 
@@ -26,7 +30,8 @@ public final class Main {
      * Runs a command and exits with 0, or with 1 if a check failed or the arguments are invalid.
      */
     public static void main(String[] arguments) {
-        MEMBER_LOG.setLevel(Level.OFF); // Thousands of simulated members would bury the report.
+        MEMBER_LOGS.forEach(log ->
+                log.setLevel(Level.OFF)); // Thousands of simulated members would bury the report.
         System.exit(run(arguments));
     }
 

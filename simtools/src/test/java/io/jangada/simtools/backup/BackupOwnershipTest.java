@@ -275,6 +275,15 @@ final class BackupOwnershipTest {
     }
 
     @Test
+    void saveNeedsNoTimeToPass() {
+        original.put("first", "");
+        var uploader = original.members.getFirst().uploader;
+        uploader.setWake(uploader::turn);
+
+        assertThat(uploader.save()).isCompleted().isNotCompletedExceptionally();
+    }
+
+    @Test
     void saveReplacesAnEmptiedTargetAndFailsWithABrokenOne() throws IOException {
         target.files.clear();
         var request = original.members.getFirst().uploader.save();
