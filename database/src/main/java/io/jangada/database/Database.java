@@ -37,7 +37,7 @@ public final class Database implements StateMachine<Result> {
     public static final int WRITE_ORDER_CLUSTER_VERSION = 2;
 
     /** From this cluster version on, no member needs an engine that release 0.7.0 can open. */
-    static final int ORDERED_VALUES_CLUSTER_VERSION = 4;
+    static final int STORE_FORMAT_2_CLUSTER_VERSION = 4;
 
     /** Replaced when a snapshot is restored. Written by the apply thread. */
     private volatile Stores stores =

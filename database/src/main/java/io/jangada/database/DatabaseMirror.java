@@ -44,7 +44,7 @@ public final class DatabaseMirror {
                 new EngineRestorer(
                         context.directory(),
                         context.cacheBytes(),
-                        context.store().ordersValues(),
+                        context.store().usesFormat2(),
                         (engine, auth) -> {
                             copy = null;
                             owner.switchToMirroredCopy(engine, auth);

@@ -277,8 +277,8 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
     @Override
     public void clusterVersionRaised(int version) {
         database.clusterVersionRaised(version);
-        if (version >= Database.ORDERED_VALUES_CLUSTER_VERSION) {
-            store().orderValues();
+        if (version >= Database.STORE_FORMAT_2_CLUSTER_VERSION) {
+            store().useFormat2();
         }
     }
 
@@ -298,8 +298,8 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
         if (sortEventsByKey) {
             next.store().sortEventsByKey();
         }
-        if (store().ordersValues()) {
-            next.store().orderValues();
+        if (store().usesFormat2()) {
+            next.store().useFormat2();
         }
         records.forEach(next::writeOwnerRecord);
         DatabaseEngine previous = current;
@@ -511,7 +511,7 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
                 new EngineRestorer(
                         directory,
                         cacheBytes,
-                        clusterVersion >= Database.ORDERED_VALUES_CLUSTER_VERSION,
+                        clusterVersion >= Database.STORE_FORMAT_2_CLUSTER_VERSION,
                         (engine, auth) -> {
                             restorer = null;
                             switchTo(

@@ -84,7 +84,7 @@ final class DurableDatabaseTest {
         restore(snapshotOfPeer(checkpoint, 200), 3);
         database.commit(new Position(200, RandomLog.TERM));
         while (database.maintain()) {}
-        assertThat(database.store().ordersValues()).isFalse();
+        assertThat(database.store().usesFormat2()).isFalse();
 
         database.clusterVersionRaised(4);
         database.commit(new Position(200, RandomLog.TERM));

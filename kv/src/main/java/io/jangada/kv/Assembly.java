@@ -60,14 +60,14 @@ public final class Assembly {
     }
 
     /**
-     * Builds a store that {@linkplain Store#orderValues orders its values}. Call it before adding
+     * Builds a store that {@linkplain Store#useFormat2 has format 2}. Call it before adding
      * versions.
      */
-    public void orderValues() {
+    public void useFormat2() {
         if (last != null) {
             throw new IllegalStateException("a version was added already");
         }
-        target.orderValues();
+        target.useFormat2();
     }
 
     /** Sets the histories. Call it before adding versions. */

@@ -289,17 +289,16 @@ public final class Store {
     }
 
     /**
-     * Stores values of medium size in key order from the next commit on, which makes ranges faster.
-     * {@link #migrate} moves the older ones. Release 0.7.0 then refuses the engine. Only the writer
-     * may call this.
+     * Writes format 2 from the next commit on, which makes puts and ranges faster. {@link #migrate}
+     * moves the older values. Release 0.7.0 then refuses the engine. Only the writer may call this.
      */
-    public void orderValues() {
-        storage.orderValues();
+    public void useFormat2() {
+        storage.useFormat2();
     }
 
-    /** Whether {@link #orderValues} is in effect. Only the writer may call this. */
-    public boolean ordersValues() {
-        return storage.ordersValues();
+    /** Whether {@link #useFormat2} is in effect. Only the writer may call this. */
+    public boolean usesFormat2() {
+        return storage.usesFormat2();
     }
 
     /**

@@ -152,7 +152,7 @@ final class EngineTwinTest {
             twin.collectGarbage(random.nextInt(4));
             disk.collectGarbage(random.nextInt(8));
             if (random.nextInt(50) == 0) {
-                disk.orderValues();
+                disk.useFormat2();
             }
             disk.migrate(random.nextInt(600));
             switch (random.nextInt(60)) {
@@ -218,7 +218,7 @@ final class EngineTwinTest {
                                         all.compactRevision(),
                                         all.full());
                         if (random.nextBoolean()) {
-                            assembly.orderValues();
+                            assembly.useFormat2();
                         }
                         return assembly;
                     });
@@ -389,6 +389,7 @@ final class EngineTwinTest {
 
         /** Once all but one version is deleted and compacted, only its records remain. */
         private void checkNothingLeaks() {
+            commit();
             disk.apply(new Disarm(), QUOTA);
             disk.apply(DeleteRange.of(Span.ALL), QUOTA);
             disk.apply(StoreFixtures.put("last", "v"), QUOTA);
@@ -396,7 +397,7 @@ final class EngineTwinTest {
             commit();
             collectAllGarbage(disk);
             same(count(Table.KEYS), 1, "the head");
-            same(count(Table.CHANGES), 2, "the change and its summary");
+            same(count(Table.CHANGES), disk.usesFormat2() ? 1 : 2, "the change and its summary");
             same(count(Table.VALUES), 0, "values");
             same(count(Table.METADATA), 3 + disk.leases().size(), "metadata");
             List<String> unused = new ArrayList<>();

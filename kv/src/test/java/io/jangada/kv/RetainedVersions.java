@@ -2,7 +2,6 @@ package io.jangada.kv;
 
 import io.jangada.kv.engine.Table;
 import io.jangada.kv.engine.WriteBatch;
-import io.jangada.kv.internal.mvcc.KeyVersion;
 import io.jangada.kv.internal.mvcc.KeyVersions;
 import io.jangada.kv.internal.mvcc.RevisionPin;
 import io.jangada.kv.internal.mvcc.VersionReader;
@@ -12,14 +11,26 @@ import io.jangada.kv.internal.record.StoredVersion;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 
 /**
  * Lists the versions that a store really keeps in its engine, independently of its own accounting.
  */
 final class RetainedVersions {
 
+    private static final Records RECORDS = new Records(new CorruptionLatch());
+
     private RetainedVersions() {}
+
+    /** A record still has the numbers of an older version whose change and value are deleted. */
+    private static List<KeyValue> ofRecord(StoredVersion first, Store store, VersionReader reader) {
+        List<KeyValue> versions = new ArrayList<>(List.of(reader.load(first)));
+        for (StoredVersion each = RECORDS.older(first); each != null; each = RECORDS.older(each)) {
+            if (store.engine().get(Table.CHANGES, Records.Position.of(each).key()) != null) {
+                versions.addFirst(reader.load(each));
+            }
+        }
+        return versions;
+    }
 
     /** Every version of every key, deletions too, oldest first. Commits the store. */
     static List<KeyValue> versions(Store store) {
@@ -28,20 +39,21 @@ final class RetainedVersions {
         try (RevisionPin pin = store.history().pin()) {
             VersionReader reader = pin.view().versions();
             for (KeyVersions history : reader.in(Span.from(Key.EMPTY))) {
-                KeyVersion head = Objects.requireNonNull(history.at(Long.MAX_VALUE));
+                StoredVersion head = (StoredVersion) history.newest();
                 Key key = head.key();
-                List<StoredVersion> older = new ArrayList<>();
+                List<KeyValue> kept = new ArrayList<>();
                 store.engine()
                         .scan(
                                 Table.KEYS,
                                 Records.historyKey(key, 0, 0),
                                 Records.historyKey(key, Long.MAX_VALUE, Long.MAX_VALUE),
                                 (_, record) ->
-                                        older.add(
-                                                new Records(new CorruptionLatch())
-                                                        .version(key, record)));
-                List<KeyValue> kept = new ArrayList<>(older.stream().map(reader::load).toList());
-                kept.add(reader.load(head));
+                                        kept.addAll(
+                                                ofRecord(
+                                                        RECORDS.version(key, record),
+                                                        store,
+                                                        reader)));
+                kept.addAll(ofRecord(head, store, reader));
                 // A compacted tombstone stays until the version after it is compacted too.
                 long compacted = store.compactRevision();
                 boolean waits =

@@ -52,7 +52,7 @@ final class ValueMigrationTest {
     }
 
     private void startMigration() {
-        store.orderValues();
+        store.useFormat2();
         store.commit(new WriteBatch());
     }
 
@@ -65,7 +65,7 @@ final class ValueMigrationTest {
     }
 
     @Test
-    void keepsFormat1UntilItIsToldToOrderItsValues() {
+    void keepsFormat1UntilItIsToldOtherwise() {
         fill(8);
         assertThat(store.migrate(Long.MAX_VALUE)).isFalse();
         assertThat(format()).isEqualTo(1);
@@ -165,7 +165,7 @@ final class ValueMigrationTest {
         fill(200);
         List<KeyValue> expected = StoreFixtures.read(store, ALL).kvs();
         Store shared = Store.open(requireNonNull(engine.directory.copy().open()), 0);
-        shared.orderValues();
+        shared.useFormat2();
         shared.commit(new WriteBatch());
         AtomicBoolean done = new AtomicBoolean();
         Semaphore reads = new Semaphore(0);

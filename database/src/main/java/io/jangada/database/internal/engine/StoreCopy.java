@@ -73,9 +73,9 @@ public final class StoreCopy implements AutoCloseable {
         return engine;
     }
 
-    /** See {@link Store#orderValues}. Call it before the first step. */
-    public void orderValues() {
-        assembly.orderValues();
+    /** See {@link Store#useFormat2}. Call it before the first step. */
+    public void useFormat2() {
+        assembly.useFormat2();
     }
 
     /** Leaves the events within each revision in key order, which reads no change. */

@@ -41,8 +41,8 @@ final class SalvageAttempt implements AutoCloseable {
         Image snapshot = index == null ? store.snapshot() : index.snapshot();
         this.trial = snapshot.reopen();
         this.copy = new StoreCopy(snapshot, target, cacheBytes);
-        if (store.ordersValues()) {
-            copy.orderValues();
+        if (store.usesFormat2()) {
+            copy.useFormat2();
         }
         if (source == Source.KEYS) {
             copy.skipEventOrders();

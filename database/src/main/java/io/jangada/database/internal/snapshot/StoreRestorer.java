@@ -28,7 +28,7 @@ public final class StoreRestorer implements Loader, StoreSnapshotReader.Sink {
 
     private final StorageEngine engine;
     private final long cacheBytes;
-    private final boolean ordersValues;
+    private final boolean usesFormat2;
     private final Callback callback;
     private final StoreSnapshotReader reader = new StoreSnapshotReader(this);
     private final ParkedEventOrders eventOrders;
@@ -38,13 +38,13 @@ public final class StoreRestorer implements Loader, StoreSnapshotReader.Sink {
 
     /**
      * @param empty receives the store, and must be discarded after a failure
-     * @param ordersValues see {@link Store#orderValues}
+     * @param usesFormat2 see {@link Store#useFormat2}
      */
     public StoreRestorer(
-            StorageEngine empty, long cacheBytes, boolean ordersValues, Callback callback) {
+            StorageEngine empty, long cacheBytes, boolean usesFormat2, Callback callback) {
         this.engine = empty;
         this.cacheBytes = cacheBytes;
-        this.ordersValues = ordersValues;
+        this.usesFormat2 = usesFormat2;
         this.callback = callback;
         this.eventOrders = new ParkedEventOrders(empty);
     }
@@ -74,8 +74,8 @@ public final class StoreRestorer implements Loader, StoreSnapshotReader.Sink {
                         header.revision(),
                         header.compactRevision(),
                         header.full());
-        if (ordersValues) {
-            started.orderValues();
+        if (usesFormat2) {
+            started.useFormat2();
         }
         started.histories(header.histories());
         started.leaseKeeper(header.leaseKeeper());

@@ -2,6 +2,7 @@ package io.jangada.kv.internal.disk;
 
 import io.jangada.kv.EventOrder;
 import io.jangada.kv.Histories;
+import io.jangada.kv.Key;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Lease;
 import io.jangada.kv.engine.EngineReader;
@@ -48,7 +49,8 @@ public final class EngineAssembly {
     private final ValueRecords values;
     private final VersionRecords versionRecords;
     private final SizeAccounting sizes = new SizeAccounting(SizeAccounting.Totals.ZERO);
-    private @Nullable StoredVersion last;
+    private @Nullable Key lastKey;
+    private byte[] lastHead = {};
     private long nextId = 1;
 
     // The progress of the last pass: first through the event orders, then through the changes.
@@ -73,7 +75,7 @@ public final class EngineAssembly {
         this.versionRecords = new VersionRecords(buffer, values);
     }
 
-    public void orderValues() {
+    public void useFormat2() {
         values.setPlacement(Placement.BY_KEY);
     }
 
@@ -83,9 +85,10 @@ public final class EngineAssembly {
     }
 
     public void add(KeyValue version) {
-        StoredVersion replaced = last != null && last.key().equals(version.key()) ? last : null;
-        last = StoredVersion.of(version, nextId++, replaced != null);
-        versionRecords.write(replaced, version, last.id());
+        StoredVersion replaced =
+                version.key().equals(lastKey) ? records.version(version.key(), lastHead) : null;
+        lastKey = version.key();
+        lastHead = versionRecords.write(replaced, version, nextId++);
         if (version.modRevision() < firstLoggedRevision) {
             sizes.add(null, version);
         }

@@ -156,7 +156,9 @@ final class EngineGarbageCollector {
         // has to stay until the floor has passed it.
         if (replaced != null
                 && (replaced.modRevision() < version.modRevision() ? firstVisit : belowFloor)) {
-            buffer.delete(Table.KEYS, Records.historyKey(version));
+            if (version.previous() == StoredVersion.Previous.APART) {
+                buffer.delete(Table.KEYS, Records.historyKey(version));
+            }
             if (!replaced.isTombstone()) {
                 delete(replaced);
             }

@@ -154,24 +154,33 @@ public final class EngineVersionReader implements VersionReader {
         return new IndexedKeys(storage, this, revision);
     }
 
-    /** For each head, which must be newer, the first version that was replaced after a revision. */
-    List<StoredVersion> firstReplacedAfter(List<StoredVersion> heads, long revision) {
-        if (heads.isEmpty()) {
-            return List.of();
-        }
-        List<byte[]> from = new ArrayList<>(heads.size());
-        List<byte[]> to = new ArrayList<>(heads.size());
-        for (StoredVersion head : heads) {
-            from.add(Records.historyKey(head.key(), revision + 1, 0));
-            to.add(Records.historyKey(head.key(), head.modRevision(), head.id() + 1));
-        }
+    /** For each head, its key's newest version up to {@code revision}, or else its first one. */
+    List<StoredVersion> at(List<StoredVersion> heads, long revision) {
+        Position end = Position.startOf(revision + 1);
         List<StoredVersion> versions = new ArrayList<>(heads.size());
-        for (byte[] record : engine.firstOfEach(Table.KEYS, from, to)) {
-            StoredVersion head = heads.get(versions.size());
-            if (record == null) {
-                throw missing("a version before revision " + head.modRevision());
+        List<Integer> apart = new ArrayList<>();
+        List<byte[]> from = new ArrayList<>();
+        List<byte[]> to = new ArrayList<>();
+        for (StoredVersion head : heads) {
+            StoredVersion version = records.descend(head, end);
+            if (!version.isBefore(end) && version.hasPrevious()) {
+                apart.add(versions.size());
+                from.add(Records.historyKey(head.key(), end.revision(), end.slot()));
+                to.add(Records.historyKey(head.key(), version.modRevision(), version.id() + 1));
             }
-            versions.add(records.version(head.key(), record));
+            versions.add(version);
+        }
+        if (!apart.isEmpty()) {
+            Iterator<byte @Nullable []> stored =
+                    engine.firstOfEach(Table.KEYS, from, to).iterator();
+            for (int i : apart) {
+                byte[] record = stored.next();
+                StoredVersion head = heads.get(i);
+                if (record == null) {
+                    throw missing("a version before revision " + head.modRevision());
+                }
+                versions.set(i, records.descend(records.version(head.key(), record), end));
+            }
         }
         return versions;
     }
@@ -233,14 +242,15 @@ public final class EngineVersionReader implements VersionReader {
         int slot = cache.slotOf(version.key());
         HeadBucket seen = cache.bucket(slot);
         StoredVersion head = cache.head(seen, version.key());
-        boolean isCachedHead = head != null && head.id() == version.id();
-        Value cached = head != null && isCachedHead ? head.value() : null;
-        if (cached != null) {
-            return cached;
+        if (head == null || head.id() != version.id()) {
+            return checkedValue(version, values().get(engine, version));
         }
-        Value value = checkedValue(version, values().get(engine, version));
-        if (isCachedHead && cache.fits(value.size())) {
-            cache.fill(slot, seen, version.with(value));
+        Value value = head.value();
+        if (value == null) {
+            value = checkedValue(version, values().get(engine, version));
+            if (cache.fits(value.size())) {
+                cache.fill(slot, seen, head.with(value));
+            }
         }
         return value;
     }
@@ -270,10 +280,28 @@ public final class EngineVersionReader implements VersionReader {
         return records.version(version.key(), record);
     }
 
-    /** Reads the version that {@code successor} replaced; null if it is not stored. */
-    @Nullable StoredVersion readReplaced(StoredVersion successor) {
+    /** Reads the record that {@code successor} has set apart; null if it is not stored. */
+    @Nullable StoredVersion readApart(StoredVersion successor) {
         byte[] record = engine.get(Table.KEYS, Records.historyKey(successor));
         return record == null ? null : records.version(successor.key(), record);
+    }
+
+    /** Reads the version that a change has replaced, which must be stored. */
+    StoredVersion readReplaced(StoredVersion change) {
+        StoredVersion replaced = upTo(change).before(Position.of(change));
+        if (replaced == null) {
+            throw missing("a version before revision " + change.modRevision());
+        }
+        return replaced;
+    }
+
+    /** The versions of a key, up to that of a change or further. It leaves the cache alone. */
+    private StoredHistory upTo(StoredVersion change) {
+        if (change.previous() != StoredVersion.Previous.NEXT) {
+            return new StoredHistory(this, change);
+        }
+        StoredVersion cached = cache.head(cache.bucket(cache.slotOf(change.key())), change.key());
+        return new StoredHistory(this, cached == null ? readHead(change) : cached);
     }
 
     /** Reads the key and the numbers of the version at {@code position}. */
@@ -288,9 +316,7 @@ public final class EngineVersionReader implements VersionReader {
     @Override
     public @Nullable KeyVersion before(KeyVersion change) {
         KeyVersions history =
-                change instanceof StoredVersion stored
-                        ? new StoredHistory(this, stored)
-                        : get(change.key());
+                change instanceof StoredVersion stored ? upTo(stored) : get(change.key());
         return history == null ? null : history.at(change.modRevision() - 1);
     }
 

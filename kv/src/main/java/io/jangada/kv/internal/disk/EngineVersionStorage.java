@@ -81,7 +81,7 @@ public final class EngineVersionStorage implements VersionStorage {
     private boolean historiesChanged;
 
     /** Whether the next commit has format 2. */
-    private boolean ordersValues;
+    private boolean usesFormat2;
 
     /** Null unless values have yet to move. */
     private @Nullable ValueMigration migration;
@@ -139,8 +139,8 @@ public final class EngineVersionStorage implements VersionStorage {
         histories = readHistories();
         completedRevision = committed.revision();
         nextId = commit.nextId();
-        ordersValues = commit.ordersValues();
-        if (ordersValues) {
+        usesFormat2 = commit.usesFormat2();
+        if (usesFormat2) {
             byte[] moved = buffered.get(Table.METADATA, Records.MIGRATION_KEY);
             migration = moved == null ? null : ValueMigration.resume(this, buffer, moved);
             values.setPlacement(moved == null ? Placement.BY_KEY : Placement.MIGRATING);
@@ -148,7 +148,7 @@ public final class EngineVersionStorage implements VersionStorage {
         byte[] firstUncommitted = Position.startOf(committed.revision() + 1).key();
         RecordCursor uncommitted = reader.cursor(Table.CHANGES, firstUncommitted, null);
         if (writable && uncommitted.peek() != null) {
-            versionRecords.undo(uncommitted, commit, buffered, corruption);
+            versionRecords.undo(uncommitted, commit, buffered, reader::readReplaced, corruption);
         }
         hasUncommittedRecords = uncommitted.peek() != null;
         if (writable) {
@@ -348,11 +348,25 @@ public final class EngineVersionStorage implements VersionStorage {
         if (revision < StoreHistory.FIRST_WRITE_REVISION) {
             return 0;
         }
-        byte[] summary = buffered.get(Table.CHANGES, Position.startOf(revision).key());
+        RecordCursor.Entry first =
+                reader.cursor(
+                                Table.CHANGES,
+                                Position.startOf(revision).key(),
+                                Position.startOf(revision + 1).key())
+                        .startWith(1)
+                        .poll();
+        Records.Summary summary = null;
+        if (first != null) {
+            Position position = records.position(first.key());
+            summary =
+                    position.isSummary()
+                            ? records.summary(first.value())
+                            : records.change(position, first.value()).summary();
+        }
         if (summary == null) {
             throw corruption.missing("the summary of revision " + revision);
         }
-        return records.summary(summary).discardedBytes();
+        return summary.discardedBytes();
     }
 
     @Override
@@ -398,8 +412,8 @@ public final class EngineVersionStorage implements VersionStorage {
         buffer.put(
                 Table.METADATA,
                 Records.COMMIT_KEY,
-                Records.encode(new Commit(state, nextId, ordersValues)));
-        if (ordersValues && values.placement() == Placement.BY_ID) {
+                Records.encode(new Commit(state, nextId, usesFormat2)));
+        if (usesFormat2 && values.placement() == Placement.BY_ID) {
             // Only at a commit, so that an undo knows where the uncommitted values lie.
             migration = nextId == 1 ? null : ValueMigration.start(this, buffer, state.revision());
             values.setPlacement(migration == null ? Placement.BY_KEY : Placement.MIGRATING);
@@ -471,12 +485,12 @@ public final class EngineVersionStorage implements VersionStorage {
         }
     }
 
-    public void orderValues() {
-        ordersValues = true;
+    public void useFormat2() {
+        usesFormat2 = true;
     }
 
-    public boolean ordersValues() {
-        return ordersValues;
+    public boolean usesFormat2() {
+        return usesFormat2;
     }
 
     public long migratedRevision() {

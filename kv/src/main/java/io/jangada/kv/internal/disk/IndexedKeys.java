@@ -211,8 +211,7 @@ final class IndexedKeys implements KeyCounter {
                     replacing.add(head);
                 }
             }
-            Iterator<StoredVersion> older =
-                    reader.firstReplacedAfter(replacing, revision).iterator();
+            Iterator<StoredVersion> older = reader.at(replacing, revision).iterator();
             for (StoredVersion head : heads) {
                 StoredVersion version =
                         answers(head, exact) || !head.hasPrevious() ? head : older.next();

@@ -74,20 +74,34 @@ final class StoredChangeCursor implements ChangeCursor {
             records.extendTo(Position.startOf(rangeRevision + 1).key());
         }
         RecordCursor.Entry record = records.poll();
-        Position position = record == null ? null : reader.records().position(record.key());
+        if (record == null) {
+            throw missingSummary();
+        }
+        Position position = reader.records().position(record.key());
+        Records.Change only =
+                position.isSummary() ? null : reader.records().change(position, record.value());
         Records.Summary summary =
-                record == null || position == null || !position.isSummary()
-                        ? null
-                        : reader.records().summary(record.value());
+                only == null ? reader.records().summary(record.value()) : only.summary();
         // Only a jump, which changes nothing, skips revisions.
-        if (position == null
-                || summary == null
-                || (position.revision() != revision + 1 && summary.changes() > 0)) {
-            throw reader.missing("the summary of revision " + (revision + 1));
+        if (summary == null || (position.revision() != revision + 1 && summary.changes() > 0)) {
+            throw missingSummary();
         }
         revision = position.revision();
         unread = summary.changes();
         reordered = summary.reordered();
+        if (only != null) {
+            take(only, position);
+        }
+    }
+
+    private RuntimeException missingSummary() {
+        return reader.missing("the summary of revision " + (revision + 1));
+    }
+
+    private void take(Records.Change change, Position position) {
+        next = change.version();
+        nextSlot = position.slot();
+        unread--;
     }
 
     private void readChange() {
@@ -97,9 +111,7 @@ final class StoredChangeCursor implements ChangeCursor {
             throw reader.missing("a change of revision " + revision);
         }
         if (position.isCopy() == reordered) {
-            next = reader.records().change(position, record.value()).version();
-            nextSlot = position.slot();
-            unread--;
+            take(reader.records().change(position, record.value()), position);
         }
     }
 

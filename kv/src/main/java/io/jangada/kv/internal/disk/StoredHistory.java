@@ -10,14 +10,16 @@ import io.jangada.kv.internal.record.StoredVersion;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
 
 /**
- * The versions of one key in an engine, up to {@code newest}. Each older one is stored under the
- * revision that replaced it, so the version at revision R is the first one that was replaced after
- * R, and no scan passes over versions that garbage collection has deleted.
+ * The versions of one key in an engine, up to {@code newest}. A record has one or more of them,
+ * newest first. Each record but the head is stored under the revision that replaced its first
+ * version. The version at revision R is thus in the first record that was replaced after R, and no
+ * scan passes over records that garbage collection has deleted.
  */
 record StoredHistory(EngineVersionReader reader, StoredVersion newest) implements KeyVersions {
 
@@ -28,45 +30,40 @@ record StoredHistory(EngineVersionReader reader, StoredVersion newest) implement
 
     /** The newest version or tombstone that was written before {@code end}; null if none was. */
     @Nullable StoredVersion before(Position end) {
-        if (isBefore(newest, end)) {
-            return newest;
+        Records records = reader.records();
+        StoredVersion version = records.descend(newest, end);
+        if (version.hasPrevious()
+                && version.modRevision() == end.revision()
+                && !version.isBefore(end)) {
+            // Unless this revision wrote the key twice, a get finds the record without an iterator.
+            StoredVersion replaced = reader.readApart(version);
+            version = replaced == null ? version : records.descend(replaced, end);
         }
-        if (!newest.hasPrevious()) {
-            return null;
+        if (version.hasPrevious() && !version.isBefore(end)) {
+            byte[] record = poll(replacedFrom(end, version).startWith(1)).value();
+            version = records.descend(records.version(newest.key(), record), end);
         }
-        if (newest.modRevision() == end.revision()) {
-            // Unless this revision wrote the key twice, a get finds the version without an
-            // iterator.
-            StoredVersion replaced = reader.readReplaced(newest);
-            if (replaced != null && isBefore(replaced, end)) {
-                return replaced;
-            }
-        }
-        StoredVersion first = next(replacedFrom(end).startWith(1));
-        return isBefore(first, end) ? first : null;
+        return version.isBefore(end) ? version : null;
     }
 
-    private static boolean isBefore(StoredVersion version, Position end) {
-        return Position.of(version).compareTo(end) < 0;
-    }
-
-    private RecordCursor replacedFrom(Position start) {
+    /** The records that were replaced from {@code start} on, the last one by {@code successor}. */
+    private RecordCursor replacedFrom(Position start, StoredVersion successor) {
         return reader.cursor(
                 Table.KEYS,
                 Records.historyKey(newest.key(), start.revision(), start.slot()),
-                Records.historyKey(newest.key(), newest.modRevision(), newest.id() + 1));
-    }
-
-    private StoredVersion next(RecordCursor older) {
-        return reader.records().version(newest.key(), poll(older).value());
+                Records.historyKey(newest.key(), successor.modRevision(), successor.id() + 1));
     }
 
     private RecordCursor.Entry poll(RecordCursor older) {
         RecordCursor.Entry record = older.poll();
         if (record == null) {
-            throw reader.missing("a version before revision " + newest.modRevision());
+            throw missingBefore(newest);
         }
         return record;
+    }
+
+    private RuntimeException missingBefore(StoredVersion version) {
+        return reader.missing("a version before revision " + version.modRevision());
     }
 
     @Override
@@ -87,55 +84,87 @@ record StoredHistory(EngineVersionReader reader, StoredVersion newest) implement
         return () -> new Retained(compacted, revision);
     }
 
-    /** Follows the chain of versions, in which each record names the id of the next. */
+    /** Follows the chain of records, in which each key names the id of the next version. */
     private final class Retained implements Iterator<StoredVersion> {
-        private final RecordCursor older;
+        private final Position firstUncompacted;
         private final long revision;
-        private @Nullable StoredVersion next;
 
-        /** The id of the version after {@link #next}. */
+        /** The oldest version that the head has for this walk. */
+        private final StoredVersion lastOfHead;
+
+        /** The unread versions of the current record, oldest first. */
+        private final ArrayDeque<StoredVersion> ready = new ArrayDeque<>();
+
+        /** The records before the head; null once the head is the current one. */
+        private @Nullable RecordCursor apart;
+
+        /** The id of the version that follows the current record. */
         private long successorId;
 
         Retained(long compacted, long revision) {
-            this.older = replacedFrom(Position.startOf(compacted + 1));
+            this.firstUncompacted = Position.startOf(compacted + 1);
             this.revision = revision;
-            StoredVersion first = readOlder();
-            if (first.modRevision() > compacted && first.hasPrevious()) {
-                throw reader.missing("a version before revision " + first.modRevision());
+            lastOfHead = reader.records().descend(newest, firstUncompacted);
+            if (isFirst(lastOfHead)) {
+                unpack(newest);
+            } else {
+                apart = replacedFrom(firstUncompacted, lastOfHead);
+                unpack(poll(apart));
             }
-            next = isRetained(first, compacted) ? first : after(first);
+            if (!isFirst(ready.element())) {
+                throw missingBefore(ready.element());
+            }
+            if (!isRetained(ready.element(), compacted)) {
+                advance();
+            }
         }
 
-        private StoredVersion readOlder() {
-            RecordCursor.Entry record = poll(older);
+        private boolean isFirst(StoredVersion version) {
+            return version.isBefore(firstUncompacted) || !version.hasPrevious();
+        }
+
+        private void unpack(RecordCursor.Entry record) {
             successorId = Records.successorId(record.key());
-            return reader.records().version(newest.key(), record.value());
+            unpack(reader.records().version(newest.key(), record.value()));
         }
 
-        private @Nullable StoredVersion after(StoredVersion version) {
-            if (version.id() == newest.id()) {
-                return null;
+        private void unpack(StoredVersion first) {
+            StoredVersion version = first;
+            while (version != null) {
+                ready.addFirst(version);
+                version = isFirst(version) ? null : reader.records().older(version);
+            }
+        }
+
+        private void advance() {
+            ready.remove();
+            if (!ready.isEmpty() || apart == null) {
+                return;
             }
             long expectedId = successorId;
-            StoredVersion successor = expectedId == newest.id() ? newest : readOlder();
-            if (successor.id() != expectedId) {
-                throw reader.missing("a version before revision " + successor.modRevision());
+            if (expectedId == lastOfHead.id()) {
+                apart = null;
+                unpack(newest);
+            } else {
+                unpack(poll(apart));
             }
-            return successor;
+            if (ready.element().id() != expectedId) {
+                throw missingBefore(ready.element());
+            }
         }
 
         @Override
         public boolean hasNext() {
-            return next != null && next.modRevision() <= revision;
+            return !ready.isEmpty() && ready.element().modRevision() <= revision;
         }
 
         @Override
         public StoredVersion next() {
-            StoredVersion current = next;
-            if (current == null || !hasNext()) {
+            if (!hasNext()) {
                 throw new NoSuchElementException();
             }
-            next = after(current);
+            StoredVersion current = ready.element();
+            advance();
             return current;
         }
     }

@@ -104,8 +104,8 @@ public final class PackedKeys implements VersionIndex {
                             ? Value.wrap(in.getBytes(size))
                             : null;
             versions.add(
-                    new StoredVersion(
-                            Key.wrap(key), id, create, mod, version, lease, size, false, inline));
+                    StoredVersion.alone(
+                            Key.wrap(key), id, create, mod, version, lease, size, inline));
         }
         return versions;
     }

@@ -67,6 +67,12 @@ public final class RecordInput {
         return Arrays.copyOfRange(bytes, position - count, position);
     }
 
+    /** Reads the remaining bytes, of which there must be some. */
+    byte[] getRest() {
+        check(hasRemaining());
+        return getBytes(end - position);
+    }
+
     public boolean hasRemaining() {
         return position < end;
     }

@@ -5,6 +5,7 @@ import static io.jangada.kv.internal.record.RecordOutput.varintBytes;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.kv.Key;
+import io.jangada.kv.KeyValue;
 import io.jangada.kv.Lease;
 import io.jangada.kv.Span;
 import io.jangada.kv.Value;
@@ -13,6 +14,7 @@ import io.jangada.kv.internal.mvcc.KeyVersion;
 import io.jangada.kv.internal.mvcc.SizeAccounting;
 import io.jangada.kv.internal.mvcc.StoreHistory;
 import io.jangada.kv.internal.mvcc.StoreState;
+import io.jangada.kv.internal.record.StoredVersion.Previous;
 
 import org.jspecify.annotations.Nullable;
 
@@ -25,10 +27,10 @@ import java.util.Arrays;
 @SuppressWarnings("MutablePublicArray") // an engine takes its keys as arrays, and changes none
 public final class Records {
 
-    /** The format in which every value lies under its id. */
-    private static final int FORMAT_BY_ID = 1;
+    /** The format of the releases up to 0.7.0. */
+    private static final int FORMAT_1 = 1;
 
-    private static final int FORMAT_BY_KEY = 2;
+    private static final int FORMAT_2 = 2;
 
     /** The key of a value has this much of its version's key, which bounds the engine's index. */
     private static final int VALUE_KEY_PREFIX_BYTES_MAX = 256;
@@ -61,6 +63,7 @@ public final class Records {
 
     private static final int HAS_PREVIOUS = 1;
     private static final int HAS_LEASE = 2;
+    private static final int PREVIOUS_IS_NEXT = 4;
 
     /** Enough for the numbers of most versions and leases. */
     private static final int NUMBERS_BYTES = 32;
@@ -104,8 +107,10 @@ public final class Records {
      *
      * @param replaced the version before it, of which only the id, the revision, the value's size
      *     and whether it is a tombstone are known; null if there was none
+     * @param summary that of its revision, if it is the only change and stands in for that record
      */
-    public record Change(StoredVersion version, @Nullable StoredVersion replaced) {}
+    public record Change(
+            StoredVersion version, @Nullable StoredVersion replaced, @Nullable Summary summary) {}
 
     /**
      * What is known of a whole revision.
@@ -118,9 +123,9 @@ public final class Records {
     /**
      * The commit record: the store's state, and the id of the next version.
      *
-     * @param ordersValues whether new values may go under their keys
+     * @param usesFormat2 whether new records may have format 2
      */
-    public record Commit(StoreState state, long nextId, boolean ordersValues) {}
+    public record Commit(StoreState state, long nextId, boolean usesFormat2) {}
 
     private final CorruptionLatch corruption;
 
@@ -221,12 +226,16 @@ public final class Records {
         return position;
     }
 
+    /** Encodes a version and the older ones in its record. */
     public static byte[] encode(StoredVersion version) {
-        return putVersion(new RecordOutput(NUMBERS_BYTES), version).toArray();
+        return putVersions(new RecordOutput(NUMBERS_BYTES), version).toArray();
     }
 
-    static RecordOutput putVersion(RecordOutput out, StoredVersion version) {
-        return putVersion(out, version, version.id(), version.hasPrevious(), version.value());
+    static RecordOutput putVersions(RecordOutput out, StoredVersion first) {
+        putVersion(out, first, first.id(), first.previous(), first.value());
+        return first.previous() == Previous.NEXT
+                ? out.putBytes(requireNonNull(first.older()).array())
+                : out;
     }
 
     /**
@@ -236,10 +245,10 @@ public final class Records {
             RecordOutput out,
             KeyVersion version,
             long id,
-            boolean hasPrevious,
+            Previous previous,
             @Nullable Value value) {
         int valueSize = KeyVersion.valueSize(version);
-        out.putByte((hasPrevious ? HAS_PREVIOUS : 0) | (version.lease() == 0 ? 0 : HAS_LEASE))
+        out.putByte(flags(previous, version.lease()))
                 .putVarint(id)
                 .putVarint(version.modRevision())
                 .putVarint(version.version());
@@ -260,66 +269,101 @@ public final class Records {
         return valueSize <= INLINE_VALUE_BYTES_MAX;
     }
 
+    static int flags(Previous previous, long lease) {
+        int leased = lease == 0 ? 0 : HAS_LEASE;
+        return switch (previous) {
+            case NONE -> leased;
+            case APART -> leased | HAS_PREVIOUS;
+            case NEXT -> leased | HAS_PREVIOUS | PREVIOUS_IS_NEXT;
+        };
+    }
+
+    static Previous previous(RecordInput in, int flags) {
+        int place = flags & ~HAS_LEASE;
+        in.check(place <= HAS_PREVIOUS || place == (HAS_PREVIOUS | PREVIOUS_IS_NEXT));
+        return place == 0 ? Previous.NONE : place == HAS_PREVIOUS ? Previous.APART : Previous.NEXT;
+    }
+
+    static long lease(RecordInput in, int flags) {
+        return (flags & HAS_LEASE) == 0 ? 0 : in.getLong();
+    }
+
     public StoredVersion version(Key key, byte[] record) {
         return version(key, record, 0, record.length, null);
     }
 
     /**
-     * Decodes the version that lies in {@code bytes} from {@code start} up to {@code end}.
+     * Decodes the first version of the record that lies in {@code bytes} from {@code start} up to
+     * {@code end}.
      *
      * @param value its value, if the caller has it and the record does not
      */
     public StoredVersion version(Key key, byte[] bytes, int start, int end, @Nullable Value value) {
         RecordInput in = new RecordInput(bytes, start, end, corruption, "a version of a key");
-        StoredVersion version = readVersion(in, key, value);
+        StoredVersion version = readVersion(in, key, value, true);
         in.end();
         return version;
     }
 
-    private static StoredVersion readVersion(RecordInput in, Key key, @Nullable Value loaded) {
+    /** The version after {@code newer} in its record of {@code KEYS}; null after the last one. */
+    public @Nullable StoredVersion older(StoredVersion newer) {
+        return newer.previous() == Previous.NEXT ? OlderVersions.read(newer, corruption) : null;
+    }
+
+    /** From {@code first} on, its record's newest version before {@code end}, or else its last. */
+    public StoredVersion descend(StoredVersion first, Position end) {
+        StoredVersion version = first;
+        while (version.previous() == Previous.NEXT && !version.isBefore(end)) {
+            version = OlderVersions.read(version, corruption);
+        }
+        return version;
+    }
+
+    private static StoredVersion readVersion(
+            RecordInput in, Key key, @Nullable Value loaded, boolean withOlder) {
         int flags = in.getByte();
+        Previous previous = previous(in, flags);
         long id = in.getVarint();
         long mod = in.getVarint();
         long version = in.getVarint();
-        in.check(
-                flags <= (HAS_PREVIOUS | HAS_LEASE)
-                        && id > 0
-                        && mod >= StoreHistory.FIRST_WRITE_REVISION);
+        in.check(id > 0 && mod >= StoreHistory.FIRST_WRITE_REVISION);
         long create = version == 0 ? 0 : mod - in.getVarint();
         int size = version == 0 ? 0 : in.getSize();
-        long lease = (flags & HAS_LEASE) == 0 ? 0 : in.getLong();
+        long lease = lease(in, flags);
         Value value = loaded;
         if (isInline(size)) {
             value = size == 0 ? Value.EMPTY : Value.wrap(in.getBytes(size));
         }
+        Value older = withOlder && previous == Previous.NEXT ? Value.wrap(in.getRest()) : null;
         return new StoredVersion(
-                key, id, create, mod, version, lease, size, (flags & HAS_PREVIOUS) != 0, value);
+                key, id, create, mod, version, lease, size, previous, older, value);
     }
 
-    /**
-     * Encodes a {@link Change}.
-     *
-     * @param head the encoding of {@code version}
-     */
+    /** Encodes a {@link Change} without a summary. */
     static RecordOutput putChange(
             RecordOutput out,
-            KeyVersion version,
+            KeyValue pair,
             long id,
-            byte[] head,
+            Previous previous,
             @Nullable StoredVersion replaced) {
-        putKey(out, version.key()).putBytes(head);
+        putVersion(putKey(out, pair.key()), pair, id, previous, pair.value());
         if (replaced != null) {
             out.putVarint(id - replaced.id())
-                    .putVarint(version.modRevision() - replaced.modRevision())
+                    .putVarint(pair.modRevision() - replaced.modRevision())
                     .putVarint(replaced.isTombstone() ? 0 : replaced.valueSize() + 1L);
         }
         return out;
     }
 
+    /** Appends its revision's summary to the only change. */
+    static RecordOutput putWithSummary(RecordOutput out, byte[] change, long discardedBytes) {
+        return putSummary(out.putBytes(change), 1, discardedBytes, false);
+    }
+
     public Change change(Position position, byte[] record) {
         RecordInput in = corruption.input(record, "a change");
         Key key = Key.wrap(in.getBytes(in.getSize()));
-        StoredVersion version = readVersion(in, key, null);
+        StoredVersion version = readVersion(in, key, null, false);
         in.check(version.modRevision() == position.revision);
         in.check(version.id() == position.slot || position.isCopy());
         StoredVersion replaced = null;
@@ -328,19 +372,13 @@ public final class Records {
             long mod = version.modRevision() - in.getVarint();
             int size = in.getSize();
             replaced =
-                    new StoredVersion(
-                            key,
-                            id,
-                            0,
-                            mod,
-                            Math.min(size, 1),
-                            0,
-                            Math.max(size - 1, 0),
-                            false,
-                            null);
+                    StoredVersion.alone(
+                            key, id, 0, mod, Math.min(size, 1), 0, Math.max(size - 1, 0), null);
         }
+        Summary summary = in.hasRemaining() ? readSummary(in) : null;
+        in.check(summary == null || summary.changes == 1);
         in.end();
-        return new Change(version, replaced);
+        return new Change(version, replaced, summary);
     }
 
     public static byte[] encode(Summary summary) {
@@ -359,9 +397,13 @@ public final class Records {
 
     public Summary summary(byte[] record) {
         RecordInput in = corruption.input(record, "the summary of a revision");
-        Summary summary = new Summary(in.getVarint(), in.getVarint(), in.getByte() != 0);
+        Summary summary = readSummary(in);
         in.end();
         return summary;
+    }
+
+    private static Summary readSummary(RecordInput in) {
+        return new Summary(in.getVarint(), in.getVarint(), in.getByte() != 0);
     }
 
     public static byte[] encode(Lease lease) {
@@ -383,7 +425,7 @@ public final class Records {
     public static byte[] encode(Commit commit) {
         StoreState state = commit.state;
         return new RecordOutput(2 * NUMBERS_BYTES)
-                .putVarint(commit.ordersValues ? FORMAT_BY_KEY : FORMAT_BY_ID)
+                .putVarint(commit.usesFormat2 ? FORMAT_2 : FORMAT_1)
                 .putVarint(commit.nextId)
                 .putVarint(state.revision())
                 .putZigZag(state.compactRevision())
@@ -402,10 +444,10 @@ public final class Records {
     public Commit commit(byte[] record) {
         RecordInput in = corruption.input(record, "the commit record");
         long format = in.getVarint();
-        if (format > FORMAT_BY_KEY) {
+        if (format > FORMAT_2) {
             throw EngineException.failure(
                     "the store has format version %d, but this release reads only up to version %d; start the release that wrote it"
-                            .formatted(format, FORMAT_BY_KEY),
+                            .formatted(format, FORMAT_2),
                     null);
         }
         long nextId = in.getVarint();
@@ -420,9 +462,9 @@ public final class Records {
                         in.getLong(),
                         in.getVarint(),
                         in.getVarint());
-        in.check(format >= FORMAT_BY_ID && nextId >= 1 && state.revision() >= 1);
+        in.check(format >= FORMAT_1 && nextId >= 1 && state.revision() >= 1);
         in.check(state.compactRevision() >= -1 && state.compactRevision() <= state.revision());
         in.end();
-        return new Commit(state, nextId, format == FORMAT_BY_KEY);
+        return new Commit(state, nextId, format == FORMAT_2);
     }
 }

@@ -1,7 +1,6 @@
 package io.jangada.kv.internal.record;
 
 import io.jangada.kv.Key;
-import io.jangada.kv.KeyValue;
 import io.jangada.kv.Value;
 import io.jangada.kv.internal.mvcc.KeyVersion;
 
@@ -11,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  * A version in an engine.
  *
  * @param id numbers the versions of an engine from 1, in the order in which it received them
- * @param hasPrevious whether it replaced a version or tombstone that was still stored
+ * @param older the encoded versions that follow this one in its record of {@code KEYS}; null if
+ *     there are none, or if it was read from a change
  * @param value null if it has not been read
  */
 public record StoredVersion(
@@ -22,21 +22,42 @@ public record StoredVersion(
         long version,
         long lease,
         int valueSize,
-        boolean hasPrevious,
+        Previous previous,
+        @Nullable Value older,
         @Nullable Value value)
         implements KeyVersion.Unloaded {
 
-    public static StoredVersion of(KeyValue pair, long id, boolean hasPrevious) {
+    /** Where {@code KEYS} has the version or tombstone that a version replaced. */
+    public enum Previous {
+        /** It replaced none that was still stored. */
+        NONE,
+        /** First in the record under {@link Records#historyKey}. */
+        APART,
+        /** Next in the same record. Only format 2 has this. */
+        NEXT
+    }
+
+    /** A version whose place among those of its key is of no interest. */
+    static StoredVersion alone(
+            Key key,
+            long id,
+            long createRevision,
+            long modRevision,
+            long version,
+            long lease,
+            int valueSize,
+            @Nullable Value value) {
         return new StoredVersion(
-                pair.key(),
+                key,
                 id,
-                pair.createRevision(),
-                pair.modRevision(),
-                pair.version(),
-                pair.lease(),
-                pair.value().size(),
-                hasPrevious,
-                pair.value());
+                createRevision,
+                modRevision,
+                version,
+                lease,
+                valueSize,
+                Previous.NONE,
+                null,
+                value);
     }
 
     @Override
@@ -44,9 +65,17 @@ public record StoredVersion(
         return version == 0;
     }
 
+    public boolean hasPrevious() {
+        return previous != Previous.NONE;
+    }
+
     /** Whether the value is part of the version's records, and has none of its own. */
     public boolean isInline() {
         return Records.isInline(valueSize);
+    }
+
+    public boolean isBefore(Records.Position end) {
+        return Records.Position.of(this).compareTo(end) < 0;
     }
 
     public StoredVersion with(@Nullable Value loaded) {
@@ -58,7 +87,24 @@ public record StoredVersion(
                 version,
                 lease,
                 valueSize,
-                hasPrevious,
+                previous,
+                older,
                 loaded);
+    }
+
+    /** This version as the only one in its record. */
+    public StoredVersion withPreviousApart() {
+        Previous apart = hasPrevious() ? Previous.APART : Previous.NONE;
+        return new StoredVersion(
+                key,
+                id,
+                createRevision,
+                modRevision,
+                version,
+                lease,
+                valueSize,
+                apart,
+                null,
+                value);
     }
 }

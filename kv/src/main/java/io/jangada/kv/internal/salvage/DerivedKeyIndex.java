@@ -76,7 +76,7 @@ public final class DerivedKeyIndex implements AutoCloseable {
     }
 
     private void index(Change change) {
-        StoredVersion version = change.version();
+        StoredVersion version = change.version().withPreviousApart();
         StoredVersion replaced = change.replaced();
         byte[] headKey = Records.headKey(version.key());
         byte[] head = replaced == null ? null : keys.get(Table.KEYS, headKey);

@@ -3,10 +3,10 @@ package io.jangada.kv.internal.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.kv.Key;
-import io.jangada.kv.KeyValue;
 import io.jangada.kv.Value;
 import io.jangada.kv.internal.record.Records;
 import io.jangada.kv.internal.record.StoredVersion;
+import io.jangada.kv.internal.record.StoredVersion.Previous;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -24,8 +24,17 @@ final class HeadCacheTest {
     private final HeadCache cache = new HeadCache(CAPACITY);
 
     private static StoredVersion head(Key key, long id, int valueSize) {
-        return StoredVersion.of(
-                new KeyValue(key, 2, 2, 1, Value.of("v".repeat(valueSize)), 0), id, false);
+        return new StoredVersion(
+                key,
+                id,
+                2,
+                2,
+                1,
+                0,
+                valueSize,
+                Previous.NONE,
+                null,
+                Value.of("v".repeat(valueSize)));
     }
 
     private static void update(HeadCache target, StoredVersion head) {
@@ -83,10 +92,17 @@ final class HeadCacheTest {
         Value inline = Value.of("v".repeat(Records.INLINE_VALUE_BYTES_MAX));
         for (Key key : List.of(longest, longest.successor())) {
             StoredVersion head =
-                    StoredVersion.of(
-                            new KeyValue(key, 2, Long.MAX_VALUE, Long.MAX_VALUE, inline, -1),
+                    new StoredVersion(
+                            key,
                             Long.MAX_VALUE,
-                            true);
+                            2,
+                            Long.MAX_VALUE,
+                            Long.MAX_VALUE,
+                            -1,
+                            inline.size(),
+                            Previous.APART,
+                            null,
+                            inline);
             update(large, head);
 
             assertThat(large.head(large.bucket(large.slotOf(key)), key))
