@@ -65,7 +65,7 @@ final class EngineCorruptionTest {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "ORDERED_VALUES")
     void everyTruncatedOrExtendedRecordIsCorruption(Table table) {
         forEachRecord(
                 table,
@@ -81,7 +81,7 @@ final class EngineCorruptionTest {
 
     /** Only the engine's checksums protect a head, as a key without one simply does not exist. */
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "ORDERED_VALUES")
     void everyMissingRecordButAHeadIsCorruption(Table table) {
         forEachRecord(
                 table,

@@ -398,7 +398,7 @@ final class EngineTwinTest {
             collectAllGarbage(disk);
             same(count(Table.KEYS), 1, "the head");
             same(count(Table.CHANGES), disk.usesFormat2() ? 1 : 2, "the change and its summary");
-            same(count(Table.VALUES), 0, "values");
+            same(count(Table.VALUES) + count(Table.ORDERED_VALUES), 0, "values");
             same(count(Table.METADATA), 3 + disk.leases().size(), "metadata");
             List<String> unused = new ArrayList<>();
             disk.retire(() -> unused.add("no pin is left"));

@@ -57,7 +57,7 @@ final class ValueMigrationTest {
     }
 
     private long valuesById() {
-        return engine.keys(Table.VALUES).stream().filter(key -> key.length == Long.BYTES).count();
+        return engine.keys(Table.VALUES).size();
     }
 
     private int format() {
@@ -77,7 +77,7 @@ final class ValueMigrationTest {
 
         assertThat(store.isMigrating()).isFalse();
         assertThat(valuesById()).as("the small and the large values").isEqualTo(8);
-        assertThat(engine.keys(Table.VALUES)).hasSize(16);
+        assertThat(engine.keys(Table.ORDERED_VALUES)).hasSize(8);
         assertThat(Store.open(engine, 0).isMigrating()).isFalse();
     }
 
@@ -112,7 +112,7 @@ final class ValueMigrationTest {
             StoreFixtures.collectAllGarbage(store);
             assertThat(SnapshotContents.of(store)).isEqualTo(expected);
             assertThat(valuesById()).as("after %d writes", writes).isEqualTo(5);
-            assertThat(engine.keys(Table.VALUES)).as("after %d writes", writes).hasSize(11);
+            assertThat(engine.keys(Table.ORDERED_VALUES)).as("after %d writes", writes).hasSize(6);
         }
     }
 
@@ -203,7 +203,8 @@ final class ValueMigrationTest {
         store = Store.open(engine, 16 << 20);
 
         List<KeyValue> pairs = StoreFixtures.read(store, ALL).kvs();
-        assertThat(engine.adjacentBatches).containsExactly(engine.keys(Table.VALUES).size());
+        assertThat(engine.adjacentBatches)
+                .containsExactly(engine.keys(Table.ORDERED_VALUES).size());
         try (Image image = store.snapshot()) {
             pairs.forEach(pair -> assertThat(image.next()).isEqualTo(pair));
         }

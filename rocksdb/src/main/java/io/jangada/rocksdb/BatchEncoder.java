@@ -26,7 +26,7 @@ final class BatchEncoder {
     /** A sequence number, which the write sets, and the number of records. */
     private static final int HEADER_BYTES = Long.BYTES + Integer.BYTES;
 
-    /** A record's type, its family (0 to 3) and two lengths of up to three bytes. */
+    /** A record's type, its family (0 to 4) and two lengths of up to three bytes. */
     private static final int RECORD_HEADER_BYTES_MAX = 8;
 
     /** A blob that only RocksDB's log would keep. */
@@ -36,18 +36,20 @@ final class BatchEncoder {
     private static final byte PUT_IN_FAMILY = 5;
 
     private final NativeDatabase database;
-    private final int[] familyIds;
+    private int[] familyIds = {};
 
     /** The array of the last batch, for the next one, unless the heap was collected meanwhile. */
     private WeakReference<byte[]> lastArray = new WeakReference<>(new byte[0]);
 
     BatchEncoder(NativeDatabase database) {
         this.database = database;
-        this.familyIds = database.families.stream().mapToInt(ColumnFamilyHandle::getID).toArray();
     }
 
     /** The caller must have acquired the database, and must close the result. */
     org.rocksdb.WriteBatch encode(WriteBatch batch) throws RocksDBException {
+        if (familyIds.length < database.families().size()) {
+            familyIds = database.families().stream().mapToInt(ColumnFamilyHandle::getID).toArray();
+        }
         long bytesMax =
                 HEADER_BYTES + batch.bytes() + RECORD_HEADER_BYTES_MAX * (batch.size() + 1L);
         return bytesMax <= SERIALIZED_BYTES_MAX

@@ -2,9 +2,13 @@ package io.jangada.rocksdb;
 
 import io.jangada.kv.engine.EngineException;
 import io.jangada.kv.engine.Table;
+import io.jangada.kv.engine.WriteBatch;
 
+import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.CompactRangeOptions;
+import org.rocksdb.FlushOptions;
+import org.rocksdb.Options;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.ReadTier;
 import org.rocksdb.RocksDB;
@@ -13,12 +17,12 @@ import org.rocksdb.WriteOptions;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.EnumMap;
+import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The native objects of one open RocksDB. Using one after it is freed would crash the process, so
@@ -28,11 +32,16 @@ final class NativeDatabase implements AutoCloseable {
 
     private static final int CLOSING = Integer.MIN_VALUE;
 
+    /**
+     * The last table. Its first write creates it, since release 0.7.0 refuses an engine with it.
+     */
+    private static final Table OPTIONAL_TABLE = Table.ORDERED_VALUES;
+
     final Path directory;
     final RocksDB db;
 
     /** In the order of {@link Table}. */
-    final List<ColumnFamilyHandle> families;
+    private volatile List<ColumnFamilyHandle> families;
 
     final ReadOptions reading = new ReadOptions();
     final ReadOptions readingCached = new ReadOptions().setReadTier(ReadTier.BLOCK_CACHE_TIER);
@@ -40,7 +49,10 @@ final class NativeDatabase implements AutoCloseable {
     final CompactRangeOptions compacting = new CompactRangeOptions();
 
     private final NativePath nativePath;
-    private final Map<Table, ColumnFamilyHandle> byTable = new EnumMap<>(Table.class);
+    private final ColumnFamilyDescriptor optionalFamily;
+
+    /** A flush that began before a family existed would take only a part of a batch. */
+    private final Object flushLock = new Object();
 
     /** The number of uses in progress, plus {@link #CLOSING} once no new one may begin. */
     private final AtomicInteger uses = new AtomicInteger();
@@ -58,39 +70,87 @@ final class NativeDatabase implements AutoCloseable {
     }
 
     private NativeDatabase(
-            Path directory, NativePath nativePath, RocksDB db, List<ColumnFamilyHandle> families) {
+            Path directory,
+            NativePath nativePath,
+            RocksDB db,
+            List<ColumnFamilyHandle> families,
+            ColumnFamilyDescriptor optionalFamily) {
         this.nativePath = nativePath;
         this.directory = directory;
         this.db = db;
         this.families = families;
-        for (Table table : Table.values()) {
-            byTable.put(table, families.get(byTable.size()));
-        }
+        this.optionalFamily = optionalFamily;
     }
 
     static NativeDatabase open(Path directory, RocksDbOptions options, Mode mode) {
         List<ColumnFamilyHandle> families = new ArrayList<>();
         var settings = options.database(mode);
-        var tables = options.families(mode == Mode.CREATE || mode == Mode.READ_WRITE);
+        var all = options.families(mode == Mode.CREATE || mode == Mode.READ_WRITE);
         NativePath nativePath =
                 mode == Mode.READ_ONLY
                         ? DerivedFiles.repairedView(directory)
                         : NativePath.of(directory);
         String path = nativePath.text();
         try {
+            var tables =
+                    mode != Mode.CREATE && exists(path, all.getLast())
+                            ? all
+                            : all.subList(0, all.size() - 1);
             RocksDB db =
                     mode == Mode.READ_ONLY || mode == Mode.UNCHECKED_READ_ONLY
                             ? RocksDB.openReadOnly(settings, path, tables, families)
                             : RocksDB.open(settings, path, tables, families);
-            return new NativeDatabase(directory, nativePath, db, List.copyOf(families));
+            return new NativeDatabase(
+                    directory, nativePath, db, List.copyOf(families), all.getLast());
         } catch (RocksDBException error) {
             nativePath.close();
             throw RocksDbErrors.translate(directory, error);
         }
     }
 
+    private static boolean exists(String path, ColumnFamilyDescriptor family)
+            throws RocksDBException {
+        try (Options defaults = new Options()) {
+            return RocksDB.listColumnFamilies(defaults, path).stream()
+                    .anyMatch(name -> Arrays.equals(name, family.getName()));
+        }
+    }
+
+    List<ColumnFamilyHandle> families() {
+        return families;
+    }
+
+    @SuppressWarnings("EnumOrdinal")
+    boolean has(Table table) {
+        return table.ordinal() < families.size();
+    }
+
+    @SuppressWarnings("EnumOrdinal")
     ColumnFamilyHandle family(Table table) {
-        return Objects.requireNonNull(byTable.get(table));
+        return families.get(table.ordinal());
+    }
+
+    /** Whether {@code batch} writes to the {@link #OPTIONAL_TABLE}, which does not exist. */
+    boolean lacksTableFor(WriteBatch batch) {
+        return !has(OPTIONAL_TABLE)
+                && IntStream.range(0, batch.size()).anyMatch(i -> batch.table(i) == OPTIONAL_TABLE);
+    }
+
+    /** Only the writer may call this. */
+    void createOptionalTable() throws RocksDBException {
+        synchronized (flushLock) {
+            ColumnFamilyHandle created = db.createColumnFamily(optionalFamily);
+            families = Stream.concat(families.stream(), Stream.of(created)).toList();
+        }
+    }
+
+    /** Flushes all tables at once, and waits for that. */
+    void flush() throws RocksDBException {
+        synchronized (flushLock) {
+            try (FlushOptions options = new FlushOptions()) {
+                db.flush(options.setWaitForFlush(true).setAllowWriteStall(true), families);
+            }
+        }
     }
 
     /** The table files that the database uses now; none once it is closed. */

@@ -9,7 +9,6 @@ import io.jangada.kv.engine.WriteBatch;
 
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
-import org.rocksdb.FlushOptions;
 import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteOptions;
@@ -27,6 +26,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
 
 /** One RocksDB as a {@link StorageEngine}, with a column family for each table and no log. */
 final class RocksDbEngine implements StorageEngine {
@@ -222,6 +222,10 @@ final class RocksDbEngine implements StorageEngine {
     @Override
     public void write(WriteBatch batch) {
         owner.requireWritable();
+        if (database.lacksTableFor(batch)) {
+            awaitRoom(() -> FLUSH_OVERHEAD_BYTES);
+            callWhenSpaceIsFree(database::createOptionalTable);
+        }
         keyLayout.beforeWrite(batch);
         unmeasuredBytes += batch.bytes();
         if (unmeasuredBytes >= MEASURE_INTERVAL_BYTES) {
@@ -264,17 +268,16 @@ final class RocksDbEngine implements StorageEngine {
 
     /** Waits for room first, so that small writes still succeed on a full disk. */
     void flushNow() {
-        while (!space.tryMakeRoom(bufferedBytes() + FLUSH_OVERHEAD_BYTES)) {
+        awaitRoom(() -> bufferedBytes() + FLUSH_OVERHEAD_BYTES);
+        callWhenSpaceIsFree(database::flush);
+        keyLayout.onFlushed();
+    }
+
+    private void awaitRoom(LongSupplier bytes) {
+        while (!space.tryMakeRoom(bytes.getAsLong())) {
             pause();
         }
         awaitResume();
-        callWhenSpaceIsFree(() -> {
-            try (FlushOptions options = new FlushOptions()) {
-                database.db.flush(
-                        options.setWaitForFlush(true).setAllowWriteStall(true), database.families);
-            }
-        });
-        keyLayout.onFlushed();
     }
 
     @Override
@@ -285,7 +288,7 @@ final class RocksDbEngine implements StorageEngine {
                     flushNow();
                     verifyBeforeCompaction();
                     space.tryMakeRoom(compactionBytes());
-                    database.families.forEach(this::compact);
+                    database.families().forEach(this::compact);
                     refillCache();
                 });
     }
@@ -303,6 +306,7 @@ final class RocksDbEngine implements StorageEngine {
         Visitor counter = (key, value) -> room.addAndGet(-key.length - value.length) > 0;
         reader.scan(Table.KEYS, new byte[0], null, counter);
         reader.scan(Table.VALUES, new byte[0], null, counter);
+        reader.scan(Table.ORDERED_VALUES, new byte[0], null, counter);
     }
 
     private void verifyBeforeCompaction() {
@@ -449,7 +453,7 @@ final class RocksDbEngine implements StorageEngine {
         }
         try {
             damage.save();
-            for (ColumnFamilyHandle family : database.families) {
+            for (ColumnFamilyHandle family : database.families()) {
                 boolean damaged =
                         database.db.getColumnFamilyMetaData(family).levels().stream()
                                 .flatMap(level -> level.files().stream())

@@ -107,11 +107,12 @@ final class RocksDbOptions implements AutoCloseable {
     }
 
     private ColumnFamilyOptions family(Table table, Cache cache, long writeBufferBytes) {
+        boolean hasValues = table == Table.VALUES || table == Table.ORDERED_VALUES;
         BlockBasedTableConfig format =
                 new BlockBasedTableConfig()
                         .setFormatVersion(TABLE_FORMAT_VERSION)
                         .setBlockCache(cache)
-                        .setBlockSize(table == Table.VALUES ? 8 << 10 : 4 << 10)
+                        .setBlockSize(hasValues ? 8 << 10 : 4 << 10)
                         .setIndexType(IndexType.kTwoLevelIndexSearch)
                         .setCacheIndexAndFilterBlocks(true)
                         .setCacheIndexAndFilterBlocksWithHighPriority(true)
@@ -132,10 +133,12 @@ final class RocksDbOptions implements AutoCloseable {
             options.setMemtableWholeKeyFiltering(true).setMemtablePrefixBloomSizeRatio(0.01);
             options.setMaxBytesForLevelBase(16L << 20).setTargetFileSizeBase(KEY_FILE_BYTES);
         }
-        if (table == Table.VALUES) {
+        if (hasValues) {
             // A lookup walks from a restart point, and each value on its way misses the CPU's
             // cache.
             format.setBlockRestartInterval(4);
+        }
+        if (table == Table.ORDERED_VALUES) {
             // Files overlap, and a lookup finds its value, so the last level needs no filter.
             format.setFilterPolicy(own(new BloomFilter(10))).setPartitionFilters(true);
             options.setOptimizeFiltersForHits(true);
@@ -160,6 +163,7 @@ final class RocksDbOptions implements AutoCloseable {
             case CHANGES -> "changes".getBytes(StandardCharsets.US_ASCII);
             case VALUES -> "values".getBytes(StandardCharsets.US_ASCII);
             case METADATA -> RocksDB.DEFAULT_COLUMN_FAMILY;
+            case ORDERED_VALUES -> "ordered-values".getBytes(StandardCharsets.US_ASCII);
         };
     }
 

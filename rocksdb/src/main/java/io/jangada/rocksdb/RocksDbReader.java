@@ -52,7 +52,9 @@ record RocksDbReader(
     public byte @Nullable [] get(Table table, byte[] key) {
         begin();
         try {
-            return database.db.get(database.family(table), options(), key);
+            return database.has(table)
+                    ? database.db.get(database.family(table), options(), key)
+                    : null;
         } catch (RocksDBException error) {
             throw translate(error);
         } finally {
@@ -62,7 +64,7 @@ record RocksDbReader(
 
     @Override
     public List<byte @Nullable []> getAll(Table table, List<byte[]> keys) {
-        if (!BATCHES.tryAcquire()) {
+        if (!database.has(table) || !BATCHES.tryAcquire()) {
             return EngineReader.super.getAll(table, keys);
         }
         try {
@@ -83,7 +85,7 @@ record RocksDbReader(
     @Override
     public List<byte @Nullable []> getAdjacent(Table table, List<byte[]> keys) {
         List<byte @Nullable []> values = new ArrayList<>(keys.size());
-        if (keys.size() >= ADJACENT_KEYS_MIN) {
+        if (keys.size() >= ADJACENT_KEYS_MIN && database.has(table)) {
             walk(table, keys, values);
         }
         // Gets also tell an error in a wanted record from one between them.
@@ -156,6 +158,9 @@ record RocksDbReader(
     public void scan(Table table, byte[] from, byte @Nullable [] to, Visitor visitor) {
         begin();
         try {
+            if (!database.has(table)) {
+                return;
+            }
             if (to == null) {
                 scan(table, from, options(), visitor);
             } else if (Arrays.compareUnsigned(from, to) < 0) {
@@ -196,6 +201,9 @@ record RocksDbReader(
 
     @Override
     public List<byte @Nullable []> firstOfEach(Table table, List<byte[]> from, List<byte[]> to) {
+        if (!database.has(table)) {
+            return EngineReader.super.firstOfEach(table, from, to);
+        }
         List<byte @Nullable []> values = new ArrayList<>(from.size());
         begin();
         try (ReadOptions limited = new ReadOptions(options());

@@ -43,7 +43,7 @@ final class SmallFileMerger {
     /** Merges until no run is left, the disk has no room to spare, or the database closes. */
     void mergeAll() {
         withLargeIndex.removeIf(name -> !Files.exists(pathOf(name)));
-        for (ColumnFamilyHandle family : database.families) {
+        for (ColumnFamilyHandle family : database.families()) {
             boolean merged = true;
             while (merged && hasRoom()) {
                 merged = mergeOneRun(family);

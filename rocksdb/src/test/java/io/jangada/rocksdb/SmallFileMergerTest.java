@@ -65,7 +65,7 @@ class SmallFileMergerTest {
             var keys = database.family(Table.KEYS);
             for (int i = 0; i < FILES_MAX; i++) {
                 database.db.put(keys, database.writing, bytes("%03d".formatted(i)), bytes("v"));
-                database.db.flush(flushing, database.families);
+                database.db.flush(flushing, database.families());
             }
             database.db.compactRange(keys); // moves the files out of level 0
             var files = database.db.getLiveFilesMetaData();

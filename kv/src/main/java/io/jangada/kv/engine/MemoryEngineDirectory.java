@@ -54,7 +54,7 @@ public final class MemoryEngineDirectory implements EngineDirectory {
     }
 
     void requireReadable(Table table) {
-        if (valueReadsFail && table == Table.VALUES) {
+        if (valueReadsFail && (table == Table.VALUES || table == Table.ORDERED_VALUES)) {
             throw EngineException.corruption("a value has a bad checksum", null);
         }
     }

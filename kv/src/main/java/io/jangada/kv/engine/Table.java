@@ -6,11 +6,13 @@ public enum Table {
     KEYS,
     /** Small records that are mostly appended in key order, and scanned. */
     CHANGES,
-    /** Large records that are looked up or scanned, and seldom when absent. */
+    /** Large records that are mostly appended in key order, and seldom looked up when absent. */
     VALUES,
     /**
      * A few records that are overwritten often. Keys that start with a zero byte belong to the
      * store, and all others to the store's owner.
      */
-    METADATA
+    METADATA,
+    /** Large records that are written in any order, and scanned. Release 0.7.0 lacks this table. */
+    ORDERED_VALUES
 }

@@ -190,13 +190,11 @@ public final class Records {
         return key;
     }
 
-    /** The key of a value that lies in key order. These follow all keys that are only an id. */
+    /** The key of a value in {@code ORDERED_VALUES}. */
     public static byte[] valueKey(Key key, long id) {
         int prefix = Math.min(key.size(), VALUE_KEY_PREFIX_BYTES_MAX);
-        byte[] valueKey = new byte[1 + prefix + Long.BYTES];
-        valueKey[0] = HEAD;
-        System.arraycopy(key.array(), 0, valueKey, 1, prefix);
-        RecordOutput.setLong(valueKey, 1 + prefix, id);
+        byte[] valueKey = Arrays.copyOf(key.array(), prefix + Long.BYTES);
+        RecordOutput.setLong(valueKey, prefix, id);
         return valueKey;
     }
 

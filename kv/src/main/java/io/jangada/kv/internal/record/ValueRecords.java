@@ -59,15 +59,18 @@ public final class ValueRecords {
     }
 
     void put(Key key, long id, byte[] value) {
-        boolean byKey = isOrdered(value.length) && placement != Placement.BY_ID;
-        buffer.put(Table.VALUES, byKey ? Records.valueKey(key, id) : Records.valueKey(id), value);
+        if (isOrdered(value.length) && placement != Placement.BY_ID) {
+            buffer.put(Table.ORDERED_VALUES, Records.valueKey(key, id), value);
+        } else {
+            buffer.put(Table.VALUES, Records.valueKey(id), value);
+        }
     }
 
     /** Writes a stored version's value again, to where a new one would go. */
     public void rewrite(StoredVersion version, byte[] value) {
         if (isOrdered(version.valueSize()) && placement != Placement.BY_ID) {
             // Before the delete, as a reader that misses the old record looks for this one.
-            buffer.put(Table.VALUES, keyByKey(version), value);
+            buffer.put(Table.ORDERED_VALUES, keyByKey(version), value);
             buffer.delete(Table.VALUES, Records.valueKey(version.id()));
         } else {
             buffer.put(Table.VALUES, Records.valueKey(version.id()), value);
@@ -78,7 +81,7 @@ public final class ValueRecords {
     public void delete(StoredVersion version) {
         boolean ordered = isOrdered(version.valueSize());
         if (ordered && placement != Placement.BY_ID) {
-            buffer.delete(Table.VALUES, keyByKey(version));
+            buffer.delete(Table.ORDERED_VALUES, keyByKey(version));
         }
         if (ordered ? placement != Placement.BY_KEY : !version.isInline()) {
             buffer.delete(Table.VALUES, Records.valueKey(version.id()));
@@ -92,7 +95,7 @@ public final class ValueRecords {
     /** Returns the value of a version that is not inline; null if it is missing. */
     public byte @Nullable [] get(EngineReader engine, StoredVersion version) {
         if (isOrdered(version.valueSize()) && placement == Placement.BY_KEY) {
-            return engine.get(Table.VALUES, keyByKey(version));
+            return engine.get(Table.ORDERED_VALUES, keyByKey(version));
         }
         return orMoved(engine.get(Table.VALUES, Records.valueKey(version.id())), engine, version);
     }
@@ -101,7 +104,7 @@ public final class ValueRecords {
     private static byte @Nullable [] orMoved(
             byte @Nullable [] byId, EngineReader engine, StoredVersion version) {
         return byId == null && isOrdered(version.valueSize())
-                ? engine.get(Table.VALUES, keyByKey(version))
+                ? engine.get(Table.ORDERED_VALUES, keyByKey(version))
                 : byId;
     }
 
@@ -127,8 +130,8 @@ public final class ValueRecords {
             List<byte[]> keys = sort(byKey);
             Iterator<byte @Nullable []> found =
                     (ascending
-                                    ? engine.getAdjacent(Table.VALUES, keys)
-                                    : engine.getAll(Table.VALUES, keys))
+                                    ? engine.getAdjacent(Table.ORDERED_VALUES, keys)
+                                    : engine.getAll(Table.ORDERED_VALUES, keys))
                             .iterator();
             byKey.forEach(each -> values[each.index] = found.next());
         }
