@@ -86,7 +86,9 @@ public final class EngineAssembly {
 
     public void add(KeyValue version) {
         StoredVersion replaced =
-                version.key().equals(lastKey) ? records.version(version.key(), lastHead) : null;
+                lastKey != null && lastKey.equals(version.key())
+                        ? records.version(version.key(), lastHead)
+                        : null;
         lastKey = version.key();
         lastHead = versionRecords.write(replaced, version, nextId++);
         if (version.modRevision() < firstLoggedRevision) {
