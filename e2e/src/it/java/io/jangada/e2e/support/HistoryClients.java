@@ -31,6 +31,10 @@ public final class HistoryClients implements AutoCloseable {
     static final String PREFIX = "key";
 
     private static final int KEYS = 6;
+
+    /** The store keeps a value of each of these sizes in another place. */
+    private static final int[] PADDINGS = {0, 100, 600};
+
     private static final int CLIENTS = 2 * EndToEndCluster.MEMBERS;
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
     private static final long PAUSE_NANOS = Duration.ofMillis(5).toNanos();
@@ -87,11 +91,16 @@ public final class HistoryClients implements AutoCloseable {
             String key = PREFIX + clientRandom.nextInt(KEYS);
             Request request =
                     clientRandom.nextBoolean()
-                            ? new Request.Put(key, "value " + values.incrementAndGet())
+                            ? new Request.Put(key, nextValue())
                             : new Request.Get(key);
             boolean answered = executeAndRecord(number, assignedClient, request);
             LockSupport.parkNanos(answered ? PAUSE_NANOS : PAUSE_AFTER_FAILURE_NANOS);
         }
+    }
+
+    private String nextValue() {
+        long number = values.incrementAndGet();
+        return "value " + number + ".".repeat(PADDINGS[(int) (number % PADDINGS.length)]);
     }
 
     private boolean executeAndRecord(int number, Client assignedClient, Request request) {
