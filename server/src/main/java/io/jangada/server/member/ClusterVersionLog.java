@@ -1,5 +1,6 @@
 package io.jangada.server.member;
 
+import io.jangada.node.ClusterVersion;
 import io.jangada.node.VersionSupport;
 import io.jangada.node.internal.member.NodeRuntime;
 import io.jangada.node.internal.runtime.Part;
@@ -73,7 +74,7 @@ final class ClusterVersionLog implements Part {
         if (version > allowed) {
             LOG.log(
                     Level.WARNING,
-                    "--max-cluster-version %d has no effect: the cluster version is already %d, and it never falls; remove the flag, or restore a backup from before the upgrade to go back"
+                    "--max-cluster-version %d has no effect: the cluster version is already %d, and it never falls; remove the flag, or restore a backup to go back"
                             .formatted(allowed, version));
         }
     }
@@ -87,12 +88,17 @@ final class ClusterVersionLog implements Part {
             VersionSupport support = advertised.get(member);
             if (support == null) {
                 holders.add(label + " has not connected");
-            } else if (support.highest() <= version) {
-                holders.add(label + " runs release " + support.release());
             } else if (support.allowed() <= version) {
-                holders.add(label + " has --max-cluster-version " + support.allowed());
+                holders.add(label + " " + cause(support));
             }
         }
         return holders;
+    }
+
+    /** An older release may allow less than it supports without any flag, as 0.7.0 does. */
+    static String cause(VersionSupport holder) {
+        return holder.highest() < ClusterVersion.LATEST
+                ? "runs release " + holder.release()
+                : "has --max-cluster-version " + holder.allowed();
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.client.Client;
 import io.jangada.client.VersionedStatus;
+import io.jangada.node.VersionSupport;
 import io.jangada.server.config.Flags;
 import io.jangada.server.config.LogSettings;
 import io.jangada.server.config.StartupException;
@@ -54,6 +55,12 @@ final class ClusterVersionTest {
             assertVersions(member, 4, 4);
             awaitLine("the cluster version is 4");
         }
+    }
+
+    @Test
+    void blamesAnOlderReleaseAndNotAFlagThatItMayLack() {
+        assertThat(ClusterVersionLog.cause(new VersionSupport("0.7.0", 1, 3, 2)))
+                .isEqualTo("runs release 0.7.0");
     }
 
     @Test
