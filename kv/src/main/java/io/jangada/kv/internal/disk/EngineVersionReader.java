@@ -280,7 +280,7 @@ public final class EngineVersionReader implements VersionReader {
         return records.version(version.key(), record);
     }
 
-    /** Reads the record that {@code successor} has set apart; null if it is not stored. */
+    /** Reads the record under the history key of {@code successor}; null if there is none. */
     @Nullable StoredVersion readApart(StoredVersion successor) {
         byte[] record = engine.get(Table.KEYS, Records.historyKey(successor));
         return record == null ? null : records.version(successor.key(), record);

@@ -12,7 +12,7 @@ import io.jangada.kv.internal.record.StoredVersion.Previous;
  */
 final class OlderVersions {
 
-    /** A head with this many bytes of them takes no more, since every range reads these bytes. */
+    /** Bounds the older versions in a head, since every range reads their bytes. */
     private static final int BYTES_MAX = 24;
 
     private OlderVersions() {}
