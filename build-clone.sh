@@ -18,16 +18,16 @@ build_if_stale() {
   { mkdir -p "$root/target" && : >"$root/target/building"; } 2>/dev/null \
     || fail "cannot build: the folder is not writable: $root/target"
   lock_build
-  use_suitable_maven || fail "cannot build: cannot download Maven, is there a network? Or install Apache Maven 3.8.7 or newer"
+  use_suitable_maven || fail "cannot build: cannot download Maven, is there a network? Or install Apache Maven 3.10 or newer"
   if is_stale; then build; fi
   unlock_build
 }
 
-# Leaves a Maven of 3.8.7 or newer first on the PATH: the installed one, or else the one that the wrapper downloads.
+# Leaves a Maven of 3.10 or newer first on the PATH: the installed one, or else the one that the wrapper downloads.
 use_suitable_maven() {
   local version='Apache Maven ([0-9]+)\.([0-9]+)\.([0-9]+)' home=$'Maven home: ([^\n]+)'
   if [[ $(JAVA_HOME=$jdk mvn --version 2>/dev/null </dev/null) =~ $version ]]; then
-    ((BASH_REMATCH[1] * 10000 + BASH_REMATCH[2] * 100 + BASH_REMATCH[3] < 30807)) || return 0
+    ((BASH_REMATCH[1] * 10000 + BASH_REMATCH[2] * 100 + BASH_REMATCH[3] < 31000)) || return 0
   fi
   [[ $(JAVA_HOME=$jdk "$root/mvnw" --version 2>/dev/null </dev/null) =~ $home ]] || return 1
   PATH=${BASH_REMATCH[1]}/bin:$PATH

@@ -36,7 +36,7 @@
     </dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><scope>test</scope></dependency>
     <!-- Provides Maven's ordering of version numbers. -->
-    <dependency><groupId>org.apache.maven</groupId><artifactId>maven-artifact</artifactId><version>3.9.16</version><scope>test</scope></dependency>
+    <dependency><groupId>org.apache.maven</groupId><artifactId>maven-artifact</artifactId><version>3.10.3</version><scope>test</scope></dependency>
   </dependencies>
   <build>
     <plugins>

@@ -15,9 +15,7 @@
     <maven.compiler.release>21</maven.compiler.release>
     <skipTests>${skip.adapters}</skipTests>
     <test.tier>1</test.tier>
-    <spring-boot.version>4.2.0</spring-boot.version>
-    <!-- Boot's version, or the parent's core would be mixed with Boot's other Micrometer jars. -->
-    <micrometer.version>1.18.0</micrometer.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
   </properties>
   <dependencyManagement>
     <dependencies>

@@ -24,10 +24,10 @@ jobs:
     env:
       LANG: C.UTF-8
     steps:
-      - name: Install Git and Maven
+      - name: Install Git and what the Maven wrapper needs
         run: |
           apt-get update -qq
-          apt-get install -y -qq --no-install-recommends bzip2 ca-certificates curl git maven openjdk-17-jdk-headless
+          apt-get install -y -qq --no-install-recommends bzip2 ca-certificates curl git openjdk-17-jdk-headless unzip
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
 
       # The upgrade tests build the commits of earlier releases.

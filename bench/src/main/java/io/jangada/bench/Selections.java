@@ -146,7 +146,7 @@ bench/ceilings.properties. That needs strace and util-linux.\
             new Selection(
                     "library",
 """
-Compares the Raft library with jraft-core 1.3.15.
+Compares the Raft library with jraft-core 1.4.1.
 Each runs three members in one JVM, over loopback, with fsync. The leader gets
 256-byte entries with 1, 100 and 1,000 proposals in flight, in the order
 A B B A. Any failed proposal fails the run, and every member must have applied

@@ -92,7 +92,7 @@ final class LauncherTest {
     }
 
     @ParameterizedTest
-    @CsvSource({", true", "3.6.3, true", "3.8.6, true", "3.8.7, false", "3.10.0, false"})
+    @CsvSource({", true", "3.6.3, true", "3.9.16, true", "3.10.0, false", "4.0.0, false"})
     void buildsWithTheWrapperUnlessASuitableMavenIsInstalled(String installed, boolean wrapper)
             throws Exception {
         sandbox.jdk("jvm/jdk", "25");

@@ -85,7 +85,7 @@ final class ScriptSandbox {
 
     /** Installs a fake Maven, which runs {@code body} for everything but its version. */
     void maven(String body) throws IOException {
-        command("mvn", "[[ $* != --version ]] || { echo 'Apache Maven 3.8.7'; exit; }\n" + body);
+        command("mvn", "[[ $* != --version ]] || { echo 'Apache Maven 3.10.3'; exit; }\n" + body);
     }
 
     /** Creates a fake JDK that the launcher accepts, whose {@code java} prints its arguments. */
