@@ -110,7 +110,8 @@
     <xlint>-Xlint:all,-processing,-classfile,-exports,-missing-explicit-ctor</xlint>
     <!-- Plain ./check narrows Error Prone to NullAway with this, which halves the time of the build. -->
     <errorprone.filter/>
-    <errorprone>-Xplugin:ErrorProne ${errorprone.filter} -Xep:MissingSummary:OFF -Xep:InlineMeSuggester:OFF -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</errorprone>
+    <!-- MixedMutabilityReturnType flags every early "return List.of()", and its remedy is Guava, which the libraries do not use. -->
+    <errorprone>-Xplugin:ErrorProne ${errorprone.filter} -Xep:MissingSummary:OFF -Xep:InlineMeSuggester:OFF -Xep:MixedMutabilityReturnType:OFF -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</errorprone>
   </properties>
 
   <dependencyManagement>

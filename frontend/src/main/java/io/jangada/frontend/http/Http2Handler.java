@@ -205,17 +205,15 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
 
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) throws Exception {
-        if (event == ClientConnection.Event.DRAIN) {
-            drain(context, ClientConnection.DRAIN_MILLIS);
-        } else if (event == ClientConnection.Event.EVICT) {
-            sendLastGoAway(context, Http2Error.NO_ERROR);
-        } else if (event instanceof IdleStateEvent idle && idle.isFirst()) {
-            ChannelFuture _ = encoder().writePing(context, false, 0, context.newPromise());
-            client.scheduleFlush();
-        } else if (event instanceof IdleStateEvent) {
-            client.closeNow();
-        } else {
-            super.userEventTriggered(context, event);
+        switch (event) {
+            case ClientConnection.Event.DRAIN -> drain(context, ClientConnection.DRAIN_MILLIS);
+            case ClientConnection.Event.EVICT -> sendLastGoAway(context, Http2Error.NO_ERROR);
+            case IdleStateEvent idle when idle.isFirst() -> {
+                ChannelFuture _ = encoder().writePing(context, false, 0, context.newPromise());
+                client.scheduleFlush();
+            }
+            case IdleStateEvent _ -> client.closeNow();
+            default -> super.userEventTriggered(context, event);
         }
     }
 

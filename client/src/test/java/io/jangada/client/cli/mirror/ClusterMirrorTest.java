@@ -178,14 +178,17 @@ final class ClusterMirrorTest {
                                 address(destinationPort))) {
             for (int i = 1; i <= 60; i++) {
                 from.put("n", "" + i);
-                if (i == 20) {
-                    destination.close();
-                } else if (i == 30) {
-                    mirror.awaitCondition(() -> mirror.err().contains("trying again"));
-                    destination = etcd("destination", destinationPort, destinationPeerPort);
-                } else if (i == 40) {
-                    source.close();
-                    source = etcd("source", port, peerPort);
+                switch (i) {
+                    case 20 -> destination.close();
+                    case 30 -> {
+                        mirror.awaitCondition(() -> mirror.err().contains("trying again"));
+                        destination = etcd("destination", destinationPort, destinationPeerPort);
+                    }
+                    case 40 -> {
+                        source.close();
+                        source = etcd("source", port, peerPort);
+                    }
+                    default -> {}
                 }
             }
             List<Integer> seen = new ArrayList<>();
