@@ -63,9 +63,6 @@ import java.util.regex.Pattern;
  * @param <R> the result type of the state machine
  */
 public final class RaftNodeBuilder<R> {
-    /** Not {@link ClusterVersion#LATEST}: a newer library must not raise the version by itself. */
-    private static final int DEFAULT_CLUSTER_VERSION = 2;
-
     private static final int QUERIES_MAX = 256;
     static final Duration DEFAULT_ELECTION_TIMEOUT = Duration.ofSeconds(1);
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,64}");
@@ -92,7 +89,7 @@ public final class RaftNodeBuilder<R> {
     private @Nullable Duration stateMachineTimeout;
     private Duration inlineOpenTimeout = Duration.ofHours(1);
     private Duration closeTimeout = Duration.ofSeconds(20);
-    private int maxClusterVersion = DEFAULT_CLUSTER_VERSION;
+    private int maxClusterVersion = ClusterVersion.LATEST;
     private int commandBytesMax = 4 << 20;
     private long snapshotAfterEntries = SnapshotPolicy.DEFAULT.entries();
     private long snapshotAfterBytes = SnapshotPolicy.DEFAULT.bytes();
@@ -364,8 +361,9 @@ public final class RaftNodeBuilder<R> {
 
     /**
      * Sets the highest {@linkplain ClusterVersion cluster version} that this member allows. The
-     * default is 2, and a newer library keeps that default. Version 1 has no sessions and no
-     * re-admission. A cluster's version never falls.
+     * default is {@link ClusterVersion#LATEST}, to which the cluster rises once every member allows
+     * it. A cluster's version never falls, so pass 2 to keep the way back to release 0.7.0. Version
+     * 1 has no sessions and no re-admission.
      */
     public RaftNodeBuilder<R> maxClusterVersion(int version) {
         Arguments.requireRange(

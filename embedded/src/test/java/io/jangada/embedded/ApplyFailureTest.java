@@ -48,7 +48,7 @@ final class ApplyFailureTest extends ClusterTestBase {
         cluster.startFounders(2);
         cluster.add(1, 5);
         RaftNode<Long> one = cluster.node(1);
-        Await.until("cluster version 2", () -> cluster.node(1).status().clusterVersion() == 2);
+        Await.until("cluster version 4", () -> cluster.node(1).status().clusterVersion() == 4);
         RaftSession<Long> session = one.openSession().join();
         var unknown = session.propose(BAD_COMMAND);
 

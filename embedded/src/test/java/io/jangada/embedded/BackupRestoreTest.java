@@ -26,12 +26,12 @@ final class BackupRestoreTest extends ClusterTestBase {
         Path file = root.resolve("backup");
         cluster.startFounders(3);
         cluster.add(1, 5);
-        Await.until("cluster version 2", () -> cluster.node(1).status().clusterVersion() == 2);
+        Await.until("cluster version 4", () -> cluster.node(1).status().clusterVersion() == 4);
         RaftSession<Long> session = cluster.node(1).openSession().join();
         assertThat(session.propose(Counter.add(2)).join().orElseThrow()).isEqualTo(7);
         BackupInfo backup = cluster.node(2).backup(file);
         assertThat(backup.isLinearizable()).isTrue();
-        assertThat(backup.clusterVersion()).isEqualTo(2);
+        assertThat(backup.clusterVersion()).isEqualTo(4);
         cluster.add(3, 100);
         for (long id = 1; id <= 3; id++) {
             cluster.stop(id);

@@ -62,7 +62,7 @@ class FoundingTest {
         cluster.startFounders(3);
         cluster.add(1, 7);
         Await.until("all hellos", () -> cluster.node(1).node().memberVersions().size() == 3);
-        Await.until("version 2", () -> cluster.node(1).status().clusterVersion() == 2);
+        Await.until("version 4", () -> cluster.node(1).status().clusterVersion() == 4);
     }
 
     private RaftNodeBuilder<Long> onNewDisk(long id) {
@@ -140,7 +140,7 @@ class FoundingTest {
         recoverAlone(origin, directory);
         RaftNode<Long> first = cluster.start(cluster.founder(1, 1).directory(directory));
         cluster.add(1, 7);
-        Await.until("version 2", () -> first.status().clusterVersion() == 2);
+        Await.until("version 4", () -> first.status().clusterVersion() == 4);
         for (long id = 2; id <= 3; id++) {
             cluster.start(cluster.joiner(id, 1));
             first.addMember(id, cluster.address(id)).join();
@@ -182,7 +182,7 @@ class FoundingTest {
         cluster.start(cluster.founder(1, 3));
         cluster.start(cluster.founder(2, 3));
         cluster.add(1, 7);
-        Await.until("version 2", () -> cluster.node(1).status().clusterVersion() == 2);
+        Await.until("version 4", () -> cluster.node(1).status().clusterVersion() == 4);
 
         cluster.stop(3);
         cluster.start(cluster.founder(3, 3).cluster("tset"));

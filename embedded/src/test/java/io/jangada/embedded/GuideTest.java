@@ -167,7 +167,7 @@ class GuideTest extends ClusterTestBase {
                 startFounder(id, directoryWithCertificate(authority, id), a, b, cluster.address(3));
             }
             RaftNode<Long> node = started.getFirst();
-            Await.until("version 2", () -> node.status().clusterVersion() == 2);
+            Await.until("version 4", () -> node.status().clusterVersion() == 4);
             startJoiner(directoryWithCertificate(authority, 4), a, b, cluster.address(4));
 
             use(node, counters.getFirst(), cluster.address(4));

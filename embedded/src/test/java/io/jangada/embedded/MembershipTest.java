@@ -95,7 +95,7 @@ class MembershipTest extends ClusterTestBase {
     void learnerMovesCatchesUpFromSnapshotAndIsPromoted() throws IOException {
         RaftNode<Long> first = cluster.start(cluster.founder(1, 1).retainedEntries(0));
         cluster.add(1, 42);
-        Await.until("version 2", () -> first.status().clusterVersion() == 2);
+        Await.until("version 4", () -> first.status().clusterVersion() == 4);
         Members alone = first.node().members();
         Members noUrl = alone.withLearner(new ServerId(2));
         Addresses noScheme = Addresses.NONE.with(new ServerId(2), List.of(cluster.address(2)));

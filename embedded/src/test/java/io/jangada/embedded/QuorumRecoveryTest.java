@@ -122,7 +122,7 @@ final class QuorumRecoveryTest extends ClusterTestBase {
     void removedMemberServesAsSurvivor() throws IOException {
         cluster.startFounders(2);
         cluster.add(1, 5);
-        Await.until("version 2", () -> cluster.node(2).status().clusterVersion() == 2);
+        Await.until("version 4", () -> cluster.node(2).status().clusterVersion() == 4);
         cluster.node(2).transferLeadership(2).join();
         cluster.node(2).removeMember(2).join();
         cluster.stop(2);

@@ -45,7 +45,7 @@ final class RaftClientTest extends ClusterTestBase {
             cluster.start(cluster.withFounders(member(id, new WordCounts()), 3));
         }
         long seed = cluster.leader();
-        Await.until(() -> cluster.node(seed).status().clusterVersion() == 2);
+        Await.until(() -> cluster.node(seed).status().clusterVersion() == 4);
         int count = 1200; // More than a session's window.
         try (var client = WordCounts.client(port(seed)).build()) {
             var outcomes = Stream.generate(() -> client.propose("a")).limit(count).toList();

@@ -55,7 +55,7 @@ final class RunbooksTest extends ClusterTestBase {
     private void followRunbooks() throws IOException {
         for (long id = 1; id <= 3; id++) {
             RaftNode<Long> node = cluster.node(id);
-            Await.until("version 2", () -> node.status().clusterVersion() == 2);
+            Await.until("version 4", () -> node.status().clusterVersion() == 4);
         }
         readmitMemberWithLostDisk();
         replaceMember();

@@ -130,7 +130,7 @@ class SafeDefaultsTest extends ClusterTestBase {
         cluster.startFounders(3);
         cluster.add(3, 1);
         RaftNode<Long> first = cluster.node(1);
-        Await.until("version 2", () -> first.status().clusterVersion() == 2);
+        Await.until("version 4", () -> first.status().clusterVersion() == 4);
         assertFails(first.readmitMember(3), FailureReason.INVALID, "is not refused by member 1");
         cluster.stop(3);
         Path older = root.resolve("older");
@@ -169,7 +169,7 @@ class SafeDefaultsTest extends ClusterTestBase {
     }
 
     @Test
-    void clusterVersionIsTwoUnlessHeld() throws IOException {
+    void clusterVersionIsTheLatestUnlessHeld() throws IOException {
         RaftNode<Long> held = cluster.start(cluster.founder(1, 1).maxClusterVersion(1));
         held.awaitReady().join();
         assertThat(held.status().clusterVersion()).isEqualTo(1);
@@ -178,6 +178,6 @@ class SafeDefaultsTest extends ClusterTestBase {
         cluster.stop(1);
 
         RaftNode<Long> node = cluster.start(cluster.founder(1, 1));
-        Await.until("version 2", () -> node.status().clusterVersion() == 2);
+        Await.until("version 4", () -> node.status().clusterVersion() == 4);
     }
 }

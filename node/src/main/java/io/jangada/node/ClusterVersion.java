@@ -15,7 +15,8 @@ public final class ClusterVersion {
 
     /**
      * The highest version that this release supports. Release 0.5.0 introduces version 2. Version 3
-     * adds only the server's standby clusters, and version 4 only its histories.
+     * adds only the server's standby clusters. Release 0.8.0 introduces version 4, for the server
+     * and for the library.
      */
     public static final int LATEST = 4;
 
