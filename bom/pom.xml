@@ -28,6 +28,7 @@
       <dependency><groupId>io.jangada</groupId><artifactId>client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.jangada</groupId><artifactId>database</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.jangada</groupId><artifactId>embedded</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.jangada</groupId><artifactId>embedded</artifactId><version>${project.version}</version><classifier>test-cluster</classifier></dependency>
       <dependency><groupId>io.jangada</groupId><artifactId>kv</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.jangada</groupId><artifactId>micrometer</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.jangada</groupId><artifactId>node</artifactId><version>${project.version}</version></dependency>

@@ -21,4 +21,36 @@
     <dependency><groupId>io.jangada</groupId><artifactId>transport</artifactId></dependency>
     <dependency><groupId>io.jangada</groupId><artifactId>tls</artifactId></dependency>
   </dependencies>
+  <profiles>
+    <!-- The test cluster uses package-private code, so it is compiled here. Applications get it as a jar of its own. -->
+    <profile>
+      <id>libraries</id>
+      <activation><property><name>libraries</name></property></activation>
+      <properties>
+        <test-cluster.classes>**/RaftTest*,**/TestWaits*,**/Loopback*</test-cluster.classes>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-jar-plugin</artifactId>
+            <configuration>
+              <excludes>${test-cluster.classes}</excludes>
+            </configuration>
+            <executions>
+              <execution>
+                <id>test-cluster</id>
+                <goals><goal>jar</goal></goals>
+                <configuration>
+                  <classifier>test-cluster</classifier>
+                  <includes>${test-cluster.classes},META-INF/LICENSE</includes>
+                  <excludes combine.self="override"/>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

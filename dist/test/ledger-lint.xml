@@ -20,6 +20,7 @@
 
   <dependencies>
     <dependency><groupId>io.jangada</groupId><artifactId>embedded</artifactId></dependency>
+    <dependency><groupId>io.jangada</groupId><artifactId>embedded</artifactId><version>${project.version}</version><classifier>test-cluster</classifier><scope>test</scope></dependency>
     <dependency><groupId>io.jangada</groupId><artifactId>sim</artifactId><scope>test</scope></dependency>
   </dependencies>
 

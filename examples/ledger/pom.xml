@@ -34,6 +34,12 @@
     </dependency>
     <dependency>
       <groupId>io.jangada</groupId>
+      <artifactId>embedded</artifactId>
+      <classifier>test-cluster</classifier>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.jangada</groupId>
       <artifactId>sim</artifactId>
       <scope>test</scope>
     </dependency>
