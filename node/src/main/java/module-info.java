@@ -46,6 +46,8 @@ module io.jangada.node {
             io.jangada.transport;
     exports io.jangada.node.internal.thread to
             io.jangada.embedded;
+    exports io.jangada.node.internal.timer to
+            io.jangada.embedded;
     exports io.jangada.node.internal.wire to
             io.jangada.transport;
 }

@@ -8,6 +8,8 @@ import io.jangada.node.internal.storage.Manifest;
 import io.jangada.node.internal.storage.Opening;
 import io.jangada.node.internal.storage.Recovery;
 import io.jangada.node.internal.storage.Snapshots;
+import io.jangada.node.internal.timer.TimerBackup;
+import io.jangada.node.internal.timer.TimerTable;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Limits;
@@ -40,8 +42,8 @@ public final class Seed {
      * of an empty member.
      *
      * @param members the configuration of the new cluster
-     * @param state a snapshot in the format that {@link StateMachine#restorer} reads, of at most
-     *     {@link #STATE_BYTES_MAX} bytes
+     * @param state one from {@link Node#snapshot}, or in the format that {@link
+     *     StateMachine#restorer} reads, of at most {@link #STATE_BYTES_MAX} bytes
      * @throws IOException if the directory already holds a member, or cannot be written
      */
     public static void bootstrap(Disk disk, Identity identity, Members members, Image state)
@@ -99,8 +101,8 @@ public final class Seed {
                     "start must have a positive index and term, was " + start);
         }
         boolean singleMember = members.all().size() == 1;
-        try (Image snapshot =
-                SnapshotEnvelope.wrap(NodeState.startingAt(clusterVersion, members), state)) {
+        NodeState own = NodeState.startingAt(clusterVersion, members);
+        try (state) {
             switch (Recovery.open(disk, identity, singleMember, limits)) {
                 case Opening.Refused(String reason) -> throw new IOException(reason);
                 case Opening.Recovered recovered -> {
@@ -111,11 +113,22 @@ public final class Seed {
                                             + " directory");
                         }
                         new InitialSnapshotWriter(journal)
-                                .write(start, Codec.encode(members), snapshot);
+                                .write(start, Codec.encode(members), wrap(own, state));
                     }
                 }
             }
         }
+    }
+
+    private static Image wrap(NodeState own, Image state) throws IOException {
+        TimerBackup parts = TimerBackup.split(state);
+        if (!parts.timers().isEmpty() && own.clusterVersion() < TimerTable.CLUSTER_VERSION) {
+            throw new IOException(
+                    "the state has timers, which need cluster version %d, but clusterVersion is %d"
+                            .formatted(TimerTable.CLUSTER_VERSION, own.clusterVersion()));
+        }
+        own.timers().restore(parts.timers());
+        return SnapshotEnvelope.wrap(own, parts.snapshot());
     }
 
     /** Writes the first snapshot. It uses only the snapshot files of the storage, not its log. */

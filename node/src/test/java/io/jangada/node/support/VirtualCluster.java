@@ -4,6 +4,7 @@ import io.jangada.node.Config;
 import io.jangada.node.Frame;
 import io.jangada.node.Outcome;
 import io.jangada.node.SnapshotPolicy;
+import io.jangada.node.StateMachine;
 import io.jangada.node.Stop;
 import io.jangada.node.Transport;
 import io.jangada.node.VersionSupport;
@@ -32,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -41,6 +43,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
@@ -107,14 +110,14 @@ public final class VirtualCluster {
             counter.codec = codec;
             disk.reopen(() -> now);
             Opening.Recovered storage = recover(disk, id, machine);
-            Clock clock = () -> readClock(id);
+            Clock clock = new VirtualClock(id);
             this.guard = openGuard(storage);
             this.member =
                     new Member<>(
                             config(id),
                             storage,
                             guard,
-                            durable ? machine : counter,
+                            decorator.apply(this, durable ? machine : counter),
                             new VirtualTransport(id, reportedConfigurations, leader),
                             clock,
                             new SeededRandomSource(),
@@ -168,6 +171,24 @@ public final class VirtualCluster {
 
         public boolean isLeader() {
             return member.status().role() == Standing.LEADER;
+        }
+    }
+
+    private final class VirtualClock implements Clock {
+        private final ServerId id;
+
+        VirtualClock(ServerId id) {
+            this.id = id;
+        }
+
+        @Override
+        public long now() {
+            return readClock(id);
+        }
+
+        @Override
+        public long wallMillis() {
+            return trueMillis() + wallErrors.getOrDefault(id, Duration.ZERO).toMillis();
         }
     }
 
@@ -357,6 +378,13 @@ public final class VirtualCluster {
     /** The hosts' budgets for members that start from now on. An absent member shares nothing. */
     public final TreeMap<ServerId, HostBudget> budgets = new TreeMap<>();
 
+    /** How far the members' wall clocks are ahead. */
+    public final TreeMap<ServerId, Duration> wallErrors = new TreeMap<>();
+
+    /** Wraps the state machines of members that start from now on. */
+    public BiFunction<VirtualMember, StateMachine<Long>, StateMachine<Long>> decorator =
+            (_, machine) -> machine;
+
     /** Leadership priorities; 0 for an absent member. */
     public final TreeMap<ServerId, Integer> priorities = new TreeMap<>();
 
@@ -537,6 +565,11 @@ public final class VirtualCluster {
     /** The virtual time, in nanoseconds. */
     public long now() {
         return now;
+    }
+
+    /** What a correct wall clock shows. */
+    public long trueMillis() {
+        return 1_800_000_000_000L + now / MILLISECOND;
     }
 
     /** Starts a member without a configuration, ready to be added to the cluster. */

@@ -7,8 +7,11 @@ import io.jangada.embedded.internal.backup.InvalidBackupException;
 import io.jangada.embedded.internal.backup.NodeBackupDecoder;
 import io.jangada.embedded.internal.member.BlockingCall;
 import io.jangada.node.DurableStateMachine;
+import io.jangada.node.Image;
 import io.jangada.node.Loader;
 import io.jangada.node.StateMachine;
+import io.jangada.node.TimedStateMachine;
+import io.jangada.node.internal.timer.TimerBackup;
 import io.jangada.raft.Bytes;
 
 import org.jspecify.annotations.Nullable;
@@ -48,17 +51,22 @@ public record BackupCheck(Path file, @Nullable BackupInfo info, @Nullable String
                     "machine holds a member's data, which the backup would replace; pass one with"
                             + " empty storage");
         }
-        try (var reader = BackupReader.open(file, new NodeBackupDecoder())) {
-
+        try (Image state =
+                BackupReader.open(file, new NodeBackupDecoder())
+                        .state(info.sha256(), bytes -> {})) {
+            TimerBackup parts = TimerBackup.split(state);
+            if (!parts.timers().isEmpty() && !(machine instanceof TimedStateMachine)) {
+                throw new IllegalArgumentException("it has timers, which need a TimedStateMachine");
+            }
             Loader loader =
                     call.restorer(() ->
                             machine instanceof DurableStateMachine<?> durable
                                     ? durable.restorer(info.clusterVersion())
                                     : machine.restorer());
-            for (Bytes piece = reader.next(); piece != null; piece = reader.next()) {
+            Image snapshot = parts.snapshot();
+            for (Bytes piece = snapshot.next(); piece != null; piece = snapshot.next()) {
                 loader.take(piece);
             }
-            reader.finish(true);
             loader.end();
             return this;
         } catch (RuntimeException thrown) {

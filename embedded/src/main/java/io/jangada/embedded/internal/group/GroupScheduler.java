@@ -19,6 +19,11 @@ public record GroupScheduler(PartScheduler shared, long group, GroupLogs logs)
     }
 
     @Override
+    public long wallMillis() {
+        return shared.wallMillis();
+    }
+
+    @Override
     public PartRunner newRunner(
             String memberId,
             BiConsumer<String, Throwable> onFailure,

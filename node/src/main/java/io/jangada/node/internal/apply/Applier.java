@@ -117,7 +117,7 @@ public final class Applier<R> implements Part {
                 new StateRestorer(adapter, own, entries, capture, queue, status, damage, inbox);
         this.reads = new ReadCompleter(reads, adapter, status, restores, damage, wake);
         this.inbox = inbox;
-        this.backups = new BackupRequests(machine, snapshotGuard, clock, wake);
+        this.backups = new BackupRequests(machine, own.timers(), snapshotGuard, clock, wake);
         this.clock = clock;
         this.turnNanosMax = turnNanosMax;
         this.wake = wake;
@@ -344,6 +344,7 @@ public final class Applier<R> implements Part {
             case Rebase(Checkpointer checkpointer, Position position) -> {
                 status.setActivity(Activity.SNAPSHOTTING, position.index());
                 queue.remove();
+                entries.timers().replayWithoutLog(status.lastApplied());
                 checkpointer.captureAt(position);
                 yield true;
             }

@@ -7,6 +7,8 @@ import io.jangada.node.StateMachine;
 import io.jangada.node.internal.queue.DeadlineQueue;
 import io.jangada.node.internal.queue.DriverInbox.SnapshotFailed.Step;
 import io.jangada.node.internal.runtime.Clock;
+import io.jangada.node.internal.timer.TimerBackup;
+import io.jangada.node.internal.timer.TimerTable;
 
 import org.jspecify.annotations.Nullable;
 
@@ -29,11 +31,18 @@ public final class BackupRequests {
     private final DeadlineQueue<Request> queue =
             new DeadlineQueue<>(new ArrayDeque<>(), REQUESTS_MAX);
     private final StateMachine<?> machine;
+    private final TimerTable timers;
     private final SnapshotGuard guard;
     private final Clock clock;
     private final Runnable wake;
 
-    BackupRequests(StateMachine<?> machine, SnapshotGuard guard, Clock clock, Runnable wake) {
+    BackupRequests(
+            StateMachine<?> machine,
+            TimerTable timers,
+            SnapshotGuard guard,
+            Clock clock,
+            Runnable wake) {
+        this.timers = timers;
         this.machine = machine;
         this.guard = guard;
         this.clock = clock;
@@ -74,7 +83,9 @@ public final class BackupRequests {
     private ImageOutcome capture(long index) {
         try {
             Image image = guard.<@Nullable Image>call(Step.BACKUP, index, machine::snapshot);
-            return image == null ? new ImageOutcome.None() : new ImageOutcome.Taken(index, image);
+            return image == null
+                    ? new ImageOutcome.None()
+                    : new ImageOutcome.Taken(index, TimerBackup.join(timers, image));
         } catch (SnapshotGuard.FailedException reported) {
             return new ImageOutcome.Refused(Reason.BUSY);
         }

@@ -113,7 +113,10 @@ final class BatchApplier<R> {
         status.setActivity(Activity.PUBLISHING, index);
         machine.applied(index);
         lingerNanos = machine.linger();
-        snapshotBytes = machine.snapshotBytes() + own.sessions().snapshotBytes();
+        snapshotBytes =
+                machine.snapshotBytes()
+                        + own.sessions().snapshotBytes()
+                        + own.timers().snapshotBytes();
         status.publish(index);
         entries.onPublished();
         queue.onApplied(bytes);

@@ -10,8 +10,6 @@ import io.jangada.node.SpaceEffect;
 import io.jangada.node.StateMachine;
 import io.jangada.node.internal.queue.SnapshotChunkQueue;
 import io.jangada.node.internal.session.SavedResults;
-import io.jangada.node.internal.session.SessionApplier;
-import io.jangada.node.internal.session.SessionTable;
 import io.jangada.raft.Bytes;
 
 import org.jspecify.annotations.Nullable;
@@ -69,7 +67,8 @@ public final class DurableMachineAdapter<R> implements StateMachine<R>, MachineA
         checkpointIndex = writtenIndex;
     }
 
-    DurableStateMachine<R> machine() {
+    @Override
+    public DurableStateMachine<R> machine() {
         return machine;
     }
 
@@ -79,8 +78,8 @@ public final class DurableMachineAdapter<R> implements StateMachine<R>, MachineA
     }
 
     @Override
-    public SessionApplier<R> newSessionApplier(SessionTable table) {
-        return new SessionApplier<>(machine, table, new SavedResults(machine, stored.index()));
+    public SavedResults newSavedResults() {
+        return new SavedResults(machine, stored.index());
     }
 
     @Override

@@ -8,7 +8,9 @@ import io.jangada.node.internal.queue.PendingProposal;
 import io.jangada.node.internal.queue.PendingProposals;
 import io.jangada.node.internal.queue.ProposalCompletion;
 import io.jangada.node.internal.session.ProposalReply;
+import io.jangada.node.internal.session.SavedResults;
 import io.jangada.node.internal.session.SessionApplier;
+import io.jangada.node.internal.timer.TimerApplier;
 import io.jangada.node.internal.wire.EntryCodec;
 import io.jangada.node.internal.wire.EntryContent;
 import io.jangada.node.internal.wire.Fragment;
@@ -39,6 +41,7 @@ public final class EntryApplier<R> {
     private final StateMachine<R> machine;
     private final NodeState own;
     private final SessionApplier<R> sessions;
+    private final TimerApplier timers;
     private final PendingProposals<R> proposals;
     private final ServerId self;
     private final long boot;
@@ -59,7 +62,10 @@ public final class EntryApplier<R> {
         this.adapter = adapter;
         this.machine = adapter.target();
         this.own = own;
-        this.sessions = adapter.newSessionApplier(own.sessions());
+        SavedResults saved = adapter.newSavedResults();
+        this.sessions = new SessionApplier<>(adapter.machine(), own.sessions(), saved);
+        this.timers = new TimerApplier(adapter.machine(), saved);
+        own.setTimers(timers.table());
         this.proposals = proposals;
         this.self = self;
         this.boot = boot;
@@ -71,7 +77,7 @@ public final class EntryApplier<R> {
         switch (content) {
             case EntryContent.Proposed proposal -> applyProposal(index, proposal);
             case Fragment fragment -> applyFragment(index, fragment);
-            case NodeCommand command -> applyNodeCommand(command);
+            case NodeCommand command -> applyNodeCommand(index, command);
             case EntryContent.Configuration(Members members) -> {
                 if (own.onConfiguration(members) && members.all().contains(self)) {
                     // After a restart, only a snapshot proves that the removal was committed.
@@ -105,10 +111,12 @@ public final class EntryApplier<R> {
         if (isOwn(id)) {
             adapter.requireCoversStored(index - 1);
         }
+        timers.beginEntry();
         switch (proposal) {
             case EntryContent.Command plain -> applyCommand(index, id, plain.command());
             case EntryContent.InSession session -> applyInSession(index, id, session.command());
         }
+        timers.endEntry(index);
     }
 
     private void applyCommand(long index, ProposalId id, Bytes command) {
@@ -136,9 +144,12 @@ public final class EntryApplier<R> {
         }
     }
 
-    private void applyNodeCommand(NodeCommand command) {
+    private void applyNodeCommand(long index, NodeCommand command) {
         int before = own.clusterVersion();
         own.apply(command);
+        if (command instanceof NodeCommand.AdvanceTime time) {
+            timers.advance(index, time.millis());
+        }
         if (own.clusterVersion() > before) {
             machine.clusterVersionRaised(own.clusterVersion());
         }
@@ -147,6 +158,7 @@ public final class EntryApplier<R> {
     /** Called when a snapshot has taken the place of the entries that it includes. */
     void onRestored(Snapshot snapshot) {
         sessions.onRestored();
+        timers.onRestored();
         own.onConfiguration(snapshot.members());
         if (own.clusterVersion() > ClusterVersion.INITIAL) {
             machine.clusterVersionRaised(own.clusterVersion());
@@ -220,6 +232,10 @@ public final class EntryApplier<R> {
 
     public SessionApplier<R> sessions() {
         return sessions;
+    }
+
+    public TimerApplier timers() {
+        return timers;
     }
 
     /** The number of boots in the deduplication table. */

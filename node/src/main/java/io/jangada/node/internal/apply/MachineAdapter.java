@@ -6,8 +6,7 @@ import io.jangada.node.Loader;
 import io.jangada.node.Patcher;
 import io.jangada.node.StateMachine;
 import io.jangada.node.internal.queue.SnapshotChunkQueue;
-import io.jangada.node.internal.session.SessionApplier;
-import io.jangada.node.internal.session.SessionTable;
+import io.jangada.node.internal.session.SavedResults;
 
 import org.jspecify.annotations.Nullable;
 
@@ -43,8 +42,13 @@ sealed interface MachineAdapter<R> permits MachineAdapter.InMemory, DurableMachi
     /** The machine that is given every entry after the member's snapshot. */
     StateMachine<R> target();
 
-    default SessionApplier<R> newSessionApplier(SessionTable table) {
-        return new SessionApplier<>(target(), table, null);
+    /** The application's machine. */
+    default StateMachine<R> machine() {
+        return target();
+    }
+
+    default @Nullable SavedResults newSavedResults() {
+        return null;
     }
 
     /** Returns the restorer for the machine's part of a snapshot, by its cluster version. */

@@ -5,6 +5,7 @@ import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.VersionSupport;
 import io.jangada.node.internal.session.ByteQueue;
 import io.jangada.node.internal.session.SessionTable;
+import io.jangada.node.internal.timer.TimerTable;
 import io.jangada.node.internal.wire.NodeCommand;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Members;
@@ -17,7 +18,8 @@ import java.util.TreeMap;
 /**
  * All that a member replicates beside its state machine: the deduplication table, incomplete
  * commands, the snapshot counters, the cluster version, and from version 2 on the removed members
- * and the client sessions. It depends only on the log, and a {@link SnapshotEnvelope} holds it.
+ * and the client sessions, and from version 4 on the timers. It depends only on the log, and a
+ * {@link SnapshotEnvelope} holds it.
  *
  * <p>The apply thread owns it, and any thread may call the public methods.
  */
@@ -25,6 +27,7 @@ public final class NodeState {
     static final int DEDUPLICATION_SECTION = 1;
     private static final int REMOVED_MEMBERS_SECTION = 2;
     private static final int SESSIONS_SECTION = 3;
+    private static final int TIMERS_SECTION = 4;
 
     final SnapshotTrigger trigger;
     private DeduplicationTable deduplication = new DeduplicationTable();
@@ -33,6 +36,7 @@ public final class NodeState {
     private volatile int clusterVersion = ClusterVersion.INITIAL;
     private volatile RemovedMembers removedMembers = RemovedMembers.NONE;
     private final SessionTable sessions = new SessionTable();
+    private TimerTable timers = new TimerTable();
 
     /** Creates the state before the first log entry, for a member with this support. */
     public NodeState(VersionSupport support, SnapshotPolicy policy) {
@@ -60,6 +64,15 @@ public final class NodeState {
         return sessions;
     }
 
+    public TimerTable timers() {
+        return timers;
+    }
+
+    /** Replaces the table with the state machine's own, before the first entry. */
+    void setTimers(TimerTable table) {
+        timers = table;
+    }
+
     public VersionSupport support() {
         return support;
     }
@@ -83,6 +96,7 @@ public final class NodeState {
         switch (command) {
             case NodeCommand.RaiseVersion raise -> raise(raise);
             case NodeCommand.ExpireSessions expiry -> sessions.expire(expiry);
+            case NodeCommand.AdvanceTime ignored -> {} // The TimerApplier needs its index.
             case NodeCommand.Unreadable unreadable ->
                     throw new IllegalArgumentException(unreadable.problem());
         }
@@ -123,6 +137,9 @@ public final class NodeState {
         if (!sessions.isEmpty()) {
             sections.put(SESSIONS_SECTION, sessions.encode());
         }
+        if (timers.millis() != TimerTable.NO_TIME) {
+            sections.put(TIMERS_SECTION, timers.encodeInParts());
+        }
         return sections;
     }
 
@@ -140,6 +157,8 @@ public final class NodeState {
                 removed == null ? RemovedMembers.NONE : RemovedMembers.decode(removed.readAll());
         sessions.restore(unread.getOrDefault(SESSIONS_SECTION, new ByteQueue()));
         unread.remove(SESSIONS_SECTION);
+        ByteQueue pending = unread.remove(TIMERS_SECTION);
+        timers.restore(pending == null ? Bytes.EMPTY : pending.readAll());
         if (!unread.isEmpty()) {
             throw new IllegalArgumentException(
                     "the snapshot header has the unknown sections " + unread.keySet());

@@ -239,6 +239,7 @@ public final class Driver<R> implements Part, ProtocolRunner {
                 Math.min(
                         protocol.nanosUntilElection(admission, now),
                         proposals.batcher().nanosUntilDue(now));
+        next = Math.min(next, proposals.time().nanosUntilDue(now));
         next = protocol.awaitsApplier() ? Math.min(next, APPLIER_POLL_NANOS) : next;
         next =
                 Math.min(
@@ -492,6 +493,9 @@ public final class Driver<R> implements Part, ProtocolRunner {
                     member.snapshotWorker().onChunkResponse(from, chunk, payloads);
             case PeerMessage.ChangeRequest(var request) -> membership.onForwarded(from, request);
             case PeerMessage.ChangeResponse(var reply) -> membership.changes().onResponse(reply);
+            case PeerMessage.ClockRequest request -> proposals.time().onClockRequest(from, request);
+            case PeerMessage.ClockResponse response ->
+                    proposals.time().onClockResponse(from, response);
             case PeerMessage.Unknown ignored -> {}
         }
     }
@@ -505,7 +509,10 @@ public final class Driver<R> implements Part, ProtocolRunner {
                 monitor.lag().observeTraffic(protocol.coreTime(turnNanos), core.payloads());
                 storable = MembershipChanges.configurationsMatch(append, core.payloads());
             }
-            case Message.Forward ignored -> storable = proposals.admitsForward(core.payloads());
+            case Message.Forward ignored -> {
+                storable = proposals.admitsForward(core.payloads());
+                core = proposals.stamp(core);
+            }
             case Message.HeartbeatReply reply -> {
                 monitor.onHeartbeatAnswered(from);
                 membership.versionRaiser().onReceived(from, reply);

@@ -50,6 +50,7 @@ import io.jangada.node.internal.thread.HandOver;
 import io.jangada.node.internal.thread.PartRunner;
 import io.jangada.node.internal.thread.PartScheduler;
 import io.jangada.node.internal.thread.WakeSignal;
+import io.jangada.node.internal.timer.TimerApplier;
 import io.jangada.node.session.RequestId;
 import io.jangada.node.session.SessionId;
 import io.jangada.node.session.SessionStats;
@@ -298,6 +299,7 @@ public final class NodeRuntime<R> extends Node<R> {
             VersionSupport versions)
             throws IOException {
         requireImplemented(versions);
+        TimerApplier.requireUsable(machine, versions);
         Members members = config.members();
         PartScheduler scheduler = System::nanoTime;
         Chance chance = scheduler.newChance();
@@ -356,6 +358,7 @@ public final class NodeRuntime<R> extends Node<R> {
             Function<ServerId, String> names,
             VersionSupport versions) {
         requireImplemented(versions);
+        TimerApplier.requireUsable(machine, versions);
         NodeRuntime<R> node =
                 new NodeRuntime<>(
                         config, storage, guard, machine, transport, scheduler, stop, names,

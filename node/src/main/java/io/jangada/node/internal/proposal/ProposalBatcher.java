@@ -38,6 +38,7 @@ public final class ProposalBatcher {
     private long waitNanosMax;
 
     private boolean inFlight;
+    private boolean holdsAllForwards;
 
     /**
      * Whether the last check fell within a wait, so that the driver must check again at its end.
@@ -50,11 +51,17 @@ public final class ProposalBatcher {
         this.inFlight = inFlight;
     }
 
+    /** Holds Forward messages also without a wait, so that the leader can read the time first. */
+    void setHoldsAllForwards(boolean holds) {
+        holdsAllForwards = holds;
+    }
+
     /**
      * Holds a Forward message for the next batch while batching is active. Returns whether it did.
      */
     public boolean tryHold(DriverInbox.FrameReceived received) {
-        if (waitNanosMax == 0 || !(received.frame().message() instanceof Message.Forward forward)) {
+        if ((waitNanosMax == 0 && !holdsAllForwards)
+                || !(received.frame().message() instanceof Message.Forward forward)) {
             return false;
         }
         forwards.add(received);

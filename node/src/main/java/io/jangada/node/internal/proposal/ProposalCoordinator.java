@@ -15,10 +15,12 @@ import io.jangada.node.internal.session.SessionExpirer;
 import io.jangada.node.internal.storage.Journal;
 import io.jangada.node.internal.timing.Phase;
 import io.jangada.node.internal.wire.EntryCodec;
+import io.jangada.node.internal.wire.PeerMessage;
 import io.jangada.node.internal.wire.ProgressMessage.Probe;
 import io.jangada.node.internal.wire.ProposalId;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
+import io.jangada.raft.Message;
 import io.jangada.raft.Sizes;
 import io.jangada.raft.Status;
 import io.jangada.raft.internal.Input;
@@ -40,6 +42,7 @@ public final class ProposalCoordinator<R> {
     private final Applier<R> applier;
     private final PendingProposals<R> proposals;
     private final ProposalBatcher batcher = new ProposalBatcher();
+    private final TimeProposer time;
     private final ProposalForwarder<R> forwarder;
     private final ForwardTimeout forwardTimeout;
     private final AdaptiveProposalLimit proposalLimit;
@@ -59,7 +62,11 @@ public final class ProposalCoordinator<R> {
         this.journal = member.journal();
         this.applier = member.applier();
         this.proposals = member.proposals();
-        this.forwarder = new ProposalForwarder<>(member, this::step, this::maySend);
+        this.time = new TimeProposer(member, runner, this::proposeNodeCommand);
+        this.forwarder =
+                new ProposalForwarder<>(
+                        member, commands -> step(time.stamp(commands)), this::maySend);
+        batcher.setHoldsAllForwards(time.isTimed());
         this.phases = new EntryPhaseTracker(member);
         this.forwardTimeout = new ForwardTimeout(config.core().electionTimeoutMin());
         this.proposalLimit =
@@ -80,6 +87,10 @@ public final class ProposalCoordinator<R> {
         return batcher;
     }
 
+    public TimeProposer time() {
+        return time;
+    }
+
     public ProposalForwarder<R> forwarder() {
         return forwarder;
     }
@@ -95,7 +106,9 @@ public final class ProposalCoordinator<R> {
         }
         forwarder.collect();
         updateBatcher();
-        boolean proposed = batcher.checkDue(now, forwarder.unsentCount()) && propose(now);
+        boolean due = batcher.checkDue(now, forwarder.unsentCount());
+        boolean proposed = time.poll(due);
+        proposed |= due && !time.holdsCommands() && propose(now);
         if (proposed) {
             updateBatcher();
         }
@@ -140,7 +153,10 @@ public final class ProposalCoordinator<R> {
     }
 
     private boolean maySend() {
-        return leader.id() != null && !journal.full() && leavesRoomForForwards();
+        return leader.id() != null
+                && !journal.full()
+                && leavesRoomForForwards()
+                && time.admitsCommands();
     }
 
     /** A leader's own proposals can wait, whereas it drops forwarded ones at a full queue. */
@@ -189,11 +205,24 @@ public final class ProposalCoordinator<R> {
     }
 
     private void step(List<Payload> commands) {
+        runner.step(new ProtocolInput.Core(new Input.Propose(0, sizesOf(commands)), commands));
+    }
+
+    private static Sizes sizesOf(List<Payload> commands) {
         int[] sizes = new int[commands.size()];
         for (int i = 0; i < sizes.length; i++) {
             sizes[i] = commands.get(i).size();
         }
-        runner.step(new ProtocolInput.Core(new Input.Propose(0, Sizes.of(sizes)), commands));
+        return Sizes.of(sizes);
+    }
+
+    /** Returns a Forward message as the core should see it, with the time before its commands. */
+    public PeerMessage.Core stamp(PeerMessage.Core forward) {
+        List<Payload> stamped = time.stamp(forward.payloads());
+        return stamped.size() == forward.payloads().size()
+                ? forward
+                : new PeerMessage.Core(
+                        new Message.Forward(forward.term(), sizesOf(stamped)), stamped);
     }
 
     /**
@@ -206,11 +235,12 @@ public final class ProposalCoordinator<R> {
                 return false;
             }
         }
-        return !journal.full();
+        return !journal.full() && time.admitsCommands();
     }
 
     /** Also called when the same leader starts a new term, which may lose proposals too. */
     public void onLeaderChanged() {
+        time.onLeaderChanged();
         sessionExpirer.restartTimers();
         forwarder.unblock();
         if (leader.id() != null) {

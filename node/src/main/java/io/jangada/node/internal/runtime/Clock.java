@@ -8,4 +8,9 @@ package io.jangada.node.internal.runtime;
 public interface Clock {
     /** Returns the time in nanoseconds since an arbitrary origin. The value never decreases. */
     long now();
+
+    /** Returns the wall clock's milliseconds since 1970. The value may step in either direction. */
+    default long wallMillis() {
+        return System.currentTimeMillis();
+    }
 }

@@ -28,6 +28,7 @@ public final class EntryCodec {
     private static final long IN_SESSION = 1L << 62;
     private static final int RAISE_VERSION = 1;
     private static final int EXPIRE_SESSIONS = 2;
+    private static final int ADVANCE_TIME = 3;
 
     private EntryCodec() {}
 
@@ -59,6 +60,11 @@ public final class EntryCodec {
         ByteBuffer to = start(NO_MEMBER, expiry.clusterVersion(), EXPIRE_SESSIONS, bodyBytes);
         expiry.lastUsedIndexes().forEach(to::putLong);
         return finish(to);
+    }
+
+    public static Payload encode(NodeCommand.AdvanceTime time) {
+        ByteBuffer to = start(NO_MEMBER, time.clusterVersion(), ADVANCE_TIME, Long.BYTES);
+        return finish(to.putLong(time.millis()));
     }
 
     /**
@@ -153,6 +159,10 @@ public final class EntryCodec {
                     from.remaining() % Long.BYTES == 0
                             ? new NodeCommand.ExpireSessions(version, readLongs(from))
                             : malformed(version, "expires sessions", from.remaining());
+            case ADVANCE_TIME ->
+                    from.remaining() == Long.BYTES
+                            ? new NodeCommand.AdvanceTime(version, from.getLong())
+                            : malformed(version, "advances the time", from.remaining());
             default ->
                     new NodeCommand.Unreadable(
                             version, "the node command has the unknown type " + type);

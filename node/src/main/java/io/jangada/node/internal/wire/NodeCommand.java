@@ -19,6 +19,9 @@ public sealed interface NodeCommand extends EntryContent {
     /** Ends the client sessions that were last used at these log indexes. */
     record ExpireSessions(int clusterVersion, List<Long> lastUsedIndexes) implements NodeCommand {}
 
+    /** Raises the replicated time to {@code millis} since 1970, and fires timers that are due. */
+    record AdvanceTime(int clusterVersion, long millis) implements NodeCommand {}
+
     /** A malformed command, or one of a later release. A member stops at it. */
     record Unreadable(int clusterVersion, String problem) implements NodeCommand {}
 }

@@ -9,8 +9,8 @@ import java.util.List;
 /**
  * Maps a {@link PeerMessage} to the {@link Frame} that a transport carries, and back.
  *
- * <p>Repair, progress and quiescence messages travel as chunks of the snapshot at index 0. The
- * lease waiver is a high bit of a heartbeat's round, which followers of every release repeat
+ * <p>Repair, progress, quiescence and clock messages travel as chunks of the snapshot at index 0.
+ * The lease waiver is a high bit of a heartbeat's round, which followers of every release repeat
  * unchanged.
  */
 public final class PeerCodec {
@@ -37,6 +37,10 @@ public final class PeerCodec {
                     QuiescenceCodec.encode(group, QuiescenceCodec.QUIESCE, term, index);
             case PeerMessage.Wake(long term) ->
                     QuiescenceCodec.encode(group, QuiescenceCodec.WAKE, term, 0);
+            case PeerMessage.ClockRequest(long term, long round) ->
+                    ClockCodec.encode(group, ClockCodec.REQUEST, term, round, 0);
+            case PeerMessage.ClockResponse(long term, long round, long wallMillis) ->
+                    ClockCodec.encode(group, ClockCodec.RESPONSE, term, round, wallMillis);
             case PeerMessage.Unknown unknown ->
                     throw new IllegalArgumentException("cannot send " + unknown);
         };
@@ -78,6 +82,10 @@ public final class PeerCodec {
         PeerMessage quiescence = QuiescenceCodec.decode(carrier, payloads);
         if (quiescence != null) {
             return quiescence;
+        }
+        PeerMessage clock = ClockCodec.decode(carrier, payloads);
+        if (clock != null) {
+            return clock;
         }
         RepairMessage repair = RepairCodec.decode(payloads);
         return repair == null

@@ -64,6 +64,12 @@ public sealed interface PeerMessage {
     /** The sender is awake and gets no heartbeats. {@code term} is its durable one. */
     record Wake(long term) implements PeerMessage {}
 
+    /** The leader asks for the receiver's wall clock. */
+    record ClockRequest(long term, long round) implements PeerMessage {}
+
+    /** Repeats the request's term and round, and adds the milliseconds since 1970. */
+    record ClockResponse(long term, long round, long wallMillis) implements PeerMessage {}
+
     /** A malformed message, or one of a later release. The receiver ignores it. */
     record Unknown(long term) implements PeerMessage {}
 }

@@ -1,0 +1,159 @@
+package io.jangada.node.internal.timer;
+
+import io.jangada.node.DurableStateMachine;
+import io.jangada.node.StateMachine;
+import io.jangada.node.TimedStateMachine;
+import io.jangada.node.VersionSupport;
+import io.jangada.node.internal.session.SavedResults;
+import io.jangada.raft.Bytes;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Advances the replicated time and fires the timers that are due. A durable state machine does not
+ * see an entry again after a restart, so it stores each entry's changes of the timers, and the
+ * replay takes them from there. Owned by the apply thread.
+ */
+public final class TimerApplier {
+    /** Bounds the time that one entry takes. The leader appends another for the rest. */
+    private static final int TIMERS_PER_ENTRY_MAX = 1000;
+
+    private final StateMachine<?> machine;
+    private final @Nullable TimedStateMachine<?> timed;
+    private final TimerTable table;
+    private final @Nullable SavedResults saved;
+
+    /**
+     * @param saved null unless the machine is durable
+     */
+    public TimerApplier(StateMachine<?> machine, @Nullable SavedResults saved) {
+        this.machine = machine;
+        this.timed = machine instanceof TimedStateMachine<?> withTimers ? withTimers : null;
+        this.table = timed == null ? new TimerTable() : tableOf(timed);
+        this.saved = saved;
+        table.restore(Bytes.EMPTY);
+    }
+
+    private static TimerTable tableOf(TimedStateMachine<?> machine) {
+        if (machine.timers() instanceof TimerTable table && table.equals(machine.timers())) {
+            return table;
+        }
+        throw new IllegalArgumentException(
+                machine.getClass().getName()
+                        + ".timers() must return a field that holds Timers.create()");
+    }
+
+    /** Throws {@link IllegalArgumentException} if a member cannot run a timed {@code machine}. */
+    public static void requireUsable(StateMachine<?> machine, VersionSupport versions) {
+        if (!(machine instanceof TimedStateMachine<?> timed)) {
+            return;
+        }
+        TimerTable unused = tableOf(timed);
+        String name = machine.getClass().getName();
+        if (versions.allowed() < TimerTable.CLUSTER_VERSION) {
+            throw new IllegalArgumentException(
+                    "%s has timers, which need cluster version %d, but this member allows only %d"
+                            .formatted(name, TimerTable.CLUSTER_VERSION, versions.allowed()));
+        }
+        if (machine instanceof DurableStateMachine && !savesResults(machine)) {
+            throw new IllegalArgumentException(
+                    name
+                            + " is durable and has timers, so it must implement saveResult,"
+                            + " savedResult and discardResults");
+        }
+    }
+
+    private static boolean savesResults(StateMachine<?> machine) {
+        try {
+            return machine.getClass().getMethod("savedResult", long.class).getDeclaringClass()
+                    != DurableStateMachine.class;
+        } catch (NoSuchMethodException | LinkageError unknown) {
+            return true; // Another method may name a class that is absent.
+        }
+    }
+
+    public boolean isTimed() {
+        return timed != null;
+    }
+
+    public TimerTable table() {
+        return table;
+    }
+
+    /** Applies the entry at {@code index}, which holds the time {@code millis}. */
+    public void advance(long index, long millis) {
+        TimedStateMachine<?> target = requireTimed();
+        table.advanceTo(millis);
+        if (!table.hasDueTimer()) {
+            return;
+        }
+        beginEntry();
+        if (saved == null || !saved.wasExecuted(index)) {
+            for (int i = 0; i < TIMERS_PER_ENTRY_MAX && table.hasDueTimer(); i++) {
+                target.onTimer(index, table.removeFirst());
+            }
+        }
+        endEntry(index);
+    }
+
+    /** Lets the state machine change its timers, until {@link #endEntry}. */
+    public void beginEntry() {
+        if (timed != null) {
+            table.beginEntry();
+            if (saved != null && table.millis() != TimerTable.NO_TIME) {
+                saved.awaitTimers();
+            }
+        }
+    }
+
+    /** Also stores an entry without changes, so that a replay can tell it from a lost one. */
+    public void endEntry(long index) {
+        if (timed == null) {
+            return;
+        }
+        if (saved != null && table.millis() != TimerTable.NO_TIME) {
+            if (!saved.wasExecuted(index)) {
+                saved.saveTimers(index, table.encodeChanges());
+            } else if (!tryReplay(saved, index)) {
+                throw new IllegalStateException(
+                        ("savedResult(%d) of %s lacks the timers that saveResult was given; delete"
+                             + " the state machine's data, so that this member rebuilds it")
+                                .formatted(index, machine.getClass().getName()));
+            }
+        }
+        table.endEntry();
+    }
+
+    /** Replays what a durable machine has stored after {@code index}, of which the log is lost. */
+    public void replayWithoutLog(long index) {
+        if (timed != null && saved != null) {
+            for (long next = index + 1; saved.wasExecuted(next); next++) {
+                tryReplay(saved, next);
+            }
+        }
+    }
+
+    private boolean tryReplay(SavedResults from, long index) {
+        Bytes changes = from.loadTimers(index);
+        if (changes != null) {
+            table.merge(changes);
+        }
+        return changes != null;
+    }
+
+    /** Called after a snapshot was restored. */
+    public void onRestored() {
+        if (table.millis() != TimerTable.NO_TIME) {
+            requireTimed();
+        }
+    }
+
+    private TimedStateMachine<?> requireTimed() {
+        if (timed == null) {
+            throw new IllegalStateException(
+                    "the cluster has timers, but %s is no TimedStateMachine; start this member with the state machine of the others"
+                            .formatted(machine.getClass().getName()));
+        }
+        return timed;
+    }
+}

@@ -1,0 +1,206 @@
+package io.jangada.node.internal.timer;
+
+import io.jangada.node.Image;
+import io.jangada.node.Timers;
+import io.jangada.raft.Bytes;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+
+/**
+ * The replicated time and the pending timers. Times are milliseconds since 1970. The apply thread
+ * owns it, and any thread may read {@link #millis} and {@link #nextDeadlineMillis}.
+ */
+public final class TimerTable implements Timers {
+    /** The cluster version that introduces the time. */
+    public static final int CLUSTER_VERSION = 4;
+
+    /** The time before the first one in the log. */
+    public static final long NO_TIME = 0;
+
+    /** The end of the year 9999. The time stops there, so a later deadline never comes. */
+    public static final long MILLIS_MAX = 253_402_300_799_999L;
+
+    /** Stands for a deadline among the changes of an entry. */
+    private static final long REMOVED = -1;
+
+    private static final int TIMER_BYTES = 2 * Long.BYTES;
+
+    private record Timer(long id, long deadlineMillis) implements Comparable<Timer> {
+        @Override
+        public int compareTo(Timer other) {
+            int order = Long.compare(deadlineMillis, other.deadlineMillis);
+            return order != 0 ? order : Long.compare(id, other.id);
+        }
+    }
+
+    private final Map<Long, Timer> byId = new HashMap<>();
+    private final TreeSet<Timer> byDeadline = new TreeSet<>();
+
+    /** What the current entry has changed; null between entries. */
+    private @Nullable List<Timer> changes;
+
+    private volatile long millis = NO_TIME;
+    private volatile long nextDeadlineMillis = Long.MAX_VALUE;
+
+    @Override
+    public Instant now() {
+        if (changes != null) {
+            requireTime();
+        }
+        return Instant.ofEpochMilli(millis);
+    }
+
+    @Override
+    public void schedule(long id, Instant deadline) {
+        List<Timer> changed = requireEntry();
+        requireTime();
+        if (size() >= SIZE_MAX && !byId.containsKey(id)) {
+            throw new IllegalStateException(
+                    "cannot schedule timer %d: %d are pending, which is Timers.SIZE_MAX"
+                            .formatted(id, size()));
+        }
+        long seconds = Math.clamp(deadline.getEpochSecond(), -1, MILLIS_MAX);
+        long roundedUp = seconds * 1000 + Math.ceilDiv(deadline.getNano(), 1_000_000);
+        changed.add(put(new Timer(id, Math.max(roundedUp, 0))));
+    }
+
+    @Override
+    public boolean cancel(long id) {
+        List<Timer> changed = requireEntry();
+        return byId.containsKey(id) && changed.add(put(new Timer(id, REMOVED)));
+    }
+
+    @Override
+    public int size() {
+        return byId.size();
+    }
+
+    private List<Timer> requireEntry() {
+        if (changes == null) {
+            throw new IllegalStateException(
+                    "only apply and onTimer may change timers, when a member calls them on the"
+                            + " TimedStateMachine whose timers() returns these");
+        }
+        return changes;
+    }
+
+    private void requireTime() {
+        if (millis == NO_TIME) {
+            throw new IllegalStateException(
+                    "the command has no time, because its leader had no TimedStateMachine; only"
+                            + " later commands may use Timers");
+        }
+    }
+
+    private Timer put(Timer timer) {
+        boolean pending = timer.deadlineMillis != REMOVED;
+        Timer old = pending ? byId.put(timer.id, timer) : byId.remove(timer.id);
+        if (old != null) {
+            byDeadline.remove(old);
+        }
+        if (pending) {
+            byDeadline.add(timer);
+        }
+        nextDeadlineMillis =
+                byDeadline.isEmpty() ? Long.MAX_VALUE : byDeadline.first().deadlineMillis;
+        return timer;
+    }
+
+    public long millis() {
+        return millis;
+    }
+
+    /** The earliest deadline, or {@link Long#MAX_VALUE} without timers. */
+    public long nextDeadlineMillis() {
+        return nextDeadlineMillis;
+    }
+
+    /** An earlier time has no effect. */
+    void advanceTo(long nextMillis) {
+        millis = Math.clamp(nextMillis, millis, MILLIS_MAX);
+    }
+
+    boolean hasDueTimer() {
+        return nextDeadlineMillis <= millis;
+    }
+
+    /** Removes the earliest timer, and returns its id. */
+    long removeFirst() {
+        long id = byDeadline.first().id;
+        cancel(id);
+        return id;
+    }
+
+    void beginEntry() {
+        changes = new ArrayList<>();
+    }
+
+    /** Returns the time and the current entry's changes, for {@link #merge}. */
+    Bytes encodeChanges() {
+        return encode(requireEntry());
+    }
+
+    void endEntry() {
+        changes = null;
+    }
+
+    /** Returns the time and all timers. Equal tables give equal bytes. */
+    public Bytes encode() {
+        return encode(byDeadline);
+    }
+
+    /** Like {@link #encode}, in parts that fit a chunk of a snapshot. */
+    public List<Bytes> encodeInParts() {
+        List<Bytes> parts = new ArrayList<>();
+        Image whole = Image.of(encode());
+        for (Bytes part = whole.next(); part != null; part = whole.next()) {
+            parts.add(part);
+        }
+        return parts;
+    }
+
+    private Bytes encode(Collection<Timer> timers) {
+        ByteBuffer to = ByteBuffer.allocate(Long.BYTES + TIMER_BYTES * timers.size());
+        to.putLong(millis);
+        timers.forEach(timer -> to.putLong(timer.id).putLong(timer.deadlineMillis));
+        return Bytes.owned(to.array());
+    }
+
+    /** The size of {@link #encode}, without the time. */
+    public long snapshotBytes() {
+        return (long) TIMER_BYTES * size();
+    }
+
+    /** Replaces the table with one from {@link #encode}. No bytes stand for the initial one. */
+    public void restore(Bytes encoded) {
+        byId.clear();
+        byDeadline.clear();
+        changes = null;
+        millis = NO_TIME;
+        nextDeadlineMillis = Long.MAX_VALUE;
+        if (!encoded.isEmpty()) {
+            merge(encoded);
+        }
+    }
+
+    void merge(Bytes encoded) {
+        if (encoded.size() % TIMER_BYTES != Long.BYTES) {
+            throw new IllegalArgumentException(
+                    "the stored timers are malformed: they have " + encoded.size() + " bytes");
+        }
+        ByteBuffer from = encoded.buffer();
+        advanceTo(from.getLong());
+        while (from.hasRemaining()) {
+            put(new Timer(from.getLong(), from.getLong()));
+        }
+    }
+}

@@ -1,0 +1,343 @@
+package io.jangada.node.internal.timer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.jangada.node.ClusterVersion;
+import io.jangada.node.DurableStateMachine;
+import io.jangada.node.OpenSessionOutcome;
+import io.jangada.node.Outcome;
+import io.jangada.node.Reason;
+import io.jangada.node.SessionOutcome;
+import io.jangada.node.SnapshotPolicy;
+import io.jangada.node.StateMachine;
+import io.jangada.node.TimedStateMachine;
+import io.jangada.node.Timers;
+import io.jangada.node.VersionSupport;
+import io.jangada.node.session.RequestId;
+import io.jangada.node.session.ResultCodec;
+import io.jangada.node.support.Counter;
+import io.jangada.node.support.VirtualCluster;
+import io.jangada.node.support.VirtualCluster.VirtualMember;
+import io.jangada.raft.Bytes;
+import io.jangada.raft.ServerId;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * Whole members, whose drivers run only when they are woken or have asked for a turn. The command
+ * {@code n} sets timer {@code n} for {@code n} milliseconds, and {@code -n} cancels it.
+ */
+class TimersTest {
+    private static final long MS = VirtualCluster.MILLISECOND;
+    private static final long HOUR_MILLIS = 3_600_000;
+    private static final Duration YEAR = Duration.ofDays(365);
+    private static final VersionSupport LATEST = VersionSupport.of("", ClusterVersion.LATEST);
+    private static final SnapshotPolicy EVERY_20 =
+            new SnapshotPolicy(1 << 20, 20, 1000 * HOUR_MILLIS * MS, 0, 0, 64 << 20, 50 * MS);
+
+    private record Firing(long index, long id, long millis) {}
+
+    /** Each firing once, in the order of the log, whichever members have seen it. */
+    private final List<Firing> firings = new ArrayList<>();
+
+    private final Map<Long, Long> timeAt = new HashMap<>();
+    private final Map<ServerId, Timers> timers = new HashMap<>();
+    private VirtualCluster cluster = new VirtualCluster(1, 3, EVERY_20);
+
+    @SuppressWarnings("unchecked") // The proxy has the methods of the machine.
+    private StateMachine<Long> withTimers(VirtualMember member, StateMachine<Long> machine) {
+        Timers own = Timers.create();
+        timers.put(member.id, own);
+        InvocationHandler handler =
+                (_, method, args) -> {
+                    switch (method.getName()) {
+                        case "timers" -> {
+                            return own;
+                        }
+                        case "onTimer" -> {
+                            onTimer(own, (long) args[0], (long) args[1], member.counter);
+                            return null;
+                        }
+                        case "apply", "applyWithoutResult" ->
+                                onCommand(own, (long) args[0], (Bytes) args[1]);
+                        default -> {}
+                    }
+                    return method.invoke(machine, args);
+                };
+        Class<?>[] types =
+                machine instanceof DurableStateMachine
+                        ? new Class<?>[] {TimedStateMachine.class, DurableStateMachine.class}
+                        : new Class<?>[] {TimedStateMachine.class};
+        return (StateMachine<Long>)
+                Proxy.newProxyInstance(getClass().getClassLoader(), types, handler);
+    }
+
+    private void onCommand(Timers own, long index, Bytes command) {
+        long millis = own.now().toEpochMilli();
+        assertThat(timeAt.computeIfAbsent(index, _ -> millis)).isEqualTo(millis);
+        long id = Long.parseLong(command.text());
+        if (id > 0) {
+            own.schedule(id, own.now().plusMillis(id));
+        } else {
+            own.cancel(-id);
+        }
+    }
+
+    private void onTimer(Timers own, long index, long id, Counter counter) {
+        counter.sum = 31 * counter.sum + index + id;
+        Firing firing = new Firing(index, id, own.now().toEpochMilli());
+        if (!firings.contains(firing)) {
+            firings.add(firing);
+        }
+    }
+
+    private VirtualMember start() {
+        cluster.quiescing = true;
+        cluster.codec = ResultCodec.ofLong();
+        cluster.decorator = this::withTimers;
+        cluster.all().forEach(each -> cluster.versions.putIfAbsent(each.id, LATEST));
+        cluster.all().forEach(this::restart);
+        return cluster.leader();
+    }
+
+    private VirtualMember restart(VirtualMember old) {
+        VirtualMember member = cluster.restart(old);
+        member.driver.sleepsWhenIdle = true;
+        member.driver.idleNanosMax = 1000 * HOUR_MILLIS * MS;
+        cluster.all().stream()
+                .filter(peer -> peer != member)
+                .forEach(peer -> peer.member.receiver().lost(member.id));
+        return member;
+    }
+
+    /** Returns the time that the command has seen. */
+    private long send(VirtualMember member, long command) {
+        var applied = (Outcome.Applied<Long>) cluster.await(member.add(command));
+        return Objects.requireNonNull(timeAt.get(applied.index()));
+    }
+
+    private void pass(long millis) {
+        cluster.run(1000 * MS);
+        cluster.freeze((millis - 2000) * MS);
+        cluster.run(1000 * MS);
+    }
+
+    private void assertFiredOnAll(Long... ids) {
+        cluster.until(() -> firings.size() >= ids.length);
+        cluster.run(1000 * MS);
+        assertThat(firings).extracting(Firing::id).containsExactly(ids);
+        for (VirtualMember each : cluster.all()) {
+            assertThat(each.fatal).isEmpty();
+            assertThat(each.counter.sum).isEqualTo(cluster.leader().counter.sum);
+        }
+    }
+
+    private void assertIsNow(long millis) {
+        assertThat(millis).isBetween(cluster.trueMillis() - 100, cluster.trueMillis());
+    }
+
+    private void isolate(VirtualMember member) {
+        cluster.disconnected.add(member.id);
+        cluster.partitioned.add(member.id);
+        cluster.all().forEach(each -> each.member.receiver().lost(member.id));
+    }
+
+    private void heal(VirtualMember member) {
+        cluster.disconnected.clear();
+        cluster.partitioned.clear();
+        cluster.all().forEach(each -> each.member.receiver().advertised(member.id, LATEST));
+    }
+
+    @Test
+    void firstCommandOfNewClusterWaitsForVersionAndSeesTheTime() {
+        start();
+        assertThat(cluster.follower().member.clusterVersion()).isEqualTo(ClusterVersion.INITIAL);
+        long set = send(cluster.follower(), 300);
+        assertIsNow(set);
+        assertFiredOnAll(300L);
+        assertThat(firings.getFirst().millis()).isBetween(set + 300, set + 320);
+    }
+
+    @Test
+    void rejectsCommandsWhileAMemberHoldsTheVersion() {
+        cluster.versions.put(new ServerId(3), VersionSupport.of("", 3));
+        start();
+        for (VirtualMember each : cluster.all()) {
+            assertThat(cluster.await(each.add(5)))
+                    .isEqualTo(new Outcome.Refused<Long>(Reason.NO_LEADER));
+        }
+        assertThat(timeAt).isEmpty();
+    }
+
+    @Test
+    void firesInOrderUnlessCancelledOrReplaced() {
+        VirtualMember leader = start();
+        List.of(900L, 700L, 500L, -700L).forEach(command -> send(leader, command));
+        cluster.run(450 * MS);
+        send(leader, 500);
+        assertFiredOnAll(900L, 500L);
+    }
+
+    @Test
+    void quietGroupTakesNoTurnUntilItsTimer() {
+        VirtualMember leader = start();
+        long set = send(leader, HOUR_MILLIS);
+        cluster.run(2000 * MS);
+        int turns = turns();
+        long lastIndex = leader.member.status().lastLogIndex();
+        pass(HOUR_MILLIS - 3000);
+        assertThat(turns()).isEqualTo(turns);
+
+        assertFiredOnAll(HOUR_MILLIS);
+        assertThat(firings.getFirst().millis() - set).isBetween(HOUR_MILLIS, HOUR_MILLIS + 20);
+        assertThat(leader.member.status().lastLogIndex()).isEqualTo(lastIndex + 1);
+    }
+
+    private int turns() {
+        return cluster.all().stream()
+                .mapToInt(each -> each.driver.timedTurns + each.driver.wakes)
+                .sum();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, -1})
+    void leadersClockStepChangesNothing(int sign) {
+        VirtualMember leader = start();
+        long set = send(leader, 3000);
+        cluster.wallErrors.put(leader.id, YEAR.multipliedBy(sign));
+        assertIsNow(send(leader, 0));
+        assertThat(firings).isEmpty();
+        assertFiredOnAll(3000L);
+        assertThat(firings.getFirst().millis()).isBetween(set + 3000, set + 3020);
+    }
+
+    @Test
+    void waitsForThirdClockIfTheFirstTwoDisagree() {
+        VirtualMember leader = start();
+        send(leader, 0);
+        pass(HOUR_MILLIS * 24);
+        cluster.wallErrors.put(cluster.follower().id, YEAR.negated());
+        for (int i = 0; i < 10; i++) { // Either follower may respond first.
+            cluster.all().forEach(this::restart);
+            pass(HOUR_MILLIS);
+            assertIsNow(send(cluster.leader(), 0));
+        }
+    }
+
+    @Test
+    void wrongClockCannotMoveTimeWhileAMemberIsDown() {
+        VirtualMember leader = start();
+        long set = send(leader, 5000);
+        isolate(cluster.follower());
+        cluster.wallErrors.put(leader.id, YEAR);
+        assertIsNow(send(leader, 0));
+        cluster.wallErrors.put(leader.id, YEAR.negated());
+        assertIsNow(send(leader, 0));
+        cluster.until(() -> !firings.isEmpty());
+        assertIsNow(set + 5000);
+    }
+
+    @Test
+    void timeKeepsRunningAfterAllClocksWereAhead() {
+        VirtualMember old = start();
+        cluster.all().forEach(each -> cluster.wallErrors.put(each.id, YEAR));
+        assertIsNow(send(old, 0) - YEAR.toMillis());
+        cluster.wallErrors.clear();
+        long set = send(old, 4000);
+        long trueMillis = cluster.trueMillis();
+        isolate(old);
+        cluster.until(() -> !firings.isEmpty());
+        assertThat(cluster.trueMillis() - trueMillis).isBetween(3990L, 4100L);
+        assertThat(firings.getFirst().millis()).isGreaterThanOrEqualTo(set + 4000);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void timersSurviveSnapshotsTransfersAndRestarts(boolean durable) {
+        cluster = durable ? VirtualCluster.durable(1, 3, EVERY_20) : cluster;
+        VirtualMember leader = start();
+        send(leader, 0);
+        VirtualMember lagging = cluster.follower();
+        isolate(lagging);
+        send(leader, 20_000);
+        send(leader, 21_000);
+        for (int i = 0; i < 40; i++) {
+            send(leader, 0);
+        }
+        heal(lagging);
+        cluster.until(() ->
+                lagging.member.status().snapshotIndex() > 0
+                        && lagging.counter.sum == leader.counter.sum);
+        while (leader.member.status().lastLogIndex() % 20 > 2) {
+            send(leader, 0);
+        }
+        cluster.run(1000 * MS);
+        // A durable machine has these only in its saved results.
+        long snapshotIndex = leader.member.status().snapshotIndex();
+        List.of(-21_000L, 22_000L, 1L).forEach(command -> send(leader, command));
+        assertFiredOnAll(1L);
+        assertThat(leader.member.status().snapshotIndex()).isEqualTo(snapshotIndex);
+
+        cluster.all().forEach(this::restart);
+        assertFiredOnAll(1L, 20_000L, 22_000L);
+        assertThat(timers.values()).allMatch(each -> each.size() == 0);
+    }
+
+    @Test
+    void durableMachineKeepsSessionResultBesideTimers() {
+        cluster = VirtualCluster.durable(1, 1, EVERY_20);
+        VirtualMember leader = start();
+        send(leader, 0);
+        var opened = cluster.await(leader.member.openSession(Duration.ofMinutes(1)));
+        RequestId id = new RequestId(((OpenSessionOutcome.Opened) opened).id(), 1, 1);
+        cluster.await(leader.member.propose(id, Bytes.utf8("5000")));
+
+        VirtualMember restarted = restart(leader);
+        assertThat(cluster.await(restarted.member.propose(id, Bytes.utf8("5000"))))
+                .isInstanceOfSatisfying(
+                        SessionOutcome.Applied.class,
+                        applied -> assertThat(applied.result()).isEqualTo(5000L));
+        assertFiredOnAll(5000L);
+    }
+
+    @Test
+    void durableMachineThatLostItsTimersStops() {
+        cluster = VirtualCluster.durable(1, 1, EVERY_20);
+        VirtualMember leader = start();
+        leader.storage.savesResults = false;
+        send(leader, 5000);
+        VirtualMember restarted = restart(leader);
+        cluster.until(restarted.member::isStopped);
+        assertThat(restarted.fatal.toString()).contains("lacks the timers");
+    }
+
+    @Test
+    void memberWithoutTimersStops() {
+        VirtualMember leader = start();
+        send(leader, 5000);
+        cluster.decorator = (_, machine) -> machine;
+        VirtualMember untimed = restart(cluster.follower());
+        cluster.until(untimed.member::isStopped);
+        assertThat(untimed.fatal.toString()).contains("Counter is no TimedStateMachine");
+        assertThat(untimed.counter.sum).isZero();
+    }
+
+    @Test
+    void refusesToStartBelowVersion4() {
+        StateMachine<Long> machine = withTimers(cluster.get(1), new Counter());
+        assertThatThrownBy(() -> TimerApplier.requireUsable(machine, VersionSupport.of("", 3)))
+                .hasMessageContaining("need cluster version 4, but this member allows only 3");
+    }
+}
