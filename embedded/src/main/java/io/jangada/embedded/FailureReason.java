@@ -33,5 +33,10 @@ public enum FailureReason {
      * The request conflicts with the cluster's state, such as the removal of the last voter, or its
      * command does not fit the state machine's codec.
      */
-    INVALID
+    INVALID,
+    /**
+     * No member has the events after a subscription's position. Read the state again, and subscribe
+     * from there.
+     */
+    EVENTS_LOST
 }

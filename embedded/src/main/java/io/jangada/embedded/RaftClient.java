@@ -4,7 +4,9 @@ import io.jangada.embedded.internal.Arguments;
 import io.jangada.embedded.internal.CallbackExecutor;
 import io.jangada.embedded.internal.client.RemoteCluster;
 import io.jangada.embedded.internal.client.RemoteGroup;
+import io.jangada.embedded.internal.client.RemotePolls;
 import io.jangada.embedded.internal.client.RemoteRequest;
+import io.jangada.embedded.internal.client.RemoteSubscription;
 import io.jangada.embedded.internal.host.HostEnvironment;
 import io.jangada.embedded.internal.member.ClientRequests;
 import io.jangada.embedded.internal.member.NodeOutcomes;
@@ -13,6 +15,8 @@ import io.jangada.embedded.internal.member.RequestGate;
 import io.jangada.embedded.internal.remote.ClientRequest;
 import io.jangada.embedded.internal.remote.ClientResponse;
 import io.jangada.embedded.internal.remote.GroupShares;
+import io.jangada.embedded.internal.remote.PollRequests;
+import io.jangada.embedded.internal.remote.PollResponse;
 import io.jangada.node.RaftCodec;
 import io.jangada.raft.Bytes;
 import io.jangada.transport.internal.socket.ShadedPeerSockets;
@@ -27,7 +31,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Flow;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 
 /**
  * Sends commands and linearizable queries to a cluster that {@linkplain
@@ -66,6 +73,7 @@ public final class RaftClient<C, R> implements AutoCloseable {
     private final RequestGate gate;
     private final GroupShares shares = new GroupShares(PENDING_BYTES_MAX);
     private final ScheduledExecutorService loop;
+    private final RemotePolls polls;
 
     /** Keeps a request from being queued for the loop behind the close. */
     private final Object closeLock = new Object();
@@ -94,6 +102,7 @@ public final class RaftClient<C, R> implements AutoCloseable {
                                 System::nanoTime, loop::schedule, ShadedPeerSockets::new),
                         callbacks,
                         () -> closed ? CLOSED : null);
+        this.polls = new RemotePolls(cluster, this::group, requestTimeout, gate);
     }
 
     /**
@@ -132,6 +141,134 @@ public final class RaftClient<C, R> implements AutoCloseable {
     public <Q, A> CompletableFuture<A> query(long group, RaftQuery<Q, A> query, Q argument) {
         return sendQuery(
                 Arguments.requireRange("group", group, 0, Long.MAX_VALUE), query, argument);
+    }
+
+    /**
+     * Like {@link #query(RaftQuery, Object)}, with the position from which a {@linkplain
+     * #subscribe(RaftTopic, RaftPosition) subscription} continues the answer.
+     */
+    public <Q, A> CompletableFuture<Positioned<A>> queryWithPosition(
+            RaftQuery<Q, A> query, Q argument) {
+        return pollQuery(ClientRequest.NO_GROUP, query, argument, null, Positioned::new);
+    }
+
+    /** Like {@link #queryWithPosition(RaftQuery, Object)}, for one group. */
+    public <Q, A> CompletableFuture<Positioned<A>> queryWithPosition(
+            long group, RaftQuery<Q, A> query, Q argument) {
+        return pollQuery(requireGroup(group), query, argument, null, Positioned::new);
+    }
+
+    /**
+     * Like {@link #query(RaftQuery, Object)}, but waits until the answer's encoding differs from
+     * that of {@code known}. It may miss a change that is undone soon. While members respond, it
+     * has no timeout; cancelling or completing the future ends the wait.
+     */
+    public <Q, A> CompletableFuture<A> awaitChange(RaftQuery<Q, A> query, Q argument, A known) {
+        return pollQuery(
+                ClientRequest.NO_GROUP,
+                query,
+                argument,
+                Arguments.requireNonNull("known", known),
+                (answer, position) -> answer);
+    }
+
+    /** Like {@link #awaitChange(RaftQuery, Object, Object)}, for one group. */
+    public <Q, A> CompletableFuture<A> awaitChange(
+            long group, RaftQuery<Q, A> query, Q argument, A known) {
+        return pollQuery(
+                requireGroup(group),
+                query,
+                argument,
+                Arguments.requireNonNull("known", known),
+                (answer, position) -> answer);
+    }
+
+    /**
+     * Returns the future events of a topic. Each subscriber gets those of all commands that are
+     * proposed after its {@code onSubscribe}, once and in order, on a virtual thread of its own
+     * that may block. A subscription never completes. It fails with a {@link RaftException}: {@link
+     * FailureReason#EVENTS_LOST}, or a query's reason if no member serves it for the request
+     * timeout plus 7 s.
+     */
+    public <E> Flow.Publisher<Positioned<E>> subscribe(RaftTopic<E> topic) {
+        return publisher(ClientRequest.NO_GROUP, topic, null);
+    }
+
+    /** Like {@link #subscribe(RaftTopic)}, for one group. */
+    public <E> Flow.Publisher<Positioned<E>> subscribe(long group, RaftTopic<E> topic) {
+        return publisher(requireGroup(group), topic, null);
+    }
+
+    /**
+     * Like {@link #subscribe(RaftTopic)}, but starts after the position of one of the topic's
+     * events, or of an {@linkplain #queryWithPosition(RaftQuery, Object) answer}.
+     */
+    public <E> Flow.Publisher<Positioned<E>> subscribe(RaftTopic<E> topic, RaftPosition after) {
+        return publisher(ClientRequest.NO_GROUP, topic, Arguments.requireNonNull("after", after));
+    }
+
+    /** Like {@link #subscribe(RaftTopic, RaftPosition)}, for one group. */
+    public <E> Flow.Publisher<Positioned<E>> subscribe(
+            long group, RaftTopic<E> topic, RaftPosition after) {
+        return publisher(requireGroup(group), topic, Arguments.requireNonNull("after", after));
+    }
+
+    private static long requireGroup(long group) {
+        return Arguments.requireRange("group", group, 0, Long.MAX_VALUE);
+    }
+
+    private <E> Flow.Publisher<Positioned<E>> publisher(
+            long group, RaftTopic<E> topic, @Nullable RaftPosition after) {
+        Arguments.requireNonNull("topic", topic);
+        Function<@Nullable RaftPosition, ClientRequest> requests =
+                position ->
+                        new ClientRequest(
+                                ClientRequest.Kind.POLL_TOPIC,
+                                cluster.name,
+                                group,
+                                topic.name,
+                                "",
+                                topic.codec.name(),
+                                null,
+                                PollRequests.ofTopic(position));
+        return subscriber ->
+                new RemoteSubscription<E>(polls, requests, event -> decode(topic.codec, event))
+                        .start(subscriber, after);
+    }
+
+    private <Q, A, T> CompletableFuture<T> pollQuery(
+            long group,
+            RaftQuery<Q, A> query,
+            Q argument,
+            @Nullable A known,
+            BiFunction<A, RaftPosition, T> result) {
+        Bytes encoded = Arguments.requireNonNull("query", query).argument.encode(argument);
+        var request =
+                new ClientRequest(
+                        ClientRequest.Kind.POLL_QUERY,
+                        cluster.name,
+                        group,
+                        query.name,
+                        query.argument.name(),
+                        query.answer.name(),
+                        null,
+                        PollRequests.ofQuery(
+                                encoded, known == null ? null : query.answer.encode(known)));
+        var response = new CompletableFuture<PollResponse>();
+        CompletableFuture<T> delivered =
+                gate.submit(() ->
+                        CompletableFuture.completedFuture(encoded)
+                                .thenAccept(payload ->
+                                        ClientRequests.requireSize("the request", payload))
+                                .thenCompose(fits -> polls.awaitAnswer(request, response))
+                                .thenApply(changed ->
+                                        result.apply(
+                                                decode(
+                                                        query.answer,
+                                                        changed.values().getFirst().value()),
+                                                changed.next())));
+        var unused = delivered.whenComplete((value, failure) -> response.cancel(false));
+        return delivered;
     }
 
     private CompletableFuture<RaftOutcome<R>> sendCommand(long group, C command) {
@@ -219,12 +356,16 @@ public final class RaftClient<C, R> implements AutoCloseable {
         }
     }
 
-    private CompletableFuture<ClientResponse.Success> start(ClientRequest message) {
-        RemoteGroup group =
-                groups.computeIfAbsent(message.group(), id -> new RemoteGroup(cluster, id));
+    private RemoteGroup group(long id) {
+        RemoteGroup group = groups.computeIfAbsent(id, absent -> new RemoteGroup(cluster, id));
         if (groups.size() > GROUPS_MAX) {
             groups.pollFirstEntry(); // Its pending requests go on, and its session expires.
         }
+        return group;
+    }
+
+    private CompletableFuture<ClientResponse.Success> start(ClientRequest message) {
+        RemoteGroup group = group(message.group());
         RemoteRequest request = new RemoteRequest(group, message);
         pending.add(request);
         return request.run(requestTimeout, gate)
@@ -232,9 +373,9 @@ public final class RaftClient<C, R> implements AutoCloseable {
     }
 
     /**
-     * Fails the pending requests with {@link FailureReason#STOPPED}, and frees the connections and
-     * threads. It waits up to a second for the cluster to end its sessions, which otherwise expire
-     * after an hour.
+     * Fails the pending requests and subscriptions with {@link FailureReason#STOPPED}, and frees
+     * the connections and threads. It waits up to a second for the cluster to end its sessions,
+     * which otherwise expire after an hour.
      */
     @Override
     public void close() {
@@ -244,6 +385,7 @@ public final class RaftClient<C, R> implements AutoCloseable {
             }
             closed = true;
         }
+        polls.close();
         CompletableFuture.completedFuture(this)
                 .thenComposeAsync(RaftClient::endRequestsAndSessions, loop)
                 .handle((ended, failure) -> true)

@@ -13,6 +13,7 @@ import io.jangada.embedded.internal.host.Host;
 import io.jangada.embedded.internal.host.HostEnvironment;
 import io.jangada.embedded.internal.member.BlockingCall;
 import io.jangada.embedded.internal.member.ClientRequests;
+import io.jangada.embedded.internal.member.EventBuffer;
 import io.jangada.embedded.internal.member.LibraryBootstrap;
 import io.jangada.embedded.internal.member.MemberBootstrap;
 import io.jangada.embedded.internal.member.MemberEvents;
@@ -64,6 +65,7 @@ import java.util.regex.Pattern;
  */
 public final class RaftNodeBuilder<R> {
     private static final int QUERIES_MAX = 256;
+    private static final int TOPICS_MAX = 256;
     static final Duration DEFAULT_ELECTION_TIMEOUT = Duration.ofSeconds(1);
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,64}");
 
@@ -81,6 +83,7 @@ public final class RaftNodeBuilder<R> {
     private @Nullable ClientPortSettings clientPort;
     private AdminSettings administration = AdminSettings.DEFAULT;
     private final Map<String, ClientRequests.QueryHandler<?, ?>> queries = new TreeMap<>();
+    private final Map<String, EventBuffer<?>> topics = new TreeMap<>();
     private @Nullable Executor executor;
     private @Nullable Duration electionTimeout;
     private @Nullable Duration heartbeatInterval;
@@ -301,6 +304,28 @@ public final class RaftNodeBuilder<R> {
                         query.argument,
                         query.answer,
                         Arguments.requireNonNull("handler", handler)));
+        return this;
+    }
+
+    /**
+     * Lets {@link RaftClient}s subscribe to one of at most 256 topics.
+     *
+     * @param emitter belongs to this builder's state machine, and is published once
+     * @param bufferBytes the heap for the topic's latest events, 1 KiB to 1 GiB. An event counts
+     *     its encoding and 128 bytes. A subscriber that falls further behind gets {@link
+     *     FailureReason#EVENTS_LOST}
+     */
+    public <E> RaftNodeBuilder<R> publish(RaftEmitter<E> emitter, long bufferBytes) {
+        RaftTopic<E> topic = Arguments.requireNonNull("emitter", emitter).topic;
+        Arguments.requireRange("bufferBytes", bufferBytes, 1 << 10, 1 << 30);
+        Arguments.requireRange("the number of topics", topics.size() + 1L, 1, TOPICS_MAX);
+        check(!topics.containsKey(topic.name), "topic " + topic.name + " is given twice");
+        check(
+                emitter.buffer == null,
+                "the emitter of topic %s is already published; give each member a new state machine with its own"
+                        .formatted(topic.name));
+        emitter.buffer = new EventBuffer<>(topic.name, topic.codec, bufferBytes);
+        topics.put(topic.name, emitter.buffer);
         return this;
     }
 
@@ -675,7 +700,8 @@ public final class RaftNodeBuilder<R> {
                 executor,
                 List.copyOf(listeners),
                 clientPort,
-                Map.copyOf(queries));
+                Map.copyOf(queries),
+                Map.copyOf(topics));
     }
 
     private Config config(ServerId id) {

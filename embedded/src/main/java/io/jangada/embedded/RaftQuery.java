@@ -32,12 +32,17 @@ public final class RaftQuery<Q, A> {
      */
     public static <Q, A> RaftQuery<Q, A> of(
             String name, RaftCodec<Q> argument, RaftCodec<A> answer) {
+        return new RaftQuery<>(requireName("a query's name", name), argument, answer);
+    }
+
+    static String requireName(String what, String name) {
         if (!NAME.matcher(Arguments.requireNonNull("name", name)).matches()) {
             throw new IllegalArgumentException(
-                    "a query's name must be 1 to 64 letters, digits and . _ -, was "
+                    what
+                            + " must be 1 to 64 letters, digits and . _ -, was "
                             + Arguments.quote(name));
         }
-        return new RaftQuery<>(name, argument, answer);
+        return name;
     }
 
     @Override

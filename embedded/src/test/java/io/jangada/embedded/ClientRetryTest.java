@@ -79,7 +79,8 @@ final class ClientRetryTest {
                                                                             0)
                                                                     .toString()));
                                     case CLOSE_SESSION -> success(Bytes.EMPTY);
-                                    case PROPOSE, QUERY -> script.apply(request);
+                                    case PROPOSE, QUERY, POLL_TOPIC, POLL_QUERY ->
+                                            script.apply(request);
                                 };
                         return CompletableFuture.completedFuture(response.encode());
                     } catch (Malformed malformed) {
@@ -108,6 +109,23 @@ final class ClientRetryTest {
         }
         assertThat(ids).extracting(RequestId::sequence).containsExactly(1L, 1L, 2L, 2L, 1L);
         assertThat(ids.stream().map(RequestId::session).distinct()).hasSize(3);
+    }
+
+    @Test
+    void namesAMemberWhoseReleaseHasNoPolls() throws IOException {
+        var released =
+                new ClientResponse.Failure(
+                        FailureReason.INVALID,
+                        "the request is malformed: its kind is unknown, or its request id is"
+                                + " invalid",
+                        false);
+        try (var _ = serve(first, _ -> released);
+                var client = WordCounts.client(first).build()) {
+            ClusterTestBase.assertFails(
+                    client.awaitChange(WordCounts.COUNT, "", 0L),
+                    FailureReason.UNSUPPORTED,
+                    first + " runs a release without subscriptions");
+        }
     }
 
     @Test

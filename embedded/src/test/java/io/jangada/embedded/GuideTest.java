@@ -244,6 +244,24 @@ class GuideTest extends ClusterTestBase {
                 .allSatisfy(block -> assertThat(shown).contains(normalize(block.group(1))));
     }
 
+    @Test
+    void subscriptionsPageShowsTestedCode() throws IOException {
+        String shown =
+                normalize(
+                        Files.readString(
+                                Path.of(
+                                        "src/test/java/io/jangada/embedded/SubscriptionTest.java")));
+
+        assertThat(
+                        JAVA_BLOCK
+                                .matcher(
+                                        Files.readString(
+                                                Path.of("../docs/develop/subscriptions.md")))
+                                .results())
+                .isNotEmpty()
+                .allSatisfy(block -> assertThat(shown).contains(normalize(block.group(1))));
+    }
+
     private static String normalize(String code) {
         return code.replaceAll("// .*", "").replaceAll("\\s", "");
     }

@@ -43,7 +43,11 @@ public final class RemoteAccess implements AutoCloseable {
                                 PeerUrls.parse(urls.toUrl("the client port", port.listen())),
                                 port.loadTls(tls),
                                 port.budgetBytes(),
-                                new ClientService(served, port)::handle);
+                                new ClientService(served, port, this::freeClientBytes)::handle);
+    }
+
+    private int freeClientBytes() {
+        return server == null ? 0 : server.freeBytes();
     }
 
     /** Returns what the peer port serves besides the peers. */

@@ -15,6 +15,7 @@ import io.jangada.transport.internal.rpc.ClientCallServer;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntSupplier;
 
 /** Passes each request of a client port to its group. The port's event loop calls it. */
 public final class ClientService {
@@ -24,10 +25,23 @@ public final class ClientService {
     private final ClientPortDirectory directory;
     private final GroupShares shares;
 
-    public ClientService(ServedGroups served, ClientPortSettings port) {
+    /** Apart from {@link #shares}, so that waiting polls cannot use up a group's share. */
+    private final GroupShares pollShares;
+
+    private final IntSupplier freeBytes;
+    private final int reservedBytes;
+
+    /**
+     * @param freeBytes the part of the port's budget that no call holds
+     */
+    public ClientService(ServedGroups served, ClientPortSettings port, IntSupplier freeBytes) {
+        int bytesForCalls = ClientCallServer.bytesForCalls(port.budgetBytes());
         this.served = served;
         this.directory = new ClientPortDirectory(port.address());
-        this.shares = new GroupShares(ClientCallServer.bytesForCalls(port.budgetBytes()));
+        this.shares = new GroupShares(bytesForCalls);
+        this.pollShares = new GroupShares(bytesForCalls / 2);
+        this.freeBytes = freeBytes;
+        this.reservedBytes = bytesForCalls / 8;
     }
 
     public CompletableFuture<Bytes> handle(Bytes bytes) {
@@ -69,14 +83,15 @@ public final class ClientService {
                                     List.of()));
         }
         long bytes = (long) ClientCallServer.CALL_BYTES + request.payload().size();
-        if (!shares.tryAcquire(request.group(), bytes)) {
+        GroupShares pool = request.kind().isPoll() ? pollShares : shares;
+        if (!pool.tryAcquire(request.group(), bytes)) {
             throw RaftExceptions.of(
                     FailureReason.BUSY,
                     "the pending requests fill this group's share of the client port");
         }
         return CompletableFuture.completedFuture(request)
                 .thenCompose(admitted -> execute(member, admitted))
-                .whenComplete((response, failure) -> shares.release(request.group(), bytes));
+                .whenComplete((response, failure) -> pool.release(request.group(), bytes));
     }
 
     private CompletableFuture<ClientResponse> execute(
@@ -87,7 +102,22 @@ public final class ClientService {
             case CLOSE_SESSION -> member.clientRequests().closeSession(request);
             case PROPOSE -> member.clientRequests().propose(request);
             case QUERY -> member.clientRequests().query(request);
+            case POLL_TOPIC -> member.clientPolls().pollTopic(request).thenApply(this::requireRoom);
+            case POLL_QUERY -> member.clientPolls().pollQuery(request).thenApply(this::requireRoom);
         };
+    }
+
+    /** One event can answer all polls at once, and their responses must leave room for commands. */
+    private ClientResponse requireRoom(ClientResponse response) {
+        if (response instanceof ClientResponse.Success success
+                && success.payload().size()
+                        > Math.max(
+                                ClientCallServer.CALL_BYTES,
+                                freeBytes.getAsInt() - reservedBytes)) {
+            throw RaftExceptions.of(
+                    FailureReason.BUSY, "the client port has no room for the response to a poll");
+        }
+        return response;
     }
 
     private static ClientResponse failure(ClientRequest request, Throwable thrown) {

@@ -71,6 +71,10 @@ public final class RemoteGroup {
         return port != null ? CompletableFuture.completedFuture(port) : search();
     }
 
+    List<String> portsBesides(String port) {
+        return route.addresses().stream().filter(other -> !other.equals(port)).toList();
+    }
+
     private CompletableFuture<String> search() {
         if (search == null || search.isDone()) {
             searchedNanos = System.nanoTime();
@@ -140,7 +144,8 @@ public final class RemoteGroup {
         boolean anotherMayServe =
                 switch (reason) {
                     case NO_LEADER, BEHIND, NO_SPACE, TIMED_OUT, STOPPED -> true;
-                    case BUSY, TOO_LARGE, SESSION_EXPIRED, UNSUPPORTED, INVALID -> false;
+                    case BUSY, TOO_LARGE, SESSION_EXPIRED, UNSUPPORTED, INVALID, EVENTS_LOST ->
+                            false;
                 };
         if (anotherMayServe) {
             leave(port);

@@ -24,6 +24,7 @@ import java.util.Objects;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Runs the requests of remote clients on one member. They bypass the application's executor, so
@@ -53,7 +54,7 @@ public record ClientRequests<R>(
         return hash << 1 | 1;
     }
 
-    private ClientResponse success(Bytes payload) {
+    ClientResponse success(Bytes payload) {
         return new ClientResponse.Success(view(), 0, false, false, payload);
     }
 
@@ -129,6 +130,13 @@ public record ClientRequests<R>(
     }
 
     public CompletableFuture<ClientResponse> query(ClientRequest request) {
+        return node.read(ReadMode.READ_INDEX, prepare(request, request.payload()))
+                .thenApply(NodeOutcomes::valueOf)
+                .thenApply(this::success);
+    }
+
+    /** Checks a query, and returns the function that answers it on the apply thread. */
+    Supplier<Bytes> prepare(ClientRequest request, Bytes argument) {
         QueryHandler<?, ?> handler = queries.get(request.query());
         if (handler == null) {
             throw invalid(
@@ -137,26 +145,14 @@ public record ClientRequests<R>(
                                     Arguments.quote(request.query()),
                                     new TreeSet<>(queries.keySet())));
         }
-        return answer(handler, request);
-    }
-
-    private <Q, A> CompletableFuture<ClientResponse> answer(
-            QueryHandler<Q, A> handler, ClientRequest request) {
         requireCodec("this query's arguments", handler.argument(), request.payloadCodec());
         requireCodec("this query's answers", handler.answer(), request.resultCodec());
-        return node.read(
-                        ReadMode.READ_INDEX,
-                        () ->
-                                handler.answer()
-                                        .encode(
-                                                handler.function()
-                                                        .apply(
-                                                                handler.argument()
-                                                                        .decode(
-                                                                                request
-                                                                                        .payload()))))
-                .thenApply(NodeOutcomes::valueOf)
-                .thenApply(answer -> success(requireSize("the answer", answer)));
+        return () -> requireSize("the answer", answer(handler, argument));
+    }
+
+    private static <Q, A> Bytes answer(QueryHandler<Q, A> handler, Bytes argument) {
+        return handler.answer()
+                .encode(handler.function().apply(handler.argument().decode(argument)));
     }
 
     public static Bytes requireSize(String what, Bytes payload) {
@@ -169,7 +165,7 @@ public record ClientRequests<R>(
         return payload;
     }
 
-    private static void requireCodec(String what, RaftCodec<?> own, String clients) {
+    static void requireCodec(String what, RaftCodec<?> own, String clients) {
         if (!clients.equals(own.name()) && !clients.equals(RaftCodec.ofBytes().name())) {
             throw invalid(
                     "the member's codec for %s is \"%s\", but the client's is %s"

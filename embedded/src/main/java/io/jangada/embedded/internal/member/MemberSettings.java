@@ -40,7 +40,8 @@ public record MemberSettings(
         @Nullable Executor executor,
         List<RaftListener> listeners,
         @Nullable ClientPortSettings clientPort,
-        Map<String, ClientRequests.QueryHandler<?, ?>> queries) {
+        Map<String, ClientRequests.QueryHandler<?, ?>> queries,
+        Map<String, EventBuffer<?>> topics) {
     public static final int MEMBERS_MAX = 64;
 
     Duration requestTimeout() {

@@ -125,7 +125,7 @@ public final class RequestGate implements RetryLoop.Policy {
         return failure instanceof RaftException raft
                 && switch (raft.reason()) {
                     case BUSY, NO_LEADER, BEHIND, NO_SPACE, TIMED_OUT, STOPPED -> true;
-                    case TOO_LARGE, SESSION_EXPIRED, UNSUPPORTED, INVALID -> false;
+                    case TOO_LARGE, SESSION_EXPIRED, UNSUPPORTED, INVALID, EVENTS_LOST -> false;
                 };
     }
 

@@ -51,6 +51,7 @@ public final class RunningMember<R> {
     private final StopCheck stopCheck;
     private final BackupSource backups;
     private final ClientRequests<R> clientRequests;
+    private final ClientPolls clientPolls;
     private final AtomicBoolean closing = new AtomicBoolean();
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
@@ -98,6 +99,8 @@ public final class RunningMember<R> {
                 stopCheck.answerBefore(
                         ClientPortRequest.answering(settings.clientPort(), transfers)));
         this.clientRequests = new ClientRequests<>(node, machine, settings.queries());
+        this.clientPolls =
+                new ClientPolls(clientRequests, settings.topics(), clusterId, host.environment());
         this.backups = new BackupSource(node, gate, settings, clusterId);
         settings.listeners().forEach(events::addListener);
         node.addListener(events);
@@ -161,6 +164,10 @@ public final class RunningMember<R> {
 
     public ClientRequests<R> clientRequests() {
         return clientRequests;
+    }
+
+    public ClientPolls clientPolls() {
+        return clientPolls;
     }
 
     /** A member's name in the node's log lines. */

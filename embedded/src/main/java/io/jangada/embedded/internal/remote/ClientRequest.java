@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * A request to a client port. The fields are numbered in the order of {@link #encode}.
  *
  * @param group {@link #NO_GROUP} for a plain member
- * @param query the query's name, if this is one
+ * @param query the name of the query or topic, if there is one
  * @param id the place of a command in its session, or any id of the session to close
  */
 public record ClientRequest(
@@ -33,7 +33,13 @@ public record ClientRequest(
         OPEN_SESSION,
         CLOSE_SESSION,
         PROPOSE,
-        QUERY
+        QUERY,
+        POLL_TOPIC,
+        POLL_QUERY;
+
+        public boolean isPoll() {
+            return this == POLL_TOPIC || this == POLL_QUERY;
+        }
     }
 
     public static ClientRequest of(Kind kind, String cluster, long group) {

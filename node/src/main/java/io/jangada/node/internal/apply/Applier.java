@@ -146,6 +146,11 @@ public final class Applier<R> implements Part {
         return adapter.stored();
     }
 
+    /** The index after which the state machine has applied every entry. Apply thread only. */
+    public long restoredIndex() {
+        return Math.max(restores.restoredIndex(), stored().index());
+    }
+
     /** See {@link DurableStateMachine#isDiskFull}. Any thread. */
     public boolean isDiskFull() {
         return adapter.isDiskFull();

@@ -38,6 +38,9 @@ final class StateRestorer {
     /** The index of the snapshot that the state machine has imported, or 0. */
     private long importedIndex;
 
+    /** The index of the latest snapshot that was restored, or 0. */
+    private long restoredIndex;
+
     /**
      * The restores that are queued or running. The driver counts them up, so none can start while
      * it completes a direct read.
@@ -89,6 +92,10 @@ final class StateRestorer {
     /** Whether the state machine has a part of a queued snapshot. */
     boolean isRestoring() {
         return restorer != null;
+    }
+
+    long restoredIndex() {
+        return restoredIndex;
     }
 
     boolean isImporting() {
@@ -158,7 +165,8 @@ final class StateRestorer {
 
     private void publishRestored(Restore restore) {
         queue.remove();
-        status.publish(restore.chunks().index());
+        restoredIndex = restore.chunks().index();
+        status.publish(restoredIndex);
         damage.onRestored();
         pendingRestores.decrementAndGet();
         entries.onPublished();

@@ -248,6 +248,16 @@ public final class NodeRuntime<R> extends Node<R> {
         return member.driver.published().status();
     }
 
+    /** Within a {@link #query}, the exact index of the state that it sees. Any thread. */
+    public long lastApplied() {
+        return member.context.applier().lastApplied();
+    }
+
+    /** The index after which the state machine has applied every entry. Apply thread only. */
+    public long restoredIndex() {
+        return member.context.applier().restoredIndex();
+    }
+
     public BootGuard bootGuard() {
         return member.context.inbox().bootGuard();
     }

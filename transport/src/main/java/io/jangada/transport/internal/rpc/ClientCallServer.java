@@ -77,7 +77,7 @@ public final class ClientCallServer implements AutoCloseable {
         return budgetBytes / 4 * 3;
     }
 
-    int freeBytes() {
+    public int freeBytes() {
         return freeBytes.availablePermits();
     }
 

@@ -1,0 +1,217 @@
+package io.jangada.embedded.internal.client;
+
+import io.jangada.embedded.FailureReason;
+import io.jangada.embedded.RaftException;
+import io.jangada.embedded.internal.host.RetryLoop;
+import io.jangada.embedded.internal.member.RaftExceptions;
+import io.jangada.embedded.internal.remote.ClientRequest;
+import io.jangada.embedded.internal.remote.PollRequests;
+import io.jangada.embedded.internal.remote.PollResponse;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.function.LongFunction;
+
+/**
+ * A client's long polls, for its subscriptions and waiting queries. Equal polls share one call.
+ * Thread-safe.
+ */
+public final class RemotePolls {
+    private static final int WAITERS_BYTES_MAX = 64 << 20;
+    private static final int WAITER_BYTES = 4 << 10;
+
+    /** A quarter of the calls that a connection takes, so that no command queues behind polls. */
+    private static final int CALLS_PER_PORT_MAX = 1024;
+
+    private static final Duration CALL_TIMEOUT = PollRequests.WAIT.plusSeconds(2);
+
+    private final RemoteCluster cluster;
+    private final LongFunction<RemoteGroup> groups;
+    private final Duration timeout;
+    private final RetryLoop.Policy policy;
+    private final Set<Runnable> stopChecks = ConcurrentHashMap.newKeySet();
+    private final Semaphore freeBytes = new Semaphore(WAITERS_BYTES_MAX);
+
+    // Owned by the client's event loop.
+    private final Map<ClientRequest, CompletableFuture<PollResponse>> inFlight = new HashMap<>();
+    private final Map<String, Integer> callsByPort = new HashMap<>();
+
+    /**
+     * @param groups is called on the event loop
+     */
+    public RemotePolls(
+            RemoteCluster cluster,
+            LongFunction<RemoteGroup> groups,
+            Duration requestTimeout,
+            RetryLoop.Policy policy) {
+        this.cluster = cluster;
+        this.groups = groups;
+        this.timeout = requestTimeout.plus(CALL_TIMEOUT);
+        this.policy = policy;
+    }
+
+    /** Counts a waiter until it completes. Fails it if there is no room, or the client closes. */
+    void admit(CompletableFuture<?> waiter, int payloadBytes) {
+        int bytes = WAITER_BYTES + payloadBytes;
+        if (!freeBytes.tryAcquire(bytes)) {
+            waiter.completeExceptionally(
+                    RaftExceptions.of(
+                            FailureReason.BUSY,
+                            "this client has too many subscriptions and waiting queries"));
+            return;
+        }
+        Runnable stopCheck = () -> failIfStopped(waiter);
+        stopChecks.add(stopCheck);
+        var unused =
+                waiter.whenComplete((value, failure) -> {
+                    stopChecks.remove(stopCheck);
+                    freeBytes.release(bytes);
+                });
+        stopCheck.run();
+    }
+
+    /** Call it once the policy says that the client has stopped. */
+    public void close() {
+        stopChecks.forEach(Runnable::run);
+    }
+
+    private void failIfStopped(CompletableFuture<?> waiter) {
+        Throwable stopped = policy.stopped();
+        if (stopped != null) {
+            waiter.completeExceptionally(stopped);
+        }
+    }
+
+    /** Polls a query until a response has its answer, or the caller completes {@code result}. */
+    public CompletableFuture<PollResponse> awaitAnswer(
+            ClientRequest request, CompletableFuture<PollResponse> result) {
+        admit(result, request.payload().size());
+        repeat(request, true, result);
+        return result;
+    }
+
+    private void repeat(
+            ClientRequest request, boolean first, CompletableFuture<PollResponse> result) {
+        if (result.isDone()) {
+            return;
+        }
+        var unused =
+                poll(request, first)
+                        .whenComplete((response, failure) -> {
+                            if (failure != null) {
+                                result.completeExceptionally(failure);
+                            } else if (response.values().isEmpty()) {
+                                repeat(request, false, result);
+                            } else {
+                                result.complete(response);
+                            }
+                        });
+    }
+
+    /**
+     * @param linearizable whether to pass over a call that is in flight, whose read may precede a
+     *     command that the caller has seen acknowledged
+     */
+    CompletableFuture<PollResponse> poll(ClientRequest request, boolean linearizable) {
+        return CompletableFuture.completedFuture(request)
+                .thenComposeAsync(
+                        queued ->
+                                linearizable && inFlight.containsKey(request)
+                                        ? share(request)
+                                                .thenCompose(earlier -> poll(request, false))
+                                        : share(request),
+                        cluster.channels.loop());
+    }
+
+    private CompletableFuture<PollResponse> share(ClientRequest request) {
+        CompletableFuture<PollResponse> shared = inFlight.get(request);
+        if (shared == null) {
+            shared =
+                    RetryLoop.<PollResponse>run(timeout, policy, loop -> attempt(request))
+                            .whenCompleteAsync(
+                                    (response, failure) -> inFlight.remove(request),
+                                    cluster.channels.loop());
+            inFlight.put(request, shared);
+        }
+        return shared;
+    }
+
+    private CompletableFuture<PollResponse> attempt(ClientRequest request) {
+        RemoteGroup group = groups.apply(request.group());
+        return group.target()
+                .thenCompose(port ->
+                        call(group, port, request)
+                                .exceptionallyCompose(thrown ->
+                                        isRefusal(thrown)
+                                                ? askOthers(
+                                                        group,
+                                                        group.portsBesides(port),
+                                                        request,
+                                                        thrown)
+                                                : CompletableFuture.failedFuture(thrown)));
+    }
+
+    /** Another member may have room, older events, or a newer release of the application. */
+    private CompletableFuture<PollResponse> askOthers(
+            RemoteGroup group, List<String> ports, ClientRequest request, Throwable refusal) {
+        if (ports.isEmpty()) {
+            return CompletableFuture.failedFuture(refusal);
+        }
+        return call(group, ports.getFirst(), request)
+                .exceptionallyCompose(thrown ->
+                        askOthers(
+                                group,
+                                ports.subList(1, ports.size()),
+                                request,
+                                isBusy(thrown) ? thrown : refusal));
+    }
+
+    /** After every other failure, the group's route has moved on to the next member. */
+    private boolean isRefusal(Throwable thrown) {
+        return isBusy(thrown) || !policy.isTransient(RetryLoop.unwrap(thrown));
+    }
+
+    private static boolean isBusy(Throwable thrown) {
+        return RetryLoop.unwrap(thrown) instanceof RaftException failure
+                && failure.reason() == FailureReason.BUSY;
+    }
+
+    private CompletableFuture<PollResponse> call(
+            RemoteGroup group, String port, ClientRequest request) {
+        if (callsByPort.getOrDefault(port, 0) == CALLS_PER_PORT_MAX) {
+            return CompletableFuture.failedFuture(
+                    RaftExceptions.of(
+                            FailureReason.BUSY,
+                            "this client has %d polls at %s".formatted(CALLS_PER_PORT_MAX, port)));
+        }
+        callsByPort.merge(port, 1, Integer::sum);
+        return group.call(port, request, CALL_TIMEOUT)
+                .thenApply(success -> PollResponse.decode(success.payload()))
+                .whenComplete((response, failure) ->
+                        callsByPort.computeIfPresent(
+                                port, (same, calls) -> calls == 1 ? null : calls - 1))
+                .exceptionallyCompose(
+                        thrown -> CompletableFuture.failedFuture(explain(port, thrown)));
+    }
+
+    private static RaftException explain(String port, Throwable thrown) {
+        if (!(RetryLoop.unwrap(thrown) instanceof RaftException failure)) {
+            return RaftExceptions.of(
+                    FailureReason.INVALID, port + ": the response is malformed", false, thrown);
+        }
+        // The words of 0.7.0 for a kind of request that it does not know.
+        return String.valueOf(failure.getMessage()).startsWith("the request is malformed: its kind")
+                ? RaftExceptions.of(
+                        FailureReason.UNSUPPORTED,
+                        port
+                                + " runs a release without subscriptions and waiting queries;"
+                                + " upgrade it")
+                : failure;
+    }
+}
