@@ -40,7 +40,7 @@ record Installation(Path java, String classPath, List<String> options, List<Stri
         return new Installation(
                 Path.of(System.getProperty("java.home"), "bin", "java"),
                 folder + "/*:" + folder.resolve("lib") + "/*",
-                List.of(EngineLibrary.OPTION),
+                EngineLibrary.options(folder.resolve("lib")),
                 List.of());
     }
 }
