@@ -6,6 +6,7 @@ import io.jangada.embedded.internal.admin.QuorumRecovery;
 import io.jangada.embedded.internal.admin.RestoreSettings;
 import io.jangada.embedded.internal.group.GroupCoordinator;
 import io.jangada.embedded.internal.group.GroupDeletion;
+import io.jangada.embedded.internal.group.GroupEnsurer;
 import io.jangada.embedded.internal.group.HostEvacuation;
 import io.jangada.embedded.internal.group.HostRuntime;
 import io.jangada.embedded.internal.group.HostSettings;
@@ -57,6 +58,7 @@ public final class RaftHost<R> implements AutoCloseable {
     final HostRuntime<R> runtime;
     private final HostedReplicas<R> replicas;
     private final GroupCoordinator coordinator;
+    private final GroupEnsurer ensurer;
     private final GroupDeletion deletion;
     private final HostEvacuation evacuation;
     private final TaskWindow operations;
@@ -66,6 +68,7 @@ public final class RaftHost<R> implements AutoCloseable {
         this.runtime = runtime;
         this.replicas = runtime.replicas;
         this.coordinator = new GroupCoordinator(settings, runtime.calls);
+        this.ensurer = new GroupEnsurer(coordinator, replicas, runtime.callbacks);
         this.deletion = new GroupDeletion(runtime.calls, replicas);
         this.evacuation = new HostEvacuation(coordinator, runtime.callbacks);
         this.operations = new TaskWindow(OPERATIONS_MAX, runtime.callbacks);
@@ -89,6 +92,26 @@ public final class RaftHost<R> implements AutoCloseable {
     public CompletableFuture<Void> createGroup(long group, List<String> hosts) {
         Addresses founders = settings.founders(hosts);
         return coordinate(group, () -> coordinator.create(group, founders));
+    }
+
+    /**
+     * Creates a group on {@code hosts} unless it exists, wherever it runs by now. Every host may
+     * call this at every start. It changes no member of an existing group, and so gives no replica
+     * to a host that has lost its disk; {@link #refill} does.
+     *
+     * <p>A creation needs all of {@code hosts}, and the call waits up to five minutes for them.
+     * Once it has completed, {@link #findGroup} returns this host's replica, unless it has none or
+     * that {@linkplain #failedGroups has failed}. The replica may not know a leader yet.
+     *
+     * <p>It fails with {@link FailureReason#INVALID} if the group was deleted, or if {@link
+     * #createGroup} refuses to create it.
+     *
+     * @param hosts 1 to 64 addresses, in any order
+     */
+    public CompletableFuture<Void> ensureGroup(long group, List<String> hosts) {
+        Addresses founders = settings.founders(hosts);
+        requireGroupId(group);
+        return runtime.gate.submit(() -> ensurer.ensure(group, founders));
     }
 
     /**
@@ -274,7 +297,9 @@ public final class RaftHost<R> implements AutoCloseable {
                 "hosts must include this host, " + address());
         Arguments.requireNonNull("backup", backup);
         RestoreSettings restore = Arguments.requireNonNull("options", options).settings();
-        return runLocally(group, () -> runtime.tools.restore(group, founders, backup, restore));
+        return runLocally(
+                group,
+                () -> runtime.tools.restore(group, founders, backup, restore, replicas::open));
     }
 
     /**
@@ -294,7 +319,7 @@ public final class RaftHost<R> implements AutoCloseable {
      * host, unless it was restored from the same file before. Make the same call on every host,
      * with copies of the same directory. It fails with {@link FailureReason#INVALID}, and restores
      * nothing, if the backup lacks a group that is not {@linkplain RestoreOptions#withSkippedGroups
-     * skipped}.
+     * skipped}. {@link RaftHostBuilder#restore} does the same before the host starts.
      *
      * @param addresses the new {@code host:port} for each old one that changes
      * @param options their source is the name of the hosts' {@linkplain RaftHostBuilder#cluster
@@ -306,16 +331,21 @@ public final class RaftHost<R> implements AutoCloseable {
             RestoreOptions options,
             GroupProgress progress) {
         Arguments.requireNonNull("directory", directory);
+        Map<String, String> changes = requireAddresses(addresses);
+        RestoreSettings restore = Arguments.requireNonNull("options", options).settings();
+        Arguments.requireNonNull("progress", progress);
+        return runtime.gate.submit(() ->
+                runtime.backups.restore(directory, changes, restore, progress, replicas::open));
+    }
+
+    static Map<String, String> requireAddresses(Map<String, String> addresses) {
         Map<String, String> changes = new TreeMap<>();
         Arguments.requireNonNull("addresses", addresses)
                 .forEach((old, next) ->
                         changes.put(
                                 PeerUrls.requirePeerAddress("each old address", old),
                                 PeerUrls.requirePeerAddress("each new address", next)));
-        RestoreSettings restore = Arguments.requireNonNull("options", options).settings();
-        Arguments.requireNonNull("progress", progress);
-        return runtime.gate.submit(
-                () -> runtime.backups.restore(directory, changes, restore, progress));
+        return changes;
     }
 
     /**

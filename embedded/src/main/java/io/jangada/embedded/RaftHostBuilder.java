@@ -5,20 +5,25 @@ import io.jangada.embedded.internal.ClientPortSettings;
 import io.jangada.embedded.internal.PeerUrls;
 import io.jangada.embedded.internal.TlsSource;
 import io.jangada.embedded.internal.admin.AdminSettings;
+import io.jangada.embedded.internal.admin.RestoreSettings;
 import io.jangada.embedded.internal.client.GroupLookup;
 import io.jangada.embedded.internal.group.GroupLimits;
 import io.jangada.embedded.internal.group.HostPlatform;
 import io.jangada.embedded.internal.group.HostRuntime;
 import io.jangada.embedded.internal.group.HostSettings;
 import io.jangada.embedded.internal.group.SystemPlatform;
+import io.jangada.embedded.internal.host.RetryLoop;
 import io.jangada.embedded.internal.member.ReplicaBuilder;
 import io.jangada.transport.PeerTls;
 
 import org.jspecify.annotations.Nullable;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 
 /**
@@ -45,6 +50,7 @@ public final class RaftHostBuilder<R> {
     private @Nullable ClientPortSettings clientPort;
     private AdminSettings administration = AdminSettings.DEFAULT;
     private @Nullable Executor executor;
+    private @Nullable RaftHostListener<R> listener;
     private Duration electionTimeout = RaftNodeBuilder.DEFAULT_ELECTION_TIMEOUT;
     private long budgetBytes = 256L << 20;
 
@@ -160,6 +166,15 @@ public final class RaftHostBuilder<R> {
     }
 
     /**
+     * Sets the listener for the events of all replicas, from the start on. By default there is
+     * none.
+     */
+    public RaftHostBuilder<R> listener(RaftHostListener<R> listener) {
+        this.listener = Arguments.requireNonNull("listener", listener);
+        return this;
+    }
+
+    /**
      * Sets the {@linkplain RaftNodeBuilder#electionTimeout election timeout} of all groups, after
      * which a silent host also counts as lost. The default is 1 s. Use the same value on all hosts.
      */
@@ -194,11 +209,42 @@ public final class RaftHostBuilder<R> {
 
     RaftHost<R> start(HostPlatform platform) throws IOException {
         HostSettings settings = settings();
-        HostRuntime<R> runtime = HostRuntime.start(settings, this::newReplica, platform);
+        HostRuntime<R> runtime = HostRuntime.open(settings, this::newReplica, listener, platform);
+        runtime.start();
         RaftHost<R> host = new RaftHost<>(settings, runtime);
         runtime.remote.serve(
                 new GroupLookup.OfHost(host, runtime.replicas::require, runtime.replicas::changes));
         return host;
+    }
+
+    /**
+     * Does what {@link RaftHost#restore} does, for a host that is not running, and returns when it
+     * is done. It runs no replica and serves no request, so the next {@link #start} has all groups
+     * from its first moment on. It holds the directory and the ports meanwhile.
+     *
+     * @throws IllegalArgumentException if a setting is missing or contradicts another
+     * @throws IOException if the host could not start, or if the restore has failed. Repeat it
+     *     before you start the host, which would lack the groups that have failed
+     */
+    public void restore(
+            Path backup,
+            Map<String, String> addresses,
+            RestoreOptions options,
+            GroupProgress progress)
+            throws IOException {
+        Arguments.requireNonNull("backup", backup);
+        Map<String, String> changes = RaftHost.requireAddresses(addresses);
+        RestoreSettings restore = Arguments.requireNonNull("options", options).settings();
+        Arguments.requireNonNull("progress", progress);
+        HostRuntime<R> runtime =
+                HostRuntime.open(settings(), this::newReplica, null, new SystemPlatform());
+        Closeable closer = runtime::close;
+        try (closer) {
+            runtime.backups.restore(backup, changes, restore, progress, group -> {}).join();
+        } catch (CompletionException failure) {
+            Throwable cause = RetryLoop.unwrap(failure);
+            throw new IOException(cause.getMessage(), cause);
+        }
     }
 
     private ReplicaBuilder<R> newReplica(GroupReplica replica) throws IOException {

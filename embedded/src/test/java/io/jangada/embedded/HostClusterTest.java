@@ -18,7 +18,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 
@@ -42,6 +44,30 @@ class HostClusterTest extends HostTestBase {
     }
 
     @Test
+    void guideShowsThisListener() throws IOException {
+        Map<Long, RaftNode<Long>> leaders = new ConcurrentHashMap<>();
+        RaftHostBuilder<Long> builder = builder(a);
+        builder.listener(
+                new RaftHostListener<>() {
+                    @Override
+                    public void onLeadershipGained(long group, RaftNode<Long> replica, long term) {
+                        leaders.put(group, replica);
+                    }
+
+                    @Override
+                    public void onLeadershipLost(long group) {
+                        leaders.remove(group);
+                    }
+                });
+        hosts.put(a, builder.start());
+
+        host(a).ensureGroup(7, List.of(a)).join();
+        Await.until(() -> leaders.containsKey(7L));
+        host(a).deleteGroup(7).join();
+        Await.until(leaders::isEmpty);
+    }
+
+    @Test
     void guideShowsThisCode() throws IOException {
         for (String address : List.of(a, b, c, d)) {
             startAsInGuide(directory(address), address);
@@ -49,7 +75,7 @@ class HostClusterTest extends HostTestBase {
         RaftHost<Long> host = host(a);
         Bytes command = Counter.add(5);
 
-        host.createGroup(7, List.of(a, b, c)).join();
+        host.ensureGroup(7, List.of(a, b, c)).join();
         long sum = host.group(7).propose(command).join().orElseThrow();
         host.moveReplica(7, c, d).join();
         host.drain().join();

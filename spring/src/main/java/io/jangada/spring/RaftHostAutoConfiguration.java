@@ -2,6 +2,7 @@ package io.jangada.spring;
 
 import io.jangada.embedded.RaftHost;
 import io.jangada.embedded.RaftHostBuilder;
+import io.jangada.embedded.RaftHostListener;
 import io.jangada.embedded.ReplicaFactory;
 import io.jangada.micrometer.RaftHostMetrics;
 
@@ -36,15 +37,22 @@ public final class RaftHostAutoConfiguration {
     RaftHost<?> raftHost(
             ReplicaFactory<?> factory,
             RaftHostProperties properties,
+            ObjectProvider<RaftHostListener<?>> listener,
             ObjectProvider<RaftHostCustomizer> customizers) {
         RaftHostBuilder<?> builder = RaftHost.builder(factory);
         properties.applyTo(builder);
+        listener.ifAvailable(bean -> setListener(builder, bean));
         customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
         try {
             return builder.start();
         } catch (IllegalArgumentException | IOException refused) {
             throw new MemberStartException(RaftHostProperties.PREFIX, refused);
         }
+    }
+
+    @SuppressWarnings("unchecked") // The application's factory and listener have one result type.
+    private static <R> void setListener(RaftHostBuilder<R> builder, RaftHostListener<?> listener) {
+        builder.listener((RaftHostListener<R>) listener);
     }
 
     /** Boot never makes this type lazy, so the host also starts under lazy initialization. */

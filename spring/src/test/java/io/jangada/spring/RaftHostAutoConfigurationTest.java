@@ -3,6 +3,7 @@ package io.jangada.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.embedded.RaftHost;
+import io.jangada.embedded.RaftHostListener;
 import io.jangada.embedded.RaftNode;
 import io.jangada.embedded.ReplicaFactory;
 import io.jangada.micrometer.RaftHostMetrics;
@@ -20,6 +21,8 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 class RaftHostAutoConfigurationTest {
     private final String address = "127.0.0.1:" + FreePorts.free();
@@ -38,6 +41,25 @@ class RaftHostAutoConfigurationTest {
                         "jangada.host.directory=" + directory,
                         "jangada.host.address=" + address,
                         "jangada.host.memory-budget=64MB");
+    }
+
+    @Test
+    void tellsAListenerBean() {
+        Set<Long> started = ConcurrentHashMap.newKeySet();
+        RaftHostListener<Object> listener =
+                new RaftHostListener<>() {
+                    @Override
+                    public void onReplicaStarted(long group, RaftNode<Object> replica) {
+                        started.add(group);
+                    }
+                };
+        configured()
+                .withBean(RaftHostListener.class, () -> listener)
+                .run(context -> {
+                    RaftHost<?> host = context.getBean(RaftHost.class);
+                    host.ensureGroup(7, List.of(address)).join();
+                    Await.until(() -> started.contains(7L));
+                });
     }
 
     @Test

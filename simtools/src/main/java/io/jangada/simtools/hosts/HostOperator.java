@@ -74,6 +74,19 @@ public final class HostOperator {
             oracle.proposeNewCommands();
             oracle.settle();
         }
+        ensure();
+    }
+
+    /** It wipes several hosts at once, so it comes last, and begins with empty ones. */
+    private void ensure() {
+        oracle.groups().forEach(oracle::onDeleting);
+        world.machines.forEach(SimMachine::wipe);
+        for (SimMachine machine : world.machines) {
+            machine.isUpgraded = true;
+            machine.start();
+        }
+        List<SimMachine> all = draw(6, world.machines);
+        new GroupEnsuring(world, calls, nextGroup, all.subList(0, 3), all.subList(3, 6)).play();
     }
 
     private List<SimMachine> draw(int count, List<SimMachine> from) {

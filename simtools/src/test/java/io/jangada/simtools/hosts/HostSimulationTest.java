@@ -33,6 +33,9 @@ final class HostSimulationTest {
                                 "new target of a move",
                                 "cancellation of a move",
                                 "return of a stale replica",
+                                "ensureGroup without a founder",
+                                "ensureGroup after all founders were replaced",
+                                "ensureGroup after a deletion",
                                 "crash within a step"))
                 .allMatch(count -> total.of(count) > 0);
     }

@@ -25,6 +25,7 @@ import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.LongConsumer;
 
 /**
  * Backs up and restores all groups of a host, with a {@link HostBackupDirectory}. It never blocks.
@@ -107,7 +108,8 @@ public record HostBackup<R>(
             Path path,
             Map<String, String> addresses,
             RestoreSettings options,
-            GroupProgress progress) {
+            GroupProgress progress,
+            LongConsumer onRestored) {
         HostBackupDirectory directory = new HostBackupDirectory(path);
         return runBlocking(() -> ownGroups(directory, addresses, options.skippedGroups()))
                 .thenCompose(groups ->
@@ -124,7 +126,8 @@ public record HostBackup<R>(
                                                                         Objects.requireNonNull(
                                                                                 groups.get(group)),
                                                                         directory.backupOf(group),
-                                                                        options.forGroup(group)))));
+                                                                        options.forGroup(group),
+                                                                        onRestored))));
     }
 
     /** Returns the founders of each group that this host is among. */

@@ -58,6 +58,18 @@ final class HostCensus {
     }
 
     /**
+     * Returns {@code leads}, which must respond, and all hosts that they or this host reach through
+     * shared groups.
+     */
+    static CompletableFuture<List<String>> findHosts(HostCalls calls, List<String> leads) {
+        HostCensus census = new HostCensus(calls, "");
+        return census.ask(
+                        Stream.concat(leads.stream(), Stream.of(calls.settings().url())).toList(),
+                        leads)
+                .thenApply(done -> census.asked.stream().sorted().toList());
+    }
+
+    /**
      * A census that finds no group may have asked the wrong hosts, or for a wrong name.
      *
      * @param isRefill whether the subject may have lost its own list

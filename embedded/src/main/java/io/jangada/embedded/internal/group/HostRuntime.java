@@ -2,6 +2,7 @@ package io.jangada.embedded.internal.group;
 
 import io.jangada.embedded.HostStatus;
 import io.jangada.embedded.RaftHost;
+import io.jangada.embedded.RaftHostListener;
 import io.jangada.embedded.internal.CallbackExecutor;
 import io.jangada.embedded.internal.admin.RemoteAccess;
 import io.jangada.embedded.internal.group.HostRequest.Response;
@@ -62,24 +63,28 @@ public final class HostRuntime<R> {
     private final AtomicBoolean closing = new AtomicBoolean();
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
-    public static <R> HostRuntime<R> start(
-            HostSettings settings, ReplicaBuilder.Factory<R> factory, HostPlatform platform)
+    /**
+     * Takes the directory and the port. Until {@link #start}, no replica runs and no request is
+     * served.
+     */
+    public static <R> HostRuntime<R> open(
+            HostSettings settings,
+            ReplicaBuilder.Factory<R> factory,
+            @Nullable RaftHostListener<R> listener,
+            HostPlatform platform)
             throws IOException {
         ArrayDeque<Closeable> resources = new ArrayDeque<>();
-        HostRuntime<R> runtime;
         try {
-            runtime = new HostRuntime<>(settings, factory, platform, resources);
+            return new HostRuntime<>(settings, factory, listener, platform, resources);
         } catch (Throwable failure) {
             Closeable acquired = () -> release(resources);
             try (acquired) {
                 throw failure;
             }
         }
-        runtime.openReplicas();
-        return runtime;
     }
 
-    private void openReplicas() {
+    public void start() {
         StartupPacer pacer =
                 new StartupPacer(
                         storage.log(), leadership, gate, settings.electionTimeout(), replicas);
@@ -99,6 +104,7 @@ public final class HostRuntime<R> {
     private HostRuntime(
             HostSettings settings,
             ReplicaBuilder.Factory<R> factory,
+            @Nullable RaftHostListener<R> listener,
             HostPlatform platform,
             ArrayDeque<Closeable> resources)
             throws IOException {
@@ -146,7 +152,12 @@ public final class HostRuntime<R> {
                 new ReplicaReadmissions(storage, calls, opener, lifecycle);
         replicas =
                 new HostedReplicas<>(
-                        storage, opener, new GroupTasks(lifecycle), gate, readmissions);
+                        storage,
+                        opener,
+                        new GroupTasks(lifecycle),
+                        gate,
+                        readmissions,
+                        new HostEvents<>(listener, callbacks, LOG));
         requests = new HostRequestExecutor(calls, replicas, readmissions, lifecycle);
         healthExchange = new HealthExchange(calls, replicas);
         health = new HostHealth(replicas, storage.log(), leadership, healthExchange);

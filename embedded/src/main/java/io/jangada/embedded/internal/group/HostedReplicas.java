@@ -51,6 +51,7 @@ public final class HostedReplicas<R> {
     private final GroupTasks tasks;
     private final RequestGate gate;
     private final ReplicaReadmissions readmissions;
+    private final HostEvents<R> events;
 
     /** A member that has stopped stays here, and tells its callers why. */
     private final Map<Long, RunningMember<R>> nodes = new ConcurrentHashMap<>();
@@ -72,13 +73,15 @@ public final class HostedReplicas<R> {
             ReplicaOpener<R> opener,
             GroupTasks tasks,
             RequestGate gate,
-            ReplicaReadmissions readmissions) {
+            ReplicaReadmissions readmissions,
+            HostEvents<R> events) {
         this.storage = storage;
         this.catalog = storage.catalog();
         this.opener = opener;
         this.tasks = tasks;
         this.gate = gate;
         this.readmissions = readmissions;
+        this.events = events;
         this.leaderless = new LeaderlessReplicas(opener::log);
     }
 
@@ -298,6 +301,7 @@ public final class HostedReplicas<R> {
             nodes.put(group, node);
             changes.incrementAndGet();
             failures.remove(group);
+            var unused = whenReleased(group).thenRun(events.onStarted(group, node));
             return node;
         } catch (Throwable failure) { // An error in one group's code must stop no other.
             String reason =
@@ -307,6 +311,7 @@ public final class HostedReplicas<R> {
             failures.put(group, reason);
             nodes.remove(group);
             opener.log(group).log(Level.ERROR, "cannot be opened: " + reason, failure);
+            events.onOpenFailed(group, reason, failure);
             boolean isDiskFull = DiskErrors.isCausedByFullDisk(failure);
             if (isDiskFull && catalog.get(group).isLive() && awaitingRoom.add(group)) {
                 scheduleReopen(group);
@@ -384,9 +389,13 @@ public final class HostedReplicas<R> {
                 stop(group, "was deleted from this host");
                 storage.deleteFiles(group);
             } finally {
+                boolean wasListed = nodes.containsKey(group) || failures.containsKey(group);
                 nodes.remove(group);
                 failures.remove(group);
                 leaderless.forget(group);
+                if (wasListed) {
+                    events.onRemoved(group);
+                }
             }
         }
     }

@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 
 /**
  * Applies the tools for a stopped member to one replica, while its host keeps running. Each method
@@ -84,7 +85,12 @@ public record ReplicaTools<R>(
     }
 
     /** Like {@link #restore}, but a group that was restored from this very backup stays. */
-    BackupInfo restoreOnce(long group, Addresses founders, Path file, RestoreSettings options)
+    BackupInfo restoreOnce(
+            long group,
+            Addresses founders,
+            Path file,
+            RestoreSettings options,
+            LongConsumer onRestored)
             throws IOException {
         CatalogEntry present = storage.catalog().get(group);
         if (present.isLive() || present.isRemoved()) {
@@ -92,12 +98,12 @@ public record ReplicaTools<R>(
             if (present.isOf(options.clusterId(opener.settings().nameOf(group), backup))) {
                 if (present.isLive()) {
                     requireSameFounders(present, founders);
-                    replicas.open(group);
+                    onRestored.accept(group);
                 }
                 return backup;
             }
         }
-        return restore(group, founders, file, options);
+        return restore(group, founders, file, options, onRestored);
     }
 
     /** Replicas with different founders refuse each other. A replica that has joined has none. */
@@ -118,7 +124,13 @@ public record ReplicaTools<R>(
         }
     }
 
-    public BackupInfo restore(long group, Addresses founders, Path file, RestoreSettings options)
+    /** Leaves the replica closed, and passes its group to {@code onRestored} in the same step. */
+    public BackupInfo restore(
+            long group,
+            Addresses founders,
+            Path file,
+            RestoreSettings options,
+            LongConsumer onRestored)
             throws IOException {
         storage.catalog().checkRestorable(group);
         LibraryRestore.Plan plan;
@@ -145,7 +157,7 @@ public record ReplicaTools<R>(
             plan.restorer().writeStorage(directory, plan.state());
             directory.markLive(record);
         }
-        replicas.open(group);
+        onRestored.accept(group);
         return plan.backup();
     }
 }

@@ -1,50 +1,44 @@
 package io.jangada.embedded.internal.member;
 
-import io.jangada.embedded.RaftListener;
-
 import java.lang.System.Logger.Level;
 import java.util.ArrayDeque;
-import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /** Delivers events to one listener, in order and one at a time. Thread-safe, and never blocks. */
-final class EventQueue {
+public final class EventQueue<L> {
     static final int CAPACITY = 1024;
 
     /** An event supersedes the earlier ones of its kind. */
-    enum Kind {
-        MEMBERSHIP,
-        ROLE,
-        REMOVED,
-        APPLY_FAILED,
-        FAILED
-    }
+    public record Event<L>(Object kind, Consumer<L> call) {}
 
-    record Event(Kind kind, Consumer<RaftListener> call) {}
-
-    private final RaftListener listener;
+    private final L listener;
     private final Executor executor;
     private final System.Logger log;
 
     // Guarded by this.
-    private final ArrayDeque<Event> waiting = new ArrayDeque<>();
+    private final ArrayDeque<Event<L>> waiting = new ArrayDeque<>();
     private boolean draining;
     private int skipped;
 
+    /** Above the capacity only while the latest events of all kinds would fill half of it. */
+    private int limit = CAPACITY;
+
     /** The executor must neither block nor run a task on the calling thread. */
-    EventQueue(RaftListener listener, Executor executor, System.Logger log) {
+    public EventQueue(L listener, Executor executor, System.Logger log) {
         this.log = log;
         this.listener = listener;
         this.executor = executor;
     }
 
-    synchronized void add(Event event) {
+    public synchronized void add(Event<L> event) {
         waiting.add(event);
-        if (waiting.size() > CAPACITY) {
+        if (waiting.size() > limit) {
             dropSuperseded();
+            limit = Math.max(CAPACITY, 2 * waiting.size());
         }
         if (!draining) {
             draining = true;
@@ -53,8 +47,9 @@ final class EventQueue {
     }
 
     private void dropSuperseded() {
-        Set<Kind> seen = EnumSet.noneOf(Kind.class);
-        for (Iterator<Event> newestFirst = waiting.descendingIterator(); newestFirst.hasNext(); ) {
+        Set<Object> seen = new HashSet<>();
+        for (Iterator<Event<L>> newestFirst = waiting.descendingIterator();
+                newestFirst.hasNext(); ) {
             if (!seen.add(newestFirst.next().kind())) {
                 newestFirst.remove();
                 skipped++;
@@ -64,12 +59,13 @@ final class EventQueue {
 
     private void drain() {
         while (true) {
-            Event event;
+            Event<L> event;
             int missed;
             synchronized (this) {
                 event = waiting.poll();
                 if (event == null) {
                     draining = false;
+                    limit = CAPACITY;
                     return;
                 }
                 missed = skipped;

@@ -5,7 +5,6 @@ import io.jangada.embedded.RaftListener;
 import io.jangada.embedded.RaftNode;
 import io.jangada.embedded.internal.host.HostEnvironment;
 import io.jangada.embedded.internal.member.EventQueue.Event;
-import io.jangada.embedded.internal.member.EventQueue.Kind;
 import io.jangada.node.NodeListener;
 import io.jangada.node.Stop;
 import io.jangada.raft.Members;
@@ -31,7 +30,17 @@ public final class MemberEvents implements NodeListener, Stop {
     public static final int LISTENERS_MAX = 64;
 
     private static final System.Logger LOG = System.getLogger(RaftNode.class.getName());
-    private static final Event NO_LEADER = new Event(Kind.ROLE, RaftListener::onNoLeader);
+    private static final Event<RaftListener> NO_LEADER =
+            new Event<>(Kind.ROLE, RaftListener::onNoLeader);
+
+    /** A listener that is added later gets the latest events in this order. */
+    enum Kind {
+        MEMBERSHIP,
+        ROLE,
+        REMOVED,
+        APPLY_FAILED,
+        FAILED
+    }
 
     private final ServerId self;
     private final System.Logger log;
@@ -40,8 +49,8 @@ public final class MemberEvents implements NodeListener, Stop {
     private final CompletableFuture<Void> firstRole = new CompletableFuture<>();
 
     // Guarded by this.
-    private final List<EventQueue> queues = new ArrayList<>();
-    private final Map<Kind, Event> latest = new EnumMap<>(Kind.class);
+    private final List<EventQueue<RaftListener>> queues = new ArrayList<>();
+    private final Map<Kind, Event<RaftListener>> latest = new EnumMap<>(Kind.class);
     private @Nullable Membership published;
 
     private volatile Members committed = Members.NONE;
@@ -59,17 +68,17 @@ public final class MemberEvents implements NodeListener, Stop {
             throw new IllegalStateException(
                     "a member takes at most " + LISTENERS_MAX + " listeners");
         }
-        EventQueue queue = new EventQueue(listener, executor, log);
+        EventQueue<RaftListener> queue = new EventQueue<>(listener, executor, log);
         queues.add(queue);
         latest.values().forEach(queue::add);
     }
 
-    private synchronized void publish(Event event) {
-        latest.put(event.kind(), event);
+    private synchronized void publish(Event<RaftListener> event) {
+        latest.put((Kind) event.kind(), event);
         queues.forEach(queue -> queue.add(event));
     }
 
-    private synchronized void publishRole(Event event) {
+    private synchronized void publishRole(Event<RaftListener> event) {
         if (stopReason == null && !event.equals(latest.get(Kind.ROLE))) {
             publish(event);
         }
@@ -86,12 +95,12 @@ public final class MemberEvents implements NodeListener, Stop {
 
     @Override
     public void leading(long term) {
-        publishRole(new Event(Kind.ROLE, listener -> listener.onLeading(term)));
+        publishRole(new Event<>(Kind.ROLE, listener -> listener.onLeading(term)));
     }
 
     @Override
     public void following(ServerId leader, long term) {
-        publishRole(new Event(Kind.ROLE, listener -> listener.onFollowing(leader.value(), term)));
+        publishRole(new Event<>(Kind.ROLE, listener -> listener.onFollowing(leader.value(), term)));
     }
 
     @Override
@@ -106,13 +115,13 @@ public final class MemberEvents implements NodeListener, Stop {
         committed = members;
         if (!next.equals(published) && !next.voters().isEmpty()) {
             published = next;
-            publish(new Event(Kind.MEMBERSHIP, listener -> listener.onMembershipChanged(next)));
+            publish(new Event<>(Kind.MEMBERSHIP, listener -> listener.onMembershipChanged(next)));
         }
     }
 
     @Override
     public void applyFailed(long index, Throwable cause) {
-        publish(new Event(Kind.APPLY_FAILED, listener -> listener.onApplyFailed(index, cause)));
+        publish(new Event<>(Kind.APPLY_FAILED, listener -> listener.onApplyFailed(index, cause)));
     }
 
     @Override
@@ -120,7 +129,7 @@ public final class MemberEvents implements NodeListener, Stop {
         String line = "member " + self.value() + " has failed: " + reason;
         synchronized (this) {
             markStopped(line);
-            publish(new Event(Kind.FAILED, listener -> listener.onFailed(line, cause)));
+            publish(new Event<>(Kind.FAILED, listener -> listener.onFailed(line, cause)));
         }
         log.log(Level.ERROR, line, cause);
     }
@@ -130,7 +139,7 @@ public final class MemberEvents implements NodeListener, Stop {
         removed.complete(null); // First, or a pending removal of this member would fail as stopped.
         synchronized (this) {
             markStopped("member " + self.value() + " was removed from the cluster");
-            publish(new Event(Kind.REMOVED, RaftListener::onRemoved));
+            publish(new Event<>(Kind.REMOVED, RaftListener::onRemoved));
         }
     }
 
@@ -149,6 +158,21 @@ public final class MemberEvents implements NodeListener, Stop {
 
     synchronized boolean hasFailed() {
         return latest.containsKey(Kind.FAILED);
+    }
+
+    /**
+     * Tells {@code listener} of the member's failure on the calling thread, and returns whether
+     * there is one.
+     */
+    public boolean replayFailure(RaftListener listener) {
+        Event<RaftListener> failure;
+        synchronized (this) {
+            failure = latest.get(Kind.FAILED);
+        }
+        if (failure != null) {
+            failure.call().accept(listener);
+        }
+        return failure != null;
     }
 
     /** Completes when the member learns of its removal. */

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import io.jangada.embedded.RaftListener;
 import io.jangada.embedded.RecordingListener;
 import io.jangada.embedded.internal.member.EventQueue.Event;
-import io.jangada.embedded.internal.member.EventQueue.Kind;
+import io.jangada.embedded.internal.member.MemberEvents.Kind;
 import io.jangada.raft.ServerId;
 
 import org.junit.jupiter.api.Test;
@@ -20,18 +20,18 @@ import java.util.stream.IntStream;
 class EventQueueTest {
     private final Queue<Runnable> tasks = new ArrayDeque<>();
     private final List<String> seen = new ArrayList<>();
-    private final EventQueue queue =
-            new EventQueue(new RaftListener() {}, tasks::add, System.getLogger("test"));
+    private final EventQueue<RaftListener> queue =
+            new EventQueue<>(new RaftListener() {}, tasks::add, System.getLogger("test"));
 
     private void add(Kind kind, String name) {
-        queue.add(new Event(kind, _ -> seen.add(name)));
+        queue.add(new Event<>(kind, _ -> seen.add(name)));
     }
 
     @Test
     void oneTaskDeliversAllEventsInOrderDespiteExceptions() {
         add(Kind.ROLE, "first");
         queue.add(
-                new Event(
+                new Event<>(
                         Kind.ROLE,
                         _ -> {
                             throw new AssertionError("from the listener");
@@ -62,6 +62,19 @@ class EventQueueTest {
         tasks.remove().run();
 
         assertThat(seen).containsExactly("removed", "members", "" + (EventQueue.CAPACITY + 1));
+    }
+
+    @Test
+    void keepsMoreKindsThanItsCapacityAndStaysBounded() {
+        int kinds = 3 * EventQueue.CAPACITY;
+        IntStream.range(0, 10 * kinds)
+                .forEach(each -> queue.add(new Event<>(each % kinds, _ -> seen.add("" + each))));
+        tasks.remove().run();
+
+        assertThat(seen)
+                .hasSizeBetween(kinds, 2 * kinds)
+                .contains("" + 9 * kinds)
+                .endsWith("" + (10 * kinds - 1));
     }
 
     @Test
