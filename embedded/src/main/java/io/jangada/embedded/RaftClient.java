@@ -3,6 +3,7 @@ package io.jangada.embedded;
 import io.jangada.embedded.internal.Arguments;
 import io.jangada.embedded.internal.CallbackExecutor;
 import io.jangada.embedded.internal.client.RemoteCluster;
+import io.jangada.embedded.internal.client.RemoteCommands;
 import io.jangada.embedded.internal.client.RemoteGroup;
 import io.jangada.embedded.internal.client.RemotePolls;
 import io.jangada.embedded.internal.client.RemoteRequest;
@@ -49,7 +50,11 @@ import java.util.function.Function;
  *
  * <p>The client finds the leader and follows changes. It retries a request until the {@linkplain
  * RaftClientBuilder#requestTimeout request timeout}, and a session keeps a command from being
- * applied twice. Commands that are pending together may be applied in any order.
+ * applied twice.
+ *
+ * <p>At cluster version 4, the commands for one group are applied in the order of the calls, also
+ * across retries. A command that fails does not stop the later ones. If its outcome is unknown, it
+ * is applied before them or never.
  *
  * <p>This class is thread-safe, and only {@link #close} blocks. Callbacks of its futures may block,
  * and cancelling a future does not cancel its request. A value that its codec cannot encode causes
@@ -71,6 +76,7 @@ public final class RaftClient<C, R> implements AutoCloseable {
     private final Duration requestTimeout;
     private final CallbackExecutor callbacks;
     private final RequestGate gate;
+    private final RemoteCommands.Settings commandSettings;
     private final GroupShares shares = new GroupShares(PENDING_BYTES_MAX);
     private final ScheduledExecutorService loop;
     private final RemotePolls polls;
@@ -102,6 +108,8 @@ public final class RaftClient<C, R> implements AutoCloseable {
                                 System::nanoTime, loop::schedule, ShadedPeerSockets::new),
                         callbacks,
                         () -> closed ? CLOSED : null);
+        this.commandSettings =
+                new RemoteCommands.Settings(commands.name(), results.name(), requestTimeout, gate);
         this.polls = new RemotePolls(cluster, this::group, requestTimeout, gate);
     }
 
@@ -272,39 +280,40 @@ public final class RaftClient<C, R> implements AutoCloseable {
     }
 
     private CompletableFuture<RaftOutcome<R>> sendCommand(long group, C command) {
-        var request =
-                new ClientRequest(
-                        ClientRequest.Kind.PROPOSE,
-                        cluster.name,
-                        group,
-                        "",
-                        commands.name(),
-                        results.name(),
-                        null,
-                        commands.encode(command));
+        Bytes encoded = commands.encode(command);
         return gate.submitProposal(() ->
-                send(request).thenApply(this::applied).exceptionally(NodeOutcomes::toOutcome));
+                send(group, encoded, remote -> remote.commands.submit(encoded))
+                        .thenApply(this::decode)
+                        .exceptionally(NodeOutcomes::toOutcome));
     }
 
-    private RaftOutcome<R> applied(ClientResponse.Success response) {
-        if (response.summarized()) {
-            return new RaftOutcome.Applied<>(
-                    response.index(), null, response.payload(), response.repeated());
-        }
+    private RaftOutcome<R> decode(RaftOutcome<Bytes> outcome) {
+        return switch (outcome) {
+            case RaftOutcome.Applied<Bytes> applied -> decodeResult(applied);
+            case RaftOutcome.Rejected<Bytes>(var reason, var message) ->
+                    new RaftOutcome.Rejected<>(reason, message);
+            case RaftOutcome.Unknown<Bytes>(var reason, var message) ->
+                    new RaftOutcome.Unknown<>(reason, message);
+        };
+    }
+
+    private RaftOutcome<R> decodeResult(RaftOutcome.Applied<Bytes> applied) {
         try {
-            return new RaftOutcome.Applied<>(
-                    response.index(),
-                    results.decode(response.payload()),
-                    null,
-                    response.repeated());
+            if (applied.hasResult()) {
+                return new RaftOutcome.Applied<>(
+                        applied.index(),
+                        results.decode(applied.result()),
+                        null,
+                        applied.isRepeated());
+            }
         } catch (IllegalArgumentException undecodable) {
             LOG.log(
                     Level.WARNING,
                     "the command at index %d was applied, but %s"
-                            .formatted(response.index(), undecodable.getMessage()));
-            return new RaftOutcome.Applied<>(
-                    response.index(), null, Bytes.EMPTY, response.repeated());
+                            .formatted(applied.index(), undecodable.getMessage()));
         }
+        return new RaftOutcome.Applied<>(
+                applied.index(), null, applied.summary(), applied.isRepeated());
     }
 
     private <Q, A> CompletableFuture<A> sendQuery(long group, RaftQuery<Q, A> query, Q argument) {
@@ -336,36 +345,46 @@ public final class RaftClient<C, R> implements AutoCloseable {
     }
 
     private CompletableFuture<ClientResponse.Success> send(ClientRequest request) {
-        return CompletableFuture.completedFuture(request).thenCompose(this::admit);
+        return send(request.group(), request.payload(), group -> start(group, request));
     }
 
-    private CompletableFuture<ClientResponse.Success> admit(ClientRequest request) {
-        long bytes =
-                REQUEST_BYTES + ClientRequests.requireSize("the request", request.payload()).size();
+    /** Starts a request on the loop, in the order of the calls. */
+    private <T> CompletableFuture<T> send(
+            long group, Bytes payload, Function<RemoteGroup, CompletableFuture<T>> start) {
+        return CompletableFuture.completedFuture(group)
+                .thenCompose(id -> admit(id, payload, start));
+    }
+
+    private <T> CompletableFuture<T> admit(
+            long group, Bytes payload, Function<RemoteGroup, CompletableFuture<T>> start) {
+        long bytes = REQUEST_BYTES + ClientRequests.requireSize("the request", payload).size();
         synchronized (closeLock) {
             if (closed) {
                 throw RaftExceptions.of(FailureReason.STOPPED, CLOSED);
             }
-            if (!shares.tryAcquire(request.group(), bytes)) {
+            if (!shares.tryAcquire(group, bytes)) {
                 throw RaftExceptions.of(
                         FailureReason.BUSY, "this client has too many pending requests");
             }
-            return CompletableFuture.completedFuture(request)
-                    .thenComposeAsync(this::start, loop)
-                    .whenComplete((response, failure) -> shares.release(request.group(), bytes));
+            return CompletableFuture.completedFuture(group)
+                    .thenComposeAsync(id -> start.apply(group(id)), loop)
+                    .whenComplete((response, failure) -> shares.release(group, bytes));
         }
     }
 
+    /** A group that is forgotten has no pending command. Its session expires. */
     private RemoteGroup group(long id) {
-        RemoteGroup group = groups.computeIfAbsent(id, absent -> new RemoteGroup(cluster, id));
-        if (groups.size() > GROUPS_MAX) {
-            groups.pollFirstEntry(); // Its pending requests go on, and its session expires.
+        if (groups.size() >= GROUPS_MAX && !groups.containsKey(id)) {
+            groups.values().stream()
+                    .filter(group -> group.commands.isIdle())
+                    .findFirst()
+                    .ifPresent(groups.values()::remove);
         }
-        return group;
+        return groups.computeIfAbsent(id, absent -> new RemoteGroup(cluster, id, commandSettings));
     }
 
-    private CompletableFuture<ClientResponse.Success> start(ClientRequest message) {
-        RemoteGroup group = group(message.group());
+    private CompletableFuture<ClientResponse.Success> start(
+            RemoteGroup group, ClientRequest message) {
         RemoteRequest request = new RemoteRequest(group, message);
         pending.add(request);
         return request.run(requestTimeout, gate)
@@ -395,12 +414,11 @@ public final class RaftClient<C, R> implements AutoCloseable {
     }
 
     private CompletableFuture<Void> endRequestsAndSessions() {
-        List.copyOf(pending)
-                .forEach(
-                        request -> request.abort(RaftExceptions.of(FailureReason.STOPPED, CLOSED)));
+        RaftException stopped = RaftExceptions.of(FailureReason.STOPPED, CLOSED);
+        List.copyOf(pending).forEach(request -> request.abort(stopped));
         var ended =
                 groups.values().stream()
-                        .map(RemoteGroup::closeSession)
+                        .map(group -> group.commands.close(stopped))
                         .toArray(CompletableFuture<?>[]::new);
         cluster.refuseCalls();
         return CompletableFuture.allOf(ended);

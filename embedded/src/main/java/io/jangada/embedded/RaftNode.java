@@ -117,7 +117,8 @@ public final class RaftNode<R> implements AutoCloseable {
      * has applied it, or at the latest after the request timeout.
      *
      * <p>One call applies the command at most once, even across leader changes. Commands that are
-     * pending at the same time may be applied in any order.
+     * pending at the same time may be applied in any order, unless they are in a {@link
+     * RaftSession}.
      */
     public CompletableFuture<RaftOutcome<R>> propose(Bytes command) {
         Arguments.requireNonNull("command", command);
@@ -147,8 +148,7 @@ public final class RaftNode<R> implements AutoCloseable {
     public CompletableFuture<RaftOutcome<R>> propose(RequestId id, Bytes command) {
         Arguments.requireNonNull("id", id);
         Arguments.requireNonNull("command", command);
-        return gate.submitProposal(
-                () -> proposals.attempt(id, command).exceptionally(NodeOutcomes::toOutcome));
+        return gate.submitProposal(() -> proposals.attempt(id, command, /* inOrder= */ false));
     }
 
     /** Like {@link #openSession(Duration)}, with an idle timeout of one hour. */

@@ -1,25 +1,32 @@
 package io.jangada.embedded;
 
 import io.jangada.embedded.internal.Arguments;
-import io.jangada.embedded.internal.host.RetryLoop;
+import io.jangada.embedded.internal.member.CommandPipeline;
 import io.jangada.embedded.internal.member.NodeOutcomes;
 import io.jangada.embedded.internal.member.ProposalSubmitter;
 import io.jangada.embedded.internal.member.RequestGate;
 import io.jangada.node.RaftCodec;
 import io.jangada.node.internal.member.NodeRuntime;
 import io.jangada.node.session.RequestId;
-import io.jangada.node.session.RequestTracker;
 import io.jangada.node.session.SessionId;
 import io.jangada.node.session.SessionLimits;
 import io.jangada.raft.Bytes;
 
+import org.jspecify.annotations.Nullable;
+
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 
 /**
  * A client session on one member, whose proposals retry by themselves and are applied exactly once.
  * Get one from {@link RaftNode#openSession}. It is thread-safe, and up to 1,024 of its proposals
- * may be pending; those may be applied in any order.
+ * may be pending.
+ *
+ * <p>At cluster version 4, commands are applied in the order of the calls, also across retries. A
+ * command that fails does not stop the later ones. If its outcome is unknown, it is applied before
+ * them or never.
  *
  * <p>A session that has been idle for its timeout expires. Its proposals then fail with {@link
  * FailureReason#SESSION_EXPIRED}, and the application opens another.
@@ -30,7 +37,9 @@ public final class RaftSession<R> implements AutoCloseable {
     private final NodeRuntime<R> node;
     private final ProposalSubmitter<R> proposals;
     private final RequestGate gate;
-    private final RequestTracker requests;
+    private final SessionId id;
+    private final CommandPipeline<R> pipeline;
+    private final Semaphore window = new Semaphore(SessionLimits.WINDOW);
     private final Duration defaultTimeout;
     private volatile boolean closed;
 
@@ -43,7 +52,8 @@ public final class RaftSession<R> implements AutoCloseable {
         this.node = node;
         this.proposals = proposals;
         this.gate = gate;
-        this.requests = new RequestTracker(id);
+        this.id = id;
+        this.pipeline = new CommandPipeline<>(new LocalLink<>(proposals), gate, id);
         this.defaultTimeout = defaultTimeout;
     }
 
@@ -52,7 +62,7 @@ public final class RaftSession<R> implements AutoCloseable {
      * Bytes)}, provided that this object then proposes nothing itself.
      */
     public SessionId id() {
-        return requests.session();
+        return id;
     }
 
     /** Like {@link #propose(Bytes, Duration)}, for four times the request timeout. */
@@ -82,23 +92,13 @@ public final class RaftSession<R> implements AutoCloseable {
         if (closed) {
             return rejected(FailureReason.SESSION_EXPIRED, "the session was closed");
         }
-        RequestId id = requests.tryBegin();
-        if (id == null) {
+        if (!window.tryAcquire()) {
             return rejected(
                     FailureReason.BUSY,
-                    "the session's oldest pending proposal is %d requests behind"
-                            .formatted(SessionLimits.WINDOW));
+                    "the session has %d pending proposals".formatted(SessionLimits.WINDOW));
         }
-        CompletableFuture<RaftOutcome<R>> attempts =
-                RetryLoop.run(
-                        timeout,
-                        gate,
-                        loop -> {
-                            loop.beginWrite();
-                            return proposals.attempt(id, command);
-                        });
-        return attempts.exceptionally(NodeOutcomes::toOutcome)
-                .whenComplete((outcome, failure) -> requests.complete(id));
+        return pipeline.submit(command, timeout)
+                .whenComplete((outcome, failure) -> window.release());
     }
 
     private CompletableFuture<RaftOutcome<R>> rejected(FailureReason reason, String message) {
@@ -114,6 +114,26 @@ public final class RaftSession<R> implements AutoCloseable {
         if (!closed) {
             closed = true;
             var unused = node.closeSession(id());
+        }
+    }
+
+    /** Proposes each command at once and by itself, since the member batches proposals. */
+    private record LocalLink<R>(ProposalSubmitter<R> proposals) implements CommandPipeline.Link<R> {
+        @Override
+        public CompletableFuture<SessionId> connect(@Nullable SessionId session) {
+            return CompletableFuture.failedFuture(NodeOutcomes.sessionExpired());
+        }
+
+        @Override
+        public boolean hasRoom(int commands, long bytes) {
+            return commands == 1;
+        }
+
+        @Override
+        public CompletableFuture<List<RaftOutcome<R>>> send(RequestId first, List<Bytes> commands) {
+            return proposals
+                    .attempt(first, commands.getFirst(), /* inOrder= */ true)
+                    .thenApply(List::of);
         }
     }
 }

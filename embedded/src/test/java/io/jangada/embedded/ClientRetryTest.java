@@ -19,11 +19,13 @@ import org.junit.jupiter.api.Timeout;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.LongFunction;
@@ -125,6 +127,68 @@ final class ClientRetryTest {
                     client.awaitChange(WordCounts.COUNT, "", 0L),
                     FailureReason.UNSUPPORTED,
                     first + " runs a release without subscriptions");
+        }
+    }
+
+    @Test
+    void sendsTheWaitingCommandsTogether() throws IOException {
+        AtomicBoolean isBusy = new AtomicBoolean(true);
+        List<Integer> batches = new CopyOnWriteArrayList<>();
+        try (var _ =
+                        serve(
+                                first,
+                                request -> {
+                                    List<Bytes> following = request.following();
+                                    if (following == null) {
+                                        return result(0);
+                                    }
+                                    if (isBusy.get()) {
+                                        return new ClientResponse.Failure(
+                                                FailureReason.BUSY, "busy", false);
+                                    }
+                                    batches.add(1 + following.size());
+                                    return new ClientResponse.Batch(
+                                            route.view(),
+                                            Collections.nCopies(batches.getLast(), result(1)));
+                                });
+                var client = WordCounts.client(first).build()) {
+            var outcomes = Stream.generate(() -> client.propose("a")).limit(1500).toList();
+            client.query(WordCounts.COUNT, "").join(); // The client has queued all commands.
+            isBusy.set(false);
+
+            assertThat(outcomes).allMatch(outcome -> outcome.join().orElseThrow() == 1);
+            assertThat(batches).hasSizeBetween(2, 3).allMatch(commands -> commands <= 1024);
+        }
+    }
+
+    @Test
+    void aMemberThatRunsOnlyTheFirstCommandOfACallGetsEachCommandOnce() throws IOException {
+        var invalid = new ClientResponse.Failure(FailureReason.INVALID, "no number", false);
+        List<String> received = new CopyOnWriteArrayList<>();
+        List<String> commands = List.of("x", "1", "2", "y", "3", "4");
+        try (var _ =
+                        serve(
+                                first,
+                                request -> {
+                                    String command = request.payload().text();
+                                    received.add(command);
+                                    return command.matches("[xy]")
+                                            ? invalid
+                                            : result(Long.parseLong(command));
+                                });
+                var client = WordCounts.client(first).build()) {
+            var outcomes = commands.stream().map(client::propose).toList();
+
+            assertThat(
+                            outcomes.stream()
+                                    .map(outcome ->
+                                            outcome.join()
+                                                            instanceof
+                                                            RaftOutcome.Applied<Long> applied
+                                                    ? applied.result()
+                                                    : 0L))
+                    .containsExactly(0L, 1L, 2L, 0L, 3L, 4L);
+            assertThat(received).containsExactlyInAnyOrderElementsOf(commands);
         }
     }
 

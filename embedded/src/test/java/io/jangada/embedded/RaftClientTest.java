@@ -52,11 +52,7 @@ final class RaftClientTest extends ClusterTestBase {
             CompletableFuture.anyOf(outcomes.toArray(CompletableFuture<?>[]::new)).join();
             cluster.node(seed).node().close();
             cluster.stop(seed);
-            assertThat(
-                            outcomes.stream()
-                                    .map(outcome -> outcome.join().orElseThrow())
-                                    .sorted()
-                                    .toList())
+            assertThat(outcomes.stream().map(outcome -> outcome.join().orElseThrow()).toList())
                     .isEqualTo(LongStream.rangeClosed(1, count).boxed().toList());
             assertThat(client.query(COUNT, "a").join()).isEqualTo(count);
         }

@@ -106,6 +106,9 @@ public interface Cluster<R> {
 
         CompletableFuture<SessionOutcome<R>> propose(RequestId id, Bytes command, Bytes identity);
 
+        /** Makes one attempt of a request that runs only after the earlier ones of its session. */
+        CompletableFuture<SessionOutcome<R>> proposeInOrder(RequestId id, Bytes command);
+
         CompletableFuture<CloseSessionOutcome> closeSession(SessionId id);
 
         Status status();

@@ -11,10 +11,13 @@ import io.jangada.embedded.internal.remote.ClientResponse;
 import io.jangada.embedded.internal.remote.GroupShares;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Malformed;
+import io.jangada.transport.internal.rpc.ChunkedMessage;
 import io.jangada.transport.internal.rpc.ClientCallServer;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntPredicate;
 import java.util.function.IntSupplier;
 
 /** Passes each request of a client port to its group. The port's event loop calls it. */
@@ -82,7 +85,7 @@ public final class ClientService {
                                     String.valueOf(absent.getMessage()),
                                     List.of()));
         }
-        long bytes = (long) ClientCallServer.CALL_BYTES + request.payload().size();
+        long bytes = (long) ClientCallServer.CALL_BYTES + request.payloadBytes();
         GroupShares pool = request.kind().isPoll() ? pollShares : shares;
         if (!pool.tryAcquire(request.group(), bytes)) {
             throw RaftExceptions.of(
@@ -100,7 +103,7 @@ public final class ClientService {
             case LOCATE -> directory.locate(member);
             case OPEN_SESSION -> member.clientRequests().openSession();
             case CLOSE_SESSION -> member.clientRequests().closeSession(request);
-            case PROPOSE -> member.clientRequests().propose(request);
+            case PROPOSE -> propose(member, request);
             case QUERY -> member.clientRequests().query(request);
             case POLL_TOPIC -> member.clientPolls().pollTopic(request).thenApply(this::requireRoom);
             case POLL_QUERY -> member.clientPolls().pollQuery(request).thenApply(this::requireRoom);
@@ -118,6 +121,25 @@ public final class ClientService {
                     FailureReason.BUSY, "the client port has no room for the response to a poll");
         }
         return response;
+    }
+
+    /** A result in a batch counts twice, because the response is a copy of it. */
+    private CompletableFuture<ClientResponse> propose(
+            RunningMember<?> member, ClientRequest request) {
+        AtomicLong heldBytes = new AtomicLong();
+        IntPredicate tryHold =
+                resultBytes -> {
+                    long bytes = 2L * resultBytes;
+                    boolean fits =
+                            heldBytes.get() + bytes <= ChunkedMessage.RESPONSE_BYTES_MAX
+                                    && shares.tryAcquire(request.group(), bytes);
+                    heldBytes.addAndGet(fits ? bytes : 0);
+                    return fits;
+                };
+        return member.clientRequests()
+                .propose(request, tryHold)
+                .whenComplete(
+                        (response, failure) -> shares.release(request.group(), heldBytes.get()));
     }
 
     private static ClientResponse failure(ClientRequest request, Throwable thrown) {

@@ -105,8 +105,7 @@ final class GroupSearch {
                     addError(failure.reason(), failure.message());
                 }
             }
-            case ClientResponse.Success ignored ->
-                    addError(FailureReason.INVALID, port + ": the response names no members");
+            default -> addError(FailureReason.INVALID, port + ": the response names no members");
         }
         if (--unanswered == 0 && !askedAllKnown) {
             askedAllKnown = true;

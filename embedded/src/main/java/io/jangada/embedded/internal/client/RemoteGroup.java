@@ -5,31 +5,26 @@ import io.jangada.embedded.RaftException;
 import io.jangada.embedded.internal.member.RaftExceptions;
 import io.jangada.embedded.internal.remote.ClientRequest;
 import io.jangada.embedded.internal.remote.ClientResponse;
-import io.jangada.node.session.RequestId;
-import io.jangada.node.session.RequestTracker;
-import io.jangada.node.session.SessionId;
 
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 
 /**
- * A client's route to one group, and its session there. Requests go to the leader. Since every
- * member forwards, a failure just moves on to the next one. The client's event loop owns it.
+ * A client's route to one group. Requests go to the leader. Since every member forwards, a failure
+ * just moves on to the next one. The client's event loop owns it.
  */
 public final class RemoteGroup {
     private static final long REFRESH_NANOS = Duration.ofMillis(500).toNanos();
     private static final long RETRY_LEADER_NANOS = Duration.ofMinutes(1).toNanos();
-    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
 
     private final RemoteCluster cluster;
-    private final long id;
+    final long id;
 
     // Separate, because a group that takes no commands may still answer queries.
-    private final SendWindow commands;
+    public final RemoteCommands commands;
     private final SendWindow queries;
 
     private ClientResponse.Route route = new ClientResponse.Route(0, List.of());
@@ -40,18 +35,16 @@ public final class RemoteGroup {
     private @Nullable CompletableFuture<String> search;
     private long searchedNanos;
     private long failedNanos;
-    private @Nullable CompletableFuture<RequestTracker> session;
 
-    public RemoteGroup(RemoteCluster cluster, long id) {
+    public RemoteGroup(RemoteCluster cluster, long id, RemoteCommands.Settings settings) {
         this.cluster = cluster;
         this.id = id;
-        this.commands = new SendWindow(cluster.bytesInFlight);
+        this.commands = new RemoteCommands(cluster, this, settings);
         this.queries = new SendWindow(cluster.bytesInFlight);
     }
 
     SendWindow.Permit enqueue(ClientRequest request) {
-        return (request.kind() == ClientRequest.Kind.PROPOSE ? commands : queries)
-                .enqueue(request.payload().size());
+        return queries.enqueue(request.payload().size());
     }
 
     /** A task of its own, so that requests that end together do not start each other. */
@@ -61,7 +54,7 @@ public final class RemoteGroup {
                         (response, failure) -> permit.release(), cluster.channels.loop());
     }
 
-    private @Nullable String current() {
+    @Nullable String current() {
         return position < route.addresses().size() ? route.addresses().get(position) : null;
     }
 
@@ -107,36 +100,47 @@ public final class RemoteGroup {
         return found.addresses().get(position);
     }
 
-    /** Makes one attempt, which fails with a {@link RaftException}. */
+    /** Makes one attempt of anything but a command, which fails with a {@link RaftException}. */
     CompletableFuture<ClientResponse.Success> call(
             String port, ClientRequest request, Duration timeout) {
-        boolean writes = request.kind() == ClientRequest.Kind.PROPOSE;
         return cluster.call(port, request, timeout)
-                .thenApply(response ->
-                        switch (response) {
-                            case ClientResponse.Success success -> {
-                                if (success.view() != route.view() || isTimeToRetryLeader()) {
-                                    refresh();
-                                }
-                                yield success;
-                            }
-                            case ClientResponse.Failure(var reason, var message, boolean unknown) ->
-                                    throw onFailure(port, reason, message, writes && unknown);
-                            case ClientResponse.Elsewhere moved -> {
-                                leave(port);
-                                throw RaftExceptions.of(
-                                        moved.reason() == FailureReason.BUSY
-                                                ? FailureReason.BUSY
-                                                : FailureReason.NO_LEADER,
-                                        moved.message());
-                            }
-                            case ClientResponse.Route ignored ->
-                                    throw onFailure(
-                                            port,
-                                            FailureReason.INVALID,
-                                            port + ": the response has no result",
-                                            writes);
-                        });
+                .thenApply(response -> successOrThrow(port, response, false));
+    }
+
+    ClientResponse.Success successOrThrow(String port, ClientResponse response, boolean writes) {
+        if (!(response instanceof ClientResponse.Success success)) {
+            throw onFailure(port, response, writes);
+        }
+        onSuccess(success.view());
+        return success;
+    }
+
+    void onSuccess(long view) {
+        if (view != route.view() || isTimeToRetryLeader()) {
+            refresh();
+        }
+    }
+
+    /** Moves on to another member if that may help, and returns the failure of the attempt. */
+    RaftException onFailure(String port, ClientResponse response, boolean writes) {
+        return switch (response) {
+            case ClientResponse.Failure(var reason, var message, boolean unknown) ->
+                    onFailure(port, reason, message, writes && unknown);
+            case ClientResponse.Elsewhere moved -> {
+                leave(port);
+                yield RaftExceptions.of(
+                        moved.reason() == FailureReason.BUSY
+                                ? FailureReason.BUSY
+                                : FailureReason.NO_LEADER,
+                        moved.message());
+            }
+            default ->
+                    onFailure(
+                            port,
+                            FailureReason.INVALID,
+                            port + ": the response has no result",
+                            writes);
+        };
     }
 
     private RaftException onFailure(
@@ -160,48 +164,5 @@ public final class RemoteGroup {
             position++;
             failedNanos = System.nanoTime();
         }
-    }
-
-    /** Completes with the session, after one attempt to open it if there is none. */
-    CompletableFuture<RequestTracker> session(Duration timeout) {
-        if (session == null || session.isCompletedExceptionally()) {
-            session =
-                    target().thenCompose(port ->
-                                    call(
-                                            port,
-                                            ClientRequest.of(
-                                                    ClientRequest.Kind.OPEN_SESSION,
-                                                    cluster.name,
-                                                    id),
-                                            timeout))
-                            .thenApply(opened ->
-                                    new RequestTracker(SessionId.parse(opened.payload().text())));
-        }
-        return session;
-    }
-
-    private @Nullable SessionId sessionId() {
-        return session != null && session.state() == Future.State.SUCCESS
-                ? session.resultNow().session()
-                : null;
-    }
-
-    void onExpired(SessionId expired) {
-        if (expired.equals(sessionId())) {
-            session = null;
-        }
-    }
-
-    /** Makes one attempt to end the session, if there is one. */
-    public CompletableFuture<?> closeSession() {
-        SessionId open = sessionId();
-        String port = current();
-        return open == null || port == null
-                ? CompletableFuture.completedFuture(false)
-                : cluster.call(
-                        port,
-                        ClientRequest.of(ClientRequest.Kind.CLOSE_SESSION, cluster.name, id)
-                                .withId(new RequestId(open, 1, 1)),
-                        CLOSE_TIMEOUT);
     }
 }

@@ -39,9 +39,18 @@ public final class SendWindow {
         return permit;
     }
 
+    /** Returns what so many requests of this total size count in a window. */
+    static long costOf(int requests, long bytes) {
+        return Math.max(bytes, (long) requests * REQUEST_BYTES_MIN);
+    }
+
+    /** A permit of any size is granted while this is positive. */
+    long roomBytes() {
+        return Math.max(GUARANTEED_BYTES, CLIENT_BYTES - clientBytes.get()) - heldBytes;
+    }
+
     private void grant() {
-        while (!waiting.isEmpty()
-                && heldBytes < Math.max(GUARANTEED_BYTES, CLIENT_BYTES - clientBytes.get())) {
+        while (!waiting.isEmpty() && roomBytes() > 0) {
             Permit next = waiting.removeFirst();
             addHeldBytes(next.bytes);
             next.granted.complete(null);

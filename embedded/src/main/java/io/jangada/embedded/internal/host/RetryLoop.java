@@ -120,8 +120,13 @@ public final class RetryLoop<T extends @Nullable Object> {
         mayHaveTakenEffect |= policy.mayHaveTakenEffect(failure);
         writeInFlight = false;
         long pause = pauseMillis;
-        pauseMillis = Math.min(2 * pause, PAUSE_MAX_MILLIS);
+        pauseMillis = nextPauseMillis(pause);
         return pause;
+    }
+
+    /** Returns the pause that follows one of {@code pauseMillis}. */
+    public static long nextPauseMillis(long pauseMillis) {
+        return Math.clamp(2 * pauseMillis, PAUSE_MIN_MILLIS, PAUSE_MAX_MILLIS);
     }
 
     /** Ends the request with {@code failure}, or with the last attempt's if that is null. */

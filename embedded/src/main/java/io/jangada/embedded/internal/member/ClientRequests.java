@@ -12,6 +12,7 @@ import io.jangada.node.ReadMode;
 import io.jangada.node.StateMachine;
 import io.jangada.node.TypedStateMachine;
 import io.jangada.node.internal.member.NodeRuntime;
+import io.jangada.node.session.RequestId;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
 import io.jangada.transport.internal.rpc.ChunkedMessage;
@@ -19,11 +20,14 @@ import io.jangada.transport.internal.rpc.ChunkedMessage;
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 
 /**
@@ -32,6 +36,7 @@ import java.util.function.Supplier;
  */
 public record ClientRequests<R>(
         NodeRuntime<R> node,
+        ProposalSubmitter<R> proposals,
         StateMachine<R> machine,
         Map<String, ClientRequests.QueryHandler<?, ?>> queries) {
     /** Well above the longest time for which a client retries a command. */
@@ -92,32 +97,67 @@ public record ClientRequests<R>(
                 "a client's commands need a TypedStateMachine whose resultCodec() is a RaftCodec");
     }
 
-    public CompletableFuture<ClientResponse> propose(ClientRequest request) {
+    /**
+     * @param tryHold reserves memory for a result that waits for the rest of its batch
+     */
+    public CompletableFuture<ClientResponse> propose(ClientRequest request, IntPredicate tryHold) {
         RaftCodec<R> results = requireResultCodec();
         requireCodec(
                 "commands",
                 ((TypedStateMachine<?, R>) machine).commandCodec(),
                 request.payloadCodec());
         requireCodec("results", results, request.resultCodec());
-        try {
-            return node.propose(Objects.requireNonNull(request.id()), request.payload())
-                    .thenApply(outcome ->
-                            applied(
-                                    (RaftOutcome.Applied<R>) NodeOutcomes.appliedOrThrow(outcome),
-                                    results));
-        } catch (IllegalArgumentException undecodable) {
-            throw invalid(String.valueOf(undecodable.getMessage()));
+        RequestId first = Objects.requireNonNull(request.id());
+        List<Bytes> following = request.following();
+        var attempt = proposals.attempt(first, request.payload(), /* inOrder= */ following != null);
+        if (following == null) {
+            return attempt.thenApply(outcome -> respond(view(), outcome, results, bytes -> true));
         }
+        List<CompletableFuture<ClientResponse>> responses = new ArrayList<>();
+        responses.add(attempt.thenApply(outcome -> respond(0, outcome, results, bytes -> true)));
+        for (Bytes command : following) {
+            if (responses.getLast().getNow(null) instanceof ClientResponse.Failure) {
+                break; // The commands behind a refused one would go through the log in vain.
+            }
+            RequestId id =
+                    new RequestId(
+                            first.session(),
+                            first.sequence() + responses.size(),
+                            first.firstIncomplete());
+            responses.add(
+                    proposals
+                            .attempt(id, command, /* inOrder= */ true)
+                            .thenApply(outcome -> respond(0, outcome, results, tryHold)));
+        }
+        return CompletableFuture.allOf(responses.toArray(CompletableFuture<?>[]::new))
+                .thenApply(all ->
+                        new ClientResponse.Batch(
+                                view(), responses.stream().map(CompletableFuture::join).toList()));
     }
 
-    private ClientResponse applied(RaftOutcome.Applied<R> outcome, RaftCodec<R> codec) {
-        Bytes result = outcome.hasResult() ? tryEncode(codec, outcome.result()) : null;
-        return new ClientResponse.Success(
-                view(),
-                outcome.index(),
-                outcome.isRepeated(),
-                result == null,
-                result == null ? outcome.summary() : result);
+    private ClientResponse respond(
+            long view, RaftOutcome<R> outcome, RaftCodec<R> codec, IntPredicate tryHold) {
+        return switch (outcome) {
+            case RaftOutcome.Rejected<R>(var reason, var message) ->
+                    new ClientResponse.Failure(reason, message, false);
+            case RaftOutcome.Unknown<R>(var reason, var message) ->
+                    new ClientResponse.Failure(reason, message, true);
+            case RaftOutcome.Applied<R> applied -> {
+                Bytes result = applied.hasResult() ? tryEncode(codec, applied.result()) : null;
+                Bytes payload = result == null ? applied.summary() : result;
+                yield tryHold.test(payload.size())
+                        ? new ClientResponse.Success(
+                                view,
+                                applied.index(),
+                                applied.isRepeated(),
+                                result == null,
+                                payload)
+                        : new ClientResponse.Failure(
+                                FailureReason.BUSY,
+                                "the client port has no memory for the result",
+                                true);
+            }
+        };
     }
 
     private @Nullable Bytes tryEncode(RaftCodec<R> codec, R result) {

@@ -36,7 +36,7 @@ public final class NodeOutcomes {
         };
     }
 
-    static <R> RaftOutcome<R> appliedOrThrow(SessionOutcome<R> outcome) {
+    public static <R> RaftOutcome<R> appliedOrThrow(SessionOutcome<R> outcome) {
         return switch (outcome) {
             case SessionOutcome.Applied<R> applied ->
                     new RaftOutcome.Applied<>(
@@ -56,11 +56,14 @@ public final class NodeOutcomes {
         throw new CompletionException(thrown);
     }
 
+    public static RaftException sessionExpired() {
+        return RaftExceptions.of(
+                FailureReason.SESSION_EXPIRED, "the session has expired or was closed");
+    }
+
     private static RaftException failureOf(SessionError error) {
         return switch (error) {
-            case EXPIRED ->
-                    RaftExceptions.of(
-                            FailureReason.SESSION_EXPIRED, "the session has expired or was closed");
+            case EXPIRED -> sessionExpired();
             case UNSUPPORTED ->
                     RaftExceptions.of(
                             FailureReason.UNSUPPORTED,

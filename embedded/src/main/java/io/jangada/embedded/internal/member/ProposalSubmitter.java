@@ -37,12 +37,14 @@ public final class ProposalSubmitter<R> {
         }
     }
 
-    /** Makes one attempt in a session, which may fail with a {@link RaftException}. */
-    public CompletableFuture<RaftOutcome<R>> attempt(RequestId id, Bytes command) {
+    /** Makes one attempt in a session; see {@link NodeRuntime#proposeInOrder}. */
+    public CompletableFuture<RaftOutcome<R>> attempt(RequestId id, Bytes command, boolean inOrder) {
         try {
-            return node.propose(id, command).thenApply(NodeOutcomes::appliedOrThrow);
+            return (inOrder ? node.proposeInOrder(id, command) : node.propose(id, command))
+                    .thenApply(NodeOutcomes::appliedOrThrow)
+                    .exceptionally(NodeOutcomes::toOutcome);
         } catch (IllegalArgumentException undecodable) {
-            return CompletableFuture.failedFuture(invalid(undecodable.getMessage()));
+            return rejected(undecodable.getMessage());
         }
     }
 

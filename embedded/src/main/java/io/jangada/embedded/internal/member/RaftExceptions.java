@@ -3,6 +3,7 @@ package io.jangada.embedded.internal.member;
 import io.jangada.embedded.FailureReason;
 import io.jangada.embedded.RaftException;
 import io.jangada.embedded.RaftOutcome;
+import io.jangada.embedded.internal.host.RetryLoop;
 import io.jangada.node.Reason;
 
 import org.jspecify.annotations.Nullable;
@@ -56,6 +57,18 @@ public final class RaftExceptions {
     /** Translates the reason for which a request with an effect has failed. */
     public static RaftException ofWrite(Reason reason) {
         return reason.mayHaveBeenApplied() ? asUnknown(of(reason)) : of(reason);
+    }
+
+    /** Returns the failure of a future. The flag applies if that is no {@link RaftException}. */
+    public static RaftException ofThrown(Throwable thrown, boolean mayHaveTakenEffect) {
+        Throwable cause = RetryLoop.unwrap(thrown);
+        return cause instanceof RaftException known
+                ? known
+                : of(
+                        FailureReason.INVALID,
+                        "the request has failed: " + cause,
+                        mayHaveTakenEffect,
+                        cause);
     }
 
     /** Returns the same failure for a request that may have taken effect. */

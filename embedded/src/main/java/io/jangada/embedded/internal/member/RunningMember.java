@@ -98,7 +98,7 @@ public final class RunningMember<R> {
         transport.setRequestHandler(
                 stopCheck.answerBefore(
                         ClientPortRequest.answering(settings.clientPort(), transfers)));
-        this.clientRequests = new ClientRequests<>(node, machine, settings.queries());
+        this.clientRequests = new ClientRequests<>(node, proposals, machine, settings.queries());
         this.clientPolls =
                 new ClientPolls(clientRequests, settings.topics(), clusterId, host.environment());
         this.backups = new BackupSource(node, gate, settings, clusterId);

@@ -2,6 +2,7 @@ package io.jangada.embedded.internal.remote;
 
 import io.jangada.node.session.RequestId;
 import io.jangada.node.session.SessionId;
+import io.jangada.node.session.SessionLimits;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Malformed;
 import io.jangada.transport.internal.codec.ProtoReader;
@@ -9,12 +10,16 @@ import io.jangada.transport.internal.codec.ProtoWriter;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.List;
+
 /**
  * A request to a client port. The fields are numbered in the order of {@link #encode}.
  *
  * @param group {@link #NO_GROUP} for a plain member
  * @param query the name of the query or topic, if there is one
  * @param id the place of a command in its session, or any id of the session to close
+ * @param following the commands that follow the payload, with the next numbers. If it is not null,
+ *     all are ordered, and the response is a batch. A member of 0.7.0 runs only the payload
  */
 public record ClientRequest(
         Kind kind,
@@ -24,7 +29,8 @@ public record ClientRequest(
         String payloadCodec,
         String resultCodec,
         @Nullable RequestId id,
-        Bytes payload) {
+        Bytes payload,
+        @Nullable List<Bytes> following) {
     public static final long NO_GROUP = -1;
 
     /** The names travel on the wire. */
@@ -42,13 +48,52 @@ public record ClientRequest(
         }
     }
 
+    /** Creates a request that is no batch. */
+    public ClientRequest(
+            Kind kind,
+            String cluster,
+            long group,
+            String query,
+            String payloadCodec,
+            String resultCodec,
+            @Nullable RequestId id,
+            Bytes payload) {
+        this(kind, cluster, group, query, payloadCodec, resultCodec, id, payload, null);
+    }
+
     public static ClientRequest of(Kind kind, String cluster, long group) {
         return new ClientRequest(kind, cluster, group, "", "", "", null, Bytes.EMPTY);
     }
 
     public ClientRequest withId(RequestId next) {
         return new ClientRequest(
-                kind, cluster, group, query, payloadCodec, resultCodec, next, payload);
+                kind, cluster, group, query, payloadCodec, resultCodec, next, payload, following);
+    }
+
+    /** Returns the request for ordered commands with consecutive numbers. */
+    public static ClientRequest ofBatch(
+            String cluster,
+            long group,
+            String commandCodec,
+            String resultCodec,
+            RequestId first,
+            List<Bytes> commands) {
+        return new ClientRequest(
+                Kind.PROPOSE,
+                cluster,
+                group,
+                "",
+                commandCodec,
+                resultCodec,
+                first,
+                commands.getFirst(),
+                commands.subList(1, commands.size()));
+    }
+
+    /** Returns the size of the payload and of the commands that follow it. */
+    public long payloadBytes() {
+        return payload.size()
+                + (following == null ? 0 : following.stream().mapToLong(Bytes::size).sum());
     }
 
     public Bytes encode() {
@@ -65,7 +110,12 @@ public record ClientRequest(
                     .uint64(8, id.sequence())
                     .uint64(9, id.firstIncomplete());
         }
-        return out.message(10, payload).toBytes();
+        out.message(10, payload);
+        if (following != null) {
+            out.bool(11, true);
+            following.forEach(command -> out.message(12, command));
+        }
+        return out.toBytes();
     }
 
     public static ClientRequest decode(Bytes bytes) throws Malformed {
@@ -85,9 +135,17 @@ public record ClientRequest(
                     in.string(5),
                     in.string(6),
                     id,
-                    in.bytes(10));
+                    in.bytes(10),
+                    id != null && in.bool(11) ? in.repeatedBytes(12, roomAfter(id)) : null);
         } catch (IllegalArgumentException invalid) {
             throw new Malformed("its kind is unknown, or its request id is invalid");
         }
+    }
+
+    /** Returns how many numbers follow {@code id} in its session's window. */
+    private static long roomAfter(RequestId id) {
+        return Math.min(
+                Long.MAX_VALUE - id.sequence(),
+                SessionLimits.WINDOW - 1 - (id.sequence() - id.firstIncomplete()));
     }
 }

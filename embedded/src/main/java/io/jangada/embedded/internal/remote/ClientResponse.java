@@ -1,11 +1,13 @@
 package io.jangada.embedded.internal.remote;
 
 import io.jangada.embedded.FailureReason;
+import io.jangada.node.session.SessionLimits;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Malformed;
 import io.jangada.transport.internal.codec.ProtoReader;
 import io.jangada.transport.internal.codec.ProtoWriter;
 
+import java.util.ArrayList;
 import java.util.List;
 
 /** A client port's response. Field 1 says which case it is. */
@@ -39,6 +41,12 @@ public sealed interface ClientResponse {
     record Elsewhere(FailureReason reason, String message, List<String> addresses)
             implements ClientResponse {}
 
+    /**
+     * A success or a failure for the commands of a batch, from the first on. The member has not
+     * proposed the others.
+     */
+    record Batch(long view, List<ClientResponse> responses) implements ClientResponse {}
+
     default Bytes encode() {
         ProtoWriter out = new ProtoWriter();
         switch (this) {
@@ -61,12 +69,27 @@ public sealed interface ClientResponse {
                             .string(7, other.reason.name())
                             .string(8, other.message)
                             .repeatedString(10, other.addresses);
+            case Batch batch -> {
+                out.uint32(1, 5).fixed64(2, batch.view);
+                batch.responses.forEach(response -> out.message(11, response.encode()));
+            }
         }
         return out.toBytes();
     }
 
     static ClientResponse decode(Bytes bytes) throws Malformed {
         ProtoReader in = new ProtoReader(bytes);
+        if (in.uint32(1) != 5) {
+            return decodeSingle(in);
+        }
+        List<ClientResponse> responses = new ArrayList<>();
+        for (Bytes each : in.repeatedBytes(11, SessionLimits.WINDOW)) {
+            responses.add(decodeSingle(new ProtoReader(each)));
+        }
+        return new Batch(in.fixed64(2), responses);
+    }
+
+    private static ClientResponse decodeSingle(ProtoReader in) throws Malformed {
         return switch (in.uint32(1)) {
             case 1 -> new Success(in.fixed64(2), in.uint64(3), in.bool(4), in.bool(5), in.bytes(6));
             case 2 -> new Failure(readReason(in), in.string(8), in.bool(9));

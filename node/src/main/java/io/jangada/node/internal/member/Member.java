@@ -342,6 +342,11 @@ public final class Member<R> {
         return sessions.propose(id, command, identity);
     }
 
+    /** See {@link NodeRuntime#proposeInOrder}. */
+    public CompletableFuture<SessionOutcome<R>> proposeInOrder(RequestId id, Bytes command) {
+        return sessions.proposeInOrder(id, command);
+    }
+
     /** See {@link Node#closeSession}. */
     public CompletableFuture<CloseSessionOutcome> closeSession(SessionId id) {
         return sessions.close(id);

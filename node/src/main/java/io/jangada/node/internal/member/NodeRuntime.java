@@ -451,6 +451,17 @@ public final class NodeRuntime<R> extends Node<R> {
                 : CompletableFuture.completedFuture(new SessionOutcome.Failed<>(Reason.NO_LEADER));
     }
 
+    /**
+     * Like {@link #propose(RequestId, Bytes)}. From cluster version 4 on, the attempt fails with
+     * {@link Reason#BUSY} unless the session's previous request has run, or this one is the first
+     * incomplete. A retry must therefore carry the current {@link RequestId#firstIncomplete}.
+     */
+    public CompletableFuture<SessionOutcome<R>> proposeInOrder(RequestId id, Bytes command) {
+        return commands.admit(command)
+                ? watchdog.cover(member.proposeInOrder(id, command))
+                : CompletableFuture.completedFuture(new SessionOutcome.Failed<>(Reason.NO_LEADER));
+    }
+
     @Override
     public CompletableFuture<CloseSessionOutcome> closeSession(SessionId id) {
         return watchdog.cover(member.closeSession(id));

@@ -41,6 +41,34 @@ record SessionProposer<R>(Member<R> member, boolean hasCodec) {
                 .thenApply(SessionProposer::outcomeOf);
     }
 
+    /** A member that is still applying its log learns the cluster version from a read. */
+    CompletableFuture<SessionOutcome<R>> proposeInOrder(RequestId id, Bytes command) {
+        var request = SessionCommand.Request.of(id, command, command);
+        if (supportsOrder() || (isVersionRaised() && member.hasCaughtUp())) {
+            return submitInOrder(request);
+        }
+        return member.read(ReadMode.READ_INDEX)
+                .thenCompose(read ->
+                        read instanceof ReadOutcome.Refused(var why)
+                                ? CompletableFuture.completedFuture(
+                                        new SessionOutcome.Failed<>(withoutEffect(why)))
+                                : submitInOrder(request));
+    }
+
+    private CompletableFuture<SessionOutcome<R>> submitInOrder(SessionCommand.Request request) {
+        return submit(supportsOrder() ? request.ordered() : request, request.command().size())
+                .thenApply(SessionProposer::outcomeOf);
+    }
+
+    private boolean supportsOrder() {
+        return member.clusterVersion() >= SessionCommand.ORDERED_CLUSTER_VERSION;
+    }
+
+    /** The failure of a command that was not proposed, because the read before it has failed. */
+    private static Reason withoutEffect(Reason why) {
+        return why == Reason.TIMED_OUT ? Reason.NO_LEADER : why;
+    }
+
     CompletableFuture<CloseSessionOutcome> close(SessionId id) {
         return submit(new SessionCommand.Close(Objects.requireNonNull(id, "id")), 0)
                 .thenApply(reply ->
@@ -94,7 +122,7 @@ record SessionProposer<R>(Member<R> member, boolean hasCodec) {
 
     private void resume(PendingProposal<R> pending, ReadOutcome read) {
         if (read instanceof ReadOutcome.Refused(var why)) {
-            pending.fail(why == Reason.TIMED_OUT ? Reason.NO_LEADER : why);
+            pending.fail(withoutEffect(why));
         } else if (isVersionRaised()) {
             member.submit(List.of(pending));
         } else {

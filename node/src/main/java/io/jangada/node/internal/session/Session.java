@@ -26,4 +26,9 @@ final class Session {
         this.idleTimeoutMillis = idleTimeoutMillis;
         this.lastUsedIndex = lastUsedIndex;
     }
+
+    /** Whether the request before {@code sequence} has run, or no earlier one can run any more. */
+    boolean isNext(long sequence) {
+        return sequence == firstIncomplete || requests.containsKey(sequence - 1);
+    }
 }

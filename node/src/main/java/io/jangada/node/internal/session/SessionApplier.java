@@ -1,5 +1,6 @@
 package io.jangada.node.internal.session;
 
+import io.jangada.node.Reason;
 import io.jangada.node.SessionOutcome;
 import io.jangada.node.StateMachine;
 import io.jangada.node.internal.observe.SessionObserver;
@@ -102,6 +103,9 @@ public final class SessionApplier<R> {
                 return ProposalReply.rejected(SessionError.COMMAND_MISMATCH);
             }
             return own ? answerRetry(first, results) : null;
+        }
+        if (request.isOrdered() && !session.isNext(id.sequence())) {
+            return ProposalReply.failed(Reason.BUSY);
         }
         if (saved != null && saved.wasExecuted(index)) {
             table.remember(session, id.sequence(), saved.load(index, request.fingerprint()));

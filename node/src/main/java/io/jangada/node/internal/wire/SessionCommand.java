@@ -21,6 +21,9 @@ public sealed interface SessionCommand {
     /** The lowest cluster version at which a member may propose these commands. */
     int CLUSTER_VERSION = 2;
 
+    /** The lowest cluster version at which a member may propose an ordered request. */
+    int ORDERED_CLUSTER_VERSION = 4;
+
     Bytes encode();
 
     record Open(int idleTimeoutMillis) implements SessionCommand {
@@ -54,20 +57,32 @@ public sealed interface SessionCommand {
     /**
      * @param fingerprint tells a retry from another command with the same sequence number. The
      *     proposer computes it, which keeps the hashing off every member's apply thread
+     * @param isOrdered whether the command runs only after every request of the session with a
+     *     lower number has run or was declared complete
      */
-    record Request(RequestId id, long fingerprint, Bytes command) implements SessionCommand {
+    record Request(RequestId id, long fingerprint, Bytes command, boolean isOrdered)
+            implements SessionCommand {
         private static final byte TYPE = 2;
+        private static final byte ORDERED_TYPE = 4;
         private static final int HEADER_BYTES = 1 + 5 * Long.BYTES;
 
         public static Request of(RequestId id, Bytes command, Bytes identity) {
             return new Request(
-                    Objects.requireNonNull(id, "id"), Fingerprints.of(identity.buffer()), command);
+                    Objects.requireNonNull(id, "id"),
+                    Fingerprints.of(identity.buffer()),
+                    command,
+                    false);
+        }
+
+        public Request ordered() {
+            return new Request(id, fingerprint, command, true);
         }
 
         @Override
         public Bytes encode() {
             ByteBuffer to = ByteBuffer.allocate(HEADER_BYTES + command.size());
-            to.put(TYPE).putLong(id.session().index()).putLong(id.session().nonce());
+            to.put(isOrdered ? ORDERED_TYPE : TYPE);
+            to.putLong(id.session().index()).putLong(id.session().nonce());
             to.putLong(id.sequence()).putLong(id.firstIncomplete()).putLong(fingerprint);
             command.writeTo(to);
             return Bytes.owned(to.array());
@@ -88,14 +103,16 @@ public sealed interface SessionCommand {
     static @Nullable SessionCommand decode(Bytes bytes) {
         ByteBuffer from = bytes.buffer();
         try {
+            byte type = from.get();
             SessionCommand command =
-                    switch (from.get()) {
+                    switch (type) {
                         case Open.TYPE -> new Open(from.getInt());
-                        case Request.TYPE ->
+                        case Request.TYPE, Request.ORDERED_TYPE ->
                                 new Request(
                                         new RequestId(readId(from), from.getLong(), from.getLong()),
                                         from.getLong(),
-                                        bytes.slice(Request.HEADER_BYTES, bytes.size()));
+                                        bytes.slice(Request.HEADER_BYTES, bytes.size()),
+                                        type == Request.ORDERED_TYPE);
                         case Close.TYPE -> new Close(readId(from));
                         default -> null;
                     };

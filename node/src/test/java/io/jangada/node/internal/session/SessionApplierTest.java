@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.node.Reason;
 import io.jangada.node.SessionOutcome;
 import io.jangada.node.StateMachine;
 import io.jangada.node.internal.wire.NodeCommand;
@@ -102,6 +103,28 @@ class SessionApplierTest {
         return ((ProposalReply.Answered<String>)
                         apply(SessionCommand.Request.of(id, command, command)))
                 .outcome();
+    }
+
+    private SessionOutcome<String> sendInOrder(
+            SessionId session, long sequence, long firstIncomplete) {
+        RequestId id = new RequestId(session, sequence, firstIncomplete);
+        Bytes command = Bytes.utf8("command " + sequence);
+        return ((ProposalReply.Answered<String>)
+                        apply(SessionCommand.Request.of(id, command, command).ordered()))
+                .outcome();
+    }
+
+    @Test
+    void orderedRequestRunsOnlyAfterEveryEarlierOneHasRunOrIsComplete() {
+        SessionId session = open();
+        SessionOutcome<String> early = new SessionOutcome.Failed<>(Reason.BUSY);
+        assertThat(sendInOrder(session, 2, 1)).isEqualTo(early);
+        assertThat(sendInOrder(session, 1, 1)).isInstanceOf(SessionOutcome.Applied.class);
+        assertThat(sendInOrder(session, 2, 1)).isInstanceOf(SessionOutcome.Applied.class);
+        assertThat(sendInOrder(session, 4, 3)).isEqualTo(early);
+        assertThat(sendInOrder(session, 4, 4)).isInstanceOf(SessionOutcome.Applied.class);
+        assertThat(sendInOrder(session, 3, 1)).isEqualTo(rejected(SessionError.STALE_SEQUENCE));
+        assertThat(machine.executions).isEqualTo(3);
     }
 
     private static SessionOutcome<String> rejected(SessionError error) {

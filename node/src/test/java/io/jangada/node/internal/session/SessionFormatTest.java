@@ -54,6 +54,9 @@ class SessionFormatTest {
         Bytes abc = Bytes.utf8("abc");
         assertFormat(SessionCommand.Open.of(Duration.ofMillis(999).plusNanos(1)), OPEN);
         assertFormat(SessionCommand.Request.of(new RequestId(ID, 6, 5), abc, abc), REQUEST);
+        assertFormat(
+                SessionCommand.Request.of(new RequestId(ID, 6, 5), abc, abc).ordered(),
+                "04" + REQUEST.substring(2));
         assertFormat(new SessionCommand.Close(ID), CLOSE);
     }
 
@@ -67,7 +70,7 @@ class SessionFormatTest {
         assertThat(
                         List.of(
                                 "",
-                                "04",
+                                "05",
                                 OPEN + "00",
                                 "0100000000",
                                 "02" + longs(3, 4, 6, 5),

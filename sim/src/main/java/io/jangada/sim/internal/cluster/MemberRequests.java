@@ -39,6 +39,11 @@ record MemberRequests<R>(Member<R> member) implements Cluster.Requests<R> {
     }
 
     @Override
+    public CompletableFuture<SessionOutcome<R>> proposeInOrder(RequestId id, Bytes command) {
+        return member.proposeInOrder(id, command);
+    }
+
+    @Override
     public CompletableFuture<CloseSessionOutcome> closeSession(SessionId id) {
         return member.closeSession(id);
     }

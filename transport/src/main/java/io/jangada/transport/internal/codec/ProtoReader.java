@@ -93,6 +93,18 @@ public final class ProtoReader {
         return values;
     }
 
+    /** More than {@code countMax} values are malformed. */
+    public List<Bytes> repeatedBytes(int field, long countMax) throws Malformed {
+        List<Bytes> values = new ArrayList<>();
+        for (Cursor cursor = new Cursor(message); cursor.find(tag(field, LENGTH_DELIMITED)); ) {
+            if (values.size() == countMax) {
+                throw new Malformed("field %d has more than %d values".formatted(field, countMax));
+            }
+            values.add(cursor.content());
+        }
+        return values;
+    }
+
     /** Returns null if the field is absent. Several occurrences are merged. */
     public @Nullable ProtoReader message(int field) throws Malformed {
         ByteArrayOutputStream merged = new ByteArrayOutputStream();

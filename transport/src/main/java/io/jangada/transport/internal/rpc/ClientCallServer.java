@@ -89,7 +89,7 @@ public final class ClientCallServer implements AutoCloseable {
     /** The lock orders gRPC's callbacks with the response. A member's thread never takes it. */
     private final class InboundCall extends ServerCall.Listener<Bytes> {
         private final ServerCall<Bytes, Bytes> call;
-        private final ChunkedMessage request = new ChunkedMessage();
+        private final ChunkedMessage request = new ChunkedMessage(ChunkedMessage.BYTES_MAX);
         private final AtomicInteger heldBytes = new AtomicInteger();
         private boolean handling;
         private boolean ended;

@@ -63,7 +63,8 @@ public final class ClientChannels implements AutoCloseable {
         CompletableFuture<Bytes> result = new CompletableFuture<>();
         call.start(
                 new ClientCall.Listener<>() {
-                    private final ChunkedMessage response = new ChunkedMessage();
+                    private final ChunkedMessage response =
+                            new ChunkedMessage(ChunkedMessage.RESPONSE_BYTES_MAX);
 
                     @Override
                     public void onMessage(Bytes chunk) {

@@ -1,0 +1,186 @@
+package io.jangada.embedded.internal.client;
+
+import io.jangada.embedded.FailureReason;
+import io.jangada.embedded.RaftException;
+import io.jangada.embedded.RaftOutcome;
+import io.jangada.embedded.internal.member.CommandPipeline;
+import io.jangada.embedded.internal.member.RaftExceptions;
+import io.jangada.embedded.internal.member.RequestGate;
+import io.jangada.embedded.internal.remote.ClientRequest;
+import io.jangada.embedded.internal.remote.ClientResponse;
+import io.jangada.node.session.RequestId;
+import io.jangada.node.session.SessionId;
+import io.jangada.raft.Bytes;
+
+import org.jspecify.annotations.Nullable;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * A client's session in one group. It has one call in flight, and the commands that arrive
+ * meanwhile form the next. The client's event loop owns it.
+ */
+public final class RemoteCommands implements CommandPipeline.Link<Bytes> {
+    private static final long BATCH_BYTES_MAX = 1 << 20;
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
+
+    /** What the groups of a client have in common. */
+    public record Settings(
+            String commandCodec, String resultCodec, Duration requestTimeout, RequestGate gate) {}
+
+    private final RemoteCluster cluster;
+    private final RemoteGroup group;
+    private final Settings settings;
+    private final SendWindow window;
+    private final CommandPipeline<Bytes> pipeline;
+    private AttemptPolicy attempts = new AttemptPolicy();
+    private int callsInFlight;
+
+    /** False while the member answers only the first command of a call, as those of 0.7.0 do. */
+    private boolean sendsBatches = true;
+
+    RemoteCommands(RemoteCluster cluster, RemoteGroup group, Settings settings) {
+        this.cluster = cluster;
+        this.group = group;
+        this.settings = settings;
+        this.window = new SendWindow(cluster.bytesInFlight);
+        this.pipeline = new CommandPipeline<>(this, settings.gate(), null);
+    }
+
+    /** Completes with the command's outcome, whose result is still encoded. */
+    public CompletableFuture<RaftOutcome<Bytes>> submit(Bytes command) {
+        return pipeline.submit(command, settings.requestTimeout());
+    }
+
+    public boolean isIdle() {
+        return pipeline.isEmpty();
+    }
+
+    /** Fails the pending commands, and makes one attempt to end the session, if there is one. */
+    public CompletableFuture<?> close(RaftException failure) {
+        pipeline.failAll(failure);
+        SessionId session = pipeline.session();
+        String port = group.current();
+        return session == null || port == null
+                ? CompletableFuture.completedFuture(false)
+                : cluster.call(
+                        port,
+                        request(ClientRequest.Kind.CLOSE_SESSION)
+                                .withId(new RequestId(session, 1, 1)),
+                        CLOSE_TIMEOUT);
+    }
+
+    private ClientRequest request(ClientRequest.Kind kind) {
+        return ClientRequest.of(kind, cluster.name, group.id);
+    }
+
+    @Override
+    public boolean isConnected() {
+        return group.current() != null;
+    }
+
+    @Override
+    public CompletableFuture<SessionId> connect(@Nullable SessionId session) {
+        Duration timeout = attempts.timeout();
+        return group.target()
+                .thenCompose(port ->
+                        session != null
+                                ? CompletableFuture.completedFuture(session)
+                                : group.call(
+                                                port,
+                                                request(ClientRequest.Kind.OPEN_SESSION),
+                                                timeout)
+                                        .thenApply(
+                                                opened -> SessionId.parse(opened.payload().text())))
+                .exceptionally(thrown -> {
+                    RaftException failure = onFailure(thrown, timeout, false);
+                    if (attempts.isHopeless(failure)) {
+                        // A command that may be applied keeps trying, to learn its outcome.
+                        pipeline.rejectUnapplied(failure);
+                        attempts = new AttemptPolicy();
+                    }
+                    throw failure;
+                });
+    }
+
+    @Override
+    public boolean hasRoom(int commands, long bytes) {
+        return commands == 1
+                ? callsInFlight == 0 || (!sendsBatches && window.roomBytes() > 0)
+                : sendsBatches
+                        && SendWindow.costOf(commands, bytes)
+                                <= Math.min(window.roomBytes(), BATCH_BYTES_MAX);
+    }
+
+    @Override
+    public CompletableFuture<List<RaftOutcome<Bytes>>> send(RequestId first, List<Bytes> commands) {
+        ClientRequest request =
+                ClientRequest.ofBatch(
+                        cluster.name,
+                        group.id,
+                        settings.commandCodec(),
+                        settings.resultCodec(),
+                        first,
+                        commands);
+        SendWindow.Permit permit =
+                window.enqueue((int) SendWindow.costOf(commands.size(), request.payloadBytes()));
+        String port = Objects.requireNonNull(group.current());
+        Duration timeout = attempts.timeout();
+        callsInFlight++;
+        return cluster.call(port, request, timeout)
+                .thenApply(response -> outcomesOf(port, response))
+                .handle((outcomes, thrown) -> {
+                    callsInFlight--;
+                    permit.release();
+                    if (thrown == null) {
+                        attempts = new AttemptPolicy();
+                        return outcomes;
+                    }
+                    RaftException failure = onFailure(thrown, timeout, true);
+                    if (failure.mayHaveTakenEffect() || settings.gate().isTransient(failure)) {
+                        throw failure;
+                    }
+                    sendsBatches = false; // A member of 0.7.0 has judged only the first command.
+                    return List.of(RaftExceptions.toOutcome(failure));
+                });
+    }
+
+    private List<RaftOutcome<Bytes>> outcomesOf(String port, ClientResponse response) {
+        if (response instanceof ClientResponse.Batch(long view, var responses)) {
+            sendsBatches = true;
+            group.onSuccess(view);
+            return responses.stream().map(each -> outcomeOf(port, each)).toList();
+        }
+        RaftOutcome<Bytes> only = applied(group.successOrThrow(port, response, true));
+        sendsBatches = false;
+        return List.of(only);
+    }
+
+    private RaftOutcome<Bytes> outcomeOf(String port, ClientResponse response) {
+        return response instanceof ClientResponse.Success success
+                ? applied(success)
+                : RaftExceptions.toOutcome(group.onFailure(port, response, true));
+    }
+
+    private static RaftOutcome<Bytes> applied(ClientResponse.Success success) {
+        return success.summarized()
+                ? new RaftOutcome.Applied<>(
+                        success.index(), null, success.payload(), success.repeated())
+                : new RaftOutcome.Applied<>(
+                        success.index(), success.payload(), null, success.repeated());
+    }
+
+    private RaftException onFailure(Throwable thrown, Duration timeout, boolean wasSent) {
+        RaftException failure = RaftExceptions.ofThrown(thrown, wasSent);
+        attempts.onFailure(failure, timeout);
+        // An attempt that outlives its commands would only hold up later ones.
+        if (failure.reason() == FailureReason.TIMED_OUT
+                && attempts.timeout().compareTo(settings.requestTimeout()) > 0) {
+            attempts = new AttemptPolicy();
+        }
+        return failure;
+    }
+}

@@ -1,0 +1,165 @@
+package io.jangada.embedded;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.embedded.internal.host.LogLimits;
+import io.jangada.node.RaftCodec;
+import io.jangada.node.TypedStateMachine;
+import io.jangada.node.session.RequestId;
+import io.jangada.raft.Bytes;
+import io.jangada.testing.Await;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** The order of the commands that a client or a session sends to real members without waiting. */
+final class CommandOrderTest extends ClusterTestBase {
+    /** Returns a command's position among all commands, or for "large" a result of 1 MiB. */
+    private static final class Journal implements TypedStateMachine<String, String> {
+        private int count;
+
+        @Override
+        public RaftCodec<String> commandCodec() {
+            return RaftCodec.ofString();
+        }
+
+        @Override
+        public RaftCodec<String> resultCodec() {
+            return RaftCodec.ofString();
+        }
+
+        @Override
+        public String apply(long index, String command) {
+            return command.equals("large") ? "x".repeat(1 << 20) : Integer.toString(count++);
+        }
+    }
+
+    private RaftNodeBuilder<String> member(long id, int members) {
+        var builder =
+                RaftNode.builder(new Journal())
+                        .cluster("test")
+                        .self(id)
+                        .directory(cluster.directory(id))
+                        .logLimits(LogLimits.SMALL_SEGMENTS)
+                        .electionTimeout(Duration.ofMillis(400))
+                        .requestTimeout(TestCluster.PATIENCE)
+                        .commandBytesMax(100)
+                        .serveClients(ClientPort.at(cluster.address(100 + id)));
+        IntStream.rangeClosed(1, members)
+                .forEach(each -> builder.member(each, cluster.address(each)));
+        return builder;
+    }
+
+    private RaftClient<Bytes, String> client(long seed) throws IOException {
+        return RaftClient.builder(RaftCodec.ofBytes(), RaftCodec.ofString())
+                .cluster("test")
+                .seeds(cluster.address(100 + seed))
+                .requestTimeout(TestCluster.PATIENCE)
+                .build();
+    }
+
+    /** Every hundredth command is too large or no text, and so is rejected. */
+    private static List<CompletableFuture<RaftOutcome<String>>> burst(
+            int count, Function<Bytes, CompletableFuture<RaftOutcome<String>>> propose) {
+        return IntStream.range(0, count)
+                .mapToObj(i ->
+                        switch (i % 200) {
+                            case 50 -> Bytes.utf8("x".repeat(101));
+                            case 150 -> Bytes.owned(new byte[] {-1});
+                            default -> Bytes.utf8("a");
+                        })
+                .map(propose)
+                .toList();
+    }
+
+    private static List<Integer> positions(List<CompletableFuture<RaftOutcome<String>>> burst) {
+        List<Integer> positions = new ArrayList<>();
+        for (int i = 0; i < burst.size(); i++) {
+            RaftOutcome<String> outcome = burst.get(i).join();
+            if (i % 100 == 50) {
+                assertThat(outcome).isNotInstanceOf(RaftOutcome.Applied.class);
+            } else {
+                positions.add(Integer.valueOf(outcome.orElseThrow()));
+            }
+        }
+        return positions;
+    }
+
+    @Test
+    @Tag("long")
+    void eachThreadKeepsItsOrderThroughRejectionsAndTheLossOfTheLeader() throws IOException {
+        try (var first = member(1, 3).start();
+                var second = member(2, 3).start();
+                var third = member(3, 3).start()) {
+            List<RaftNode<String>> nodes = List.of(first, second, third);
+            nodes.forEach(node -> Await.until(() -> node.status().clusterVersion() == 4));
+            int leader = (int) (long) first.transferLeadership(1).join();
+            try (var client = client(2);
+                    var session = second.openSession().join();
+                    var threads = Executors.newCachedThreadPool()) {
+                Function<Bytes, CompletableFuture<RaftOutcome<String>>> remote = client::propose;
+                Function<Bytes, CompletableFuture<RaftOutcome<String>>> local = session::propose;
+                client.propose(Bytes.utf8("a")).join().orElseThrow();
+                var bursts =
+                        Stream.of(remote, remote, remote, local, local)
+                                .map(propose ->
+                                        CompletableFuture.supplyAsync(
+                                                () -> burst(500, propose), threads))
+                                .toList();
+                bursts.getFirst().join().getFirst().join();
+                nodes.get(leader - 1).node().close();
+
+                List<Integer> all = new ArrayList<>();
+                for (var burst : bursts) {
+                    List<Integer> positions = positions(burst.join());
+                    assertThat(positions).isSorted();
+                    all.addAll(positions);
+                }
+                assertThat(all.stream().sorted().toList())
+                        .isEqualTo(IntStream.rangeClosed(1, 5 * 495).boxed().toList());
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 4})
+    void anEarlyRequestWaitsOnlyAtVersionFour(int version) throws IOException {
+        try (var node = member(1, 1).maxClusterVersion(version).start();
+                var client = client(1)) {
+            var early = new RequestId(node.openSession().join().id(), 2, 1);
+
+            assertThat(node.member.proposals().attempt(early, Bytes.utf8("a"), true).join())
+                    .isInstanceOf(
+                            version == 4 ? RaftOutcome.Rejected.class : RaftOutcome.Applied.class);
+            assertThat(positions(burst(200, client::propose))).hasSize(198).doesNotHaveDuplicates();
+        }
+    }
+
+    @Test
+    void aBatchReturnsLargeResultsWhileTheyFitThePortsMemory() throws IOException {
+        try (var _ = member(1, 1).start();
+                var client = client(1)) {
+            var fitting =
+                    Stream.generate(() -> client.propose(Bytes.utf8("large"))).limit(8).toList();
+            assertThat(fitting)
+                    .allMatch(outcome -> outcome.join().orElseThrow().length() == 1 << 20);
+
+            var surplus =
+                    Stream.generate(() -> client.propose(Bytes.utf8("large"))).limit(30).toList();
+            assertThat(client.propose(Bytes.utf8("a")).join().orElseThrow()).isEqualTo("0");
+            assertThat(surplus).allMatch(outcome -> outcome.join() instanceof RaftOutcome.Applied);
+        }
+    }
+}
