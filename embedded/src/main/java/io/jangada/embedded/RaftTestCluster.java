@@ -51,6 +51,7 @@ public final class RaftTestCluster<M extends StateMachine<R>, R> implements Auto
     private final LongFunction<M> machines;
     private final ObjLongConsumer<RaftNodeBuilder<R>> settings;
     private final LoopbackNetwork network = new LoopbackNetwork();
+    private final RaftTestClock clock = new RaftTestClock();
     private final SortedMap<Long, String> addresses = new TreeMap<>();
     private final SortedMap<Long, RunningMember<M, R>> running = new TreeMap<>();
 
@@ -233,7 +234,7 @@ public final class RaftTestCluster<M extends StateMachine<R>, R> implements Auto
             addresses.forEach(builder::member);
             settings.accept(builder, id);
             allowedVersion = Math.min(allowedVersion, builder.settings().versions().allowed());
-            RaftNode<R> node = builder.start(HostEnvironment.system(() -> network.newSockets(id)));
+            RaftNode<R> node = builder.start(clock.install(HostEnvironment.system(() -> network.newSockets(id))));
             running.put(id, new RunningMember<>(machine, node));
             return node;
         } catch (Throwable failure) {
@@ -286,6 +287,19 @@ public final class RaftTestCluster<M extends StateMachine<R>, R> implements Auto
     public void heal() {
         requireOpen();
         network.separate(Set.of());
+    }
+
+    /**
+     * Steps the wall clocks of all members forward, also across restarts. They keep running, and
+     * timeouts of requests, elections and sessions are not affected. If there is a ready leader, the
+     * {@linkplain io.jangada.node.Timers timers} that are due have fired when this returns, so that
+     * a read sees their effect.
+     *
+     * @param step from 0 to 36,500 days
+     */
+    public void advanceTime(Duration step) {
+        requireOpen();
+        clock.advance(step, running.values().stream().map(each -> each.node().member).toList());
     }
 
     /** Stops all members, even if stopping one fails, and frees their ports. */

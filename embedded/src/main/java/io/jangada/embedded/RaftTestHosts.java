@@ -40,6 +40,7 @@ public final class RaftTestHosts<R> implements AutoCloseable {
     private final Path directory;
     private final LongFunction<RaftHostBuilder<R>> builders;
     private final LoopbackNetwork network = new LoopbackNetwork();
+    private final RaftTestClock clock = new RaftTestClock();
     private final List<String> addresses = new ArrayList<>();
     private final SortedMap<Long, RaftHost<R>> running = new TreeMap<>();
     private boolean closed;
@@ -134,7 +135,7 @@ public final class RaftTestHosts<R> implements AutoCloseable {
                         .cluster("test")
                         .directory(directoryOf(id))
                         .address(address(id))
-                        .start(new LoopbackPlatform(network, id));
+                        .start(new LoopbackPlatform(network, id, clock::install));
         running.put(id, host);
         return host;
     }
@@ -157,6 +158,16 @@ public final class RaftTestHosts<R> implements AutoCloseable {
     public void heal() {
         requireHost(1);
         network.separate(Set.of());
+    }
+
+    /** Like {@link RaftTestCluster#advanceTime}, for all groups. */
+    public void advanceTime(Duration step) {
+        requireHost(1);
+        clock.advance(
+                step,
+                running.values().stream()
+                        .flatMap(host -> host.runtime.replicas.nodes().values().stream())
+                        .toList());
     }
 
     /** Stops all hosts, even if stopping one fails, and frees their ports. */

@@ -127,8 +127,9 @@ final class SimCommand implements Callable<Integer> {
                         + " its state on disk), durable-database or durable-sessions (database or"
                         + " sessions with the store on a storage engine),  repair (key-value while"
                         + " the logs of all members are damaged), consistency (members compare"
-                        + " their stores, some of which diverge), or hosts (three groups share each"
-                        + " machine and its log). By default each seed of the mix runs the first"
+                        + " their stores, some of which diverge), hosts (three groups share each"
+                        + " machine and its log), or timers (clients set timers while the wall"
+                        + " clocks step). By default each seed of the mix runs the first"
                         + " two, every seventh of a series also hosts, and the other families run"
                         + " key-value.")
     @Nullable String workload;

@@ -88,6 +88,16 @@ public interface Cluster<R> {
         read(member, look, done);
     }
 
+    /**
+     * Steps the wall clock of a machine, numbered from 0, in either direction. Only a {@link
+     * io.jangada.node.TimedStateMachine} depends on it.
+     *
+     * @throws UnsupportedOperationException in a cluster that does not override this
+     */
+    default void stepWallClock(int member, long millis) {
+        throw new UnsupportedOperationException(getClass().getName() + " has no wall clocks");
+    }
+
     /** Counts one occurrence of {@code what} in the run's {@link Coverage}. */
     default void count(String what) {}
 

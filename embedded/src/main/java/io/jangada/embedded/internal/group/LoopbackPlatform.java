@@ -1,5 +1,7 @@
 package io.jangada.embedded.internal.group;
 
+import io.jangada.embedded.internal.host.HostEnvironment;
+import java.util.function.UnaryOperator;
 import io.jangada.embedded.RaftTestHosts;
 import io.jangada.embedded.internal.LoopbackNetwork;
 import io.jangada.embedded.internal.admin.RemoteAccess;
@@ -16,10 +18,25 @@ import java.util.concurrent.CompletableFuture;
 public final class LoopbackPlatform extends SystemPlatform {
     private final LoopbackNetwork loopback;
     private final long host;
+    private final UnaryOperator<HostEnvironment> clock;
 
-    public LoopbackPlatform(LoopbackNetwork loopback, long host) {
+    /** {@code clock} gives an environment the test's wall clock. */
+    public LoopbackPlatform(LoopbackNetwork loopback, long host, UnaryOperator<HostEnvironment> clock) {
         this.loopback = loopback;
         this.host = host;
+        this.clock = clock;
+    }
+
+    @Override
+    public Threads newThreads(HostSettings settings) {
+        Threads real = super.newThreads(settings);
+        return new Threads(
+                clock.apply(real.environment()),
+                real.callbacks(),
+                real.lifecycle(),
+                real.startup(),
+                real.logStarter(),
+                real.closer());
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.jangada.node.internal.member;
 
+import io.jangada.raft.Standing;
 import io.jangada.node.ChangeOutcome;
 import io.jangada.node.CloseSessionOutcome;
 import io.jangada.node.ClusterVersion;
@@ -241,6 +242,17 @@ public final class NodeRuntime<R> extends Node<R> {
     /** Has the apply thread call {@link StateMachine#maintain} without delay. Any thread. */
     public void requestMaintenance() {
         member.context.applier().wake();
+    }
+
+    /**
+     * Wakes the driver after a test has stepped the wall clock. Returns whether this member leads,
+     * and has yet to fire a timer that is due at {@code wallMillis}.
+     */
+    public boolean pollTimers(long wallMillis) {
+        member.context.requestTurn();
+        return status().role() == Standing.LEADER
+                && !member.isStopped()
+                && member.context.applier().state().timers().nextDeadlineMillis() <= wallMillis;
     }
 
     /** Like {@link #status}, but its applied index may lag, which saves a copy. */

@@ -60,8 +60,7 @@ public final class TimeProposer {
         this.retryNanos = timed ? member.clock().now() : 0;
         this.clock =
                 new QuorumClock(
-                        member.config().self(),
-                        member.config().core().heartbeat(),
+                        member.config().self(), member.transport()::isUnreachable, member.config().tick(),
                         member.electionTimeoutNanos() / 2,
                         retryNanos);
     }
@@ -112,6 +111,7 @@ public final class TimeProposer {
         millis = clock.read(members, now, wallMillis);
         readNanos = now;
         waiting = millis == TimerTable.NO_TIME;
+        millis = waiting ? millis : Math.max(millis, table.millis());
         return requested;
     }
 

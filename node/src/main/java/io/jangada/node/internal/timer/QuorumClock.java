@@ -1,5 +1,6 @@
 package io.jangada.node.internal.timer;
 
+import java.util.function.Predicate;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 
@@ -11,15 +12,14 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Chooses the time that a leader writes into the log: the latest that a majority of the voters'
- * wall clocks has reached, so that no minority can move it. While those clocks are behind the log,
- * the log's time continues on the monotonic clock instead. Owned by the driver.
+ * wall clocks has reached, so that no minority can move it. While those clocks are behind the log, or too few are known, the log's time continues on the monotonic clock. Owned by the driver.
  *
  * <p>The leader reads the clocks in <em>rounds</em>. A round lasts while the leader keeps needing
  * the time, and its own wall clock does not step.
  */
 public final class QuorumClock {
-    private static final long REFRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final long ROUND_IDLE_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
+    private static final long REFRESH_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+    private static final long ROUND_IDLE_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
     private static final long READING_AGE_NANOS_MAX = 2 * ROUND_IDLE_NANOS_MAX;
 
     /** A larger difference between the wall clock's advance and the monotonic one's is a step. */
@@ -27,6 +27,12 @@ public final class QuorumClock {
 
     /** The leader does not wait for silent voters that could change the time by at most this. */
     private static final long TOLERANCE_MILLIS = 100;
+
+    /**
+     * The log may be this far ahead of the wall clocks before its time continues without them. Old
+     * readings must not reach that, or one fast monotonic clock could run away with the time.
+     */
+    private static final long LEAD_MILLIS_MAX = 5000;
 
     /** A time that a clock had reached by {@code nanos} on this member's monotonic clock. */
     private record Reading(long millis, long nanos) {
@@ -38,9 +44,13 @@ public final class QuorumClock {
     }
 
     private final ServerId self;
+    private final Predicate<ServerId> isUnreachable;
     private final long retryNanos;
     private final long waitNanosMax;
     private final Map<ServerId, Reading> peers = new HashMap<>();
+    private long loggedMillis = TimerTable.NO_TIME;
+
+    /** The log's time, without the delays with which later entries were applied. */
     private Reading logged;
 
     private long round;
@@ -58,7 +68,8 @@ public final class QuorumClock {
      * @param retryNanos the pause between two requests while the time is unknown
      * @param waitNanosMax how long a round waits for silent voters, if the others disagree
      */
-    public QuorumClock(ServerId self, long retryNanos, long waitNanosMax, long now) {
+    public QuorumClock(ServerId self, Predicate<ServerId> isUnreachable, long retryNanos, long waitNanosMax, long now) {
+ this.isUnreachable = isUnreachable;
         this.self = self;
         this.retryNanos = retryNanos;
         this.waitNanosMax = waitNanosMax;
@@ -67,9 +78,11 @@ public final class QuorumClock {
 
     /** Notes the applied time. A follower does so too, so that it can continue it as the leader. */
     public void observeLogged(long millis, long now) {
-        if (millis > logged.at(now)) {
+        long lagMillis = logged.at(now) - millis;
+        if (millis > loggedMillis && (lagMillis < 0 || lagMillis > LEAD_MILLIS_MAX)) {
             logged = new Reading(millis, now);
         }
+        loggedMillis = millis;
     }
 
     public void endRound() {
@@ -118,8 +131,15 @@ public final class QuorumClock {
         waiting =
                 least == TimerTable.NO_TIME
                         || (most - least > TOLERANCE_MILLIS
-                                && now - roundStartNanos < waitNanosMax);
-        return waiting ? TimerTable.NO_TIME : plausible(Math.max(least, logged.at(now)));
+                                && now - roundStartNanos < waitNanosMax
+                                && members.all().stream().anyMatch(this::mayRespond));
+        long limit = loggedMillis - most > LEAD_MILLIS_MAX ? Long.MAX_VALUE : most;
+        long continued = Math.min(logged.at(now), limit);
+        return waiting ? TimerTable.NO_TIME : plausible(Math.max(least, continued));
+    }
+
+    private boolean mayRespond(ServerId peer) {
+        return !peer.equals(self) && !peers.containsKey(peer) && !isUnreachable.test(peer);
     }
 
     /** The time that a quorum has reached if the clocks of silent voters show {@code silent}. */

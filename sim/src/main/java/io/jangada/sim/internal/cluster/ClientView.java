@@ -92,6 +92,11 @@ final class ClientView<R> implements Cluster<R> {
     }
 
     @Override
+    public void stepWallClock(int number, long millis) {
+        world.hosts().get(number).clock.stepWall(millis);
+    }
+
+    @Override
     public void report(String invariant, String sentence) {
         world.report(invariant, sentence);
     }

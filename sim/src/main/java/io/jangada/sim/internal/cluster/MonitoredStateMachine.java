@@ -1,5 +1,8 @@
 package io.jangada.sim.internal.cluster;
 
+import java.util.Objects;
+import io.jangada.node.Timers;
+import io.jangada.node.TimedStateMachine;
 import io.jangada.node.ClusterVersion;
 import io.jangada.node.Image;
 import io.jangada.node.Loader;
@@ -21,7 +24,7 @@ import java.util.zip.CRC32C;
  * Wraps a workload's state machine and reports its commands, results and snapshots to the oracle.
  * It keeps a digest of everything applied, which it stores in the header of each snapshot.
  */
-public sealed class MonitoredStateMachine<R> implements StateMachine<R>
+public sealed class MonitoredStateMachine<R> implements TimerForwarder<R>
         permits MonitoredDurableMachine {
     /** Is called on the apply thread, while the member's replicated state is that of the index. */
     public interface Listener {
@@ -34,6 +37,7 @@ public sealed class MonitoredStateMachine<R> implements StateMachine<R>
     static final long INITIAL_STATE = 1;
 
     private final StateMachine<R> machine;
+    private final @Nullable TimedStateMachine<R> timed;
     private final Workload<R> workload;
     private final InvariantOracle oracle;
     private final ServerId id;
@@ -56,7 +60,8 @@ public sealed class MonitoredStateMachine<R> implements StateMachine<R>
     MonitoredStateMachine(
             StateMachine<R> machine, Workload<R> workload, InvariantOracle oracle, ServerId id) {
         this.machine = machine;
-        this.workload = workload;
+        this.timed = TimerForwarder.expose(machine) instanceof TimedStateMachine<R> withTimers ? withTimers : null;
+ this.workload = workload;
         this.oracle = oracle;
         this.id = id;
     }
@@ -116,6 +121,20 @@ public sealed class MonitoredStateMachine<R> implements StateMachine<R>
             machine.applyWithoutResult(index, command);
             record(index, command, 0);
         }
+    }
+
+    @Override
+    public @Nullable Timers timers() {
+        return timed == null ? null : timed.timers();
+    }
+
+    /** The oracle learns of the digest with the next command or snapshot. */
+    @Override
+    public void onTimer(long index, long timer) {
+        Objects.requireNonNull(timed).onTimer(index, timer);
+        state = ((state * 31 + timer) * 31 + timed.timers().now().toEpochMilli()) ^ index;
+        onCommand(index);
+        checkUserInvariant("after timer " + timer + " at entry " + index);
     }
 
     @Override

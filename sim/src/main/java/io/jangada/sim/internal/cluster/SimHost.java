@@ -333,7 +333,7 @@ public final class SimHost<R> {
         Config config = world.config(id);
         queueLimits = new QueueLimitCheck(config, world.setup().limits(), world.setup().members());
         agents.clear();
-        Member<R> started = assemble(config, recovered, watched);
+        Member<R> started = assemble(config, recovered, TimerForwarder.expose(watched));
         member = started;
         diskFaults.watchVoteWrites(shared == null);
         world.extensions.forEach(each -> each.onStarted(this, started));
@@ -361,7 +361,18 @@ public final class SimHost<R> {
     private Member<R> assemble(Config config, Opening.Recovered storage, StateMachine<R> watched) {
         membership = world.newMembership(id);
         Transport transport = new SimTransport();
-        Clock time = () -> clock.read(world.now());
+        Clock time =
+                new Clock() {
+                    @Override
+                    public long now() {
+                        return clock.read(world.now());
+                    }
+
+                    @Override
+                    public long wallMillis() {
+                        return clock.readWallMillis(world.now());
+                    }
+                };
         HostBudget budget = shared == null ? null : shared.budget();
         Stop stop = new StopHandler();
         Member.Wakes wakes =

@@ -22,17 +22,21 @@ import java.util.zip.CRC32C;
  *
  * <p>No two snapshots have the same bytes, so a download that mixes two of them fails its checksum.
  */
-final class ModelMachine implements DurableStateMachine<Result> {
+class ModelMachine implements DurableStateMachine<Result> {
+    interface Ledger {
+        void onApplied(long index, Bytes command, Result result);
+    }
+
     private static final int STATE_BYTES = 3 * Long.BYTES;
     private static final int PADDING_BYTES_MAX = 16 << 10;
 
     private final ModelMachineStorage storage;
     private final Choice choice;
-    private final WriteLedger ledger;
+    private final Ledger ledger;
     private final boolean seekable;
     private ModelMachineState state = ModelMachineState.INITIAL;
 
-    ModelMachine(ModelMachineStorage storage, Choice choice, WriteLedger ledger) {
+    ModelMachine(ModelMachineStorage storage, Choice choice, Ledger ledger) {
         this.storage = storage;
         this.choice = choice;
         this.ledger = ledger;

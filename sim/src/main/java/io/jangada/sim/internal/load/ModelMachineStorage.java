@@ -1,5 +1,6 @@
 package io.jangada.sim.internal.load;
 
+import java.util.function.Function;
 import io.jangada.kv.Result;
 import io.jangada.node.DurableStateMachine;
 import io.jangada.sim.chance.Choice;
@@ -18,7 +19,7 @@ final class ModelMachineStorage implements MachineStorage<Result> {
 
     private final Host host;
     private final Choice choice;
-    private final WriteLedger ledger;
+    private final Function<ModelMachineStorage, ModelMachine> machines;
 
     /** The durable state, followed by the states that are not durable yet. */
     private final List<ModelMachineState> states = new ArrayList<>();
@@ -26,16 +27,16 @@ final class ModelMachineStorage implements MachineStorage<Result> {
     /** How many states after the durable one a requested flush covers. */
     private int flushing;
 
-    ModelMachineStorage(Host host, WriteLedger ledger) {
+    ModelMachineStorage(Host host, Function<ModelMachineStorage, ModelMachine> machines) {
         this.host = host;
         this.choice = host.choice();
-        this.ledger = ledger;
+        this.machines = machines;
         states.add(ModelMachineState.INITIAL);
     }
 
     @Override
     public DurableStateMachine<Result> newMachine() {
-        return new ModelMachine(this, host.choice(), ledger);
+        return machines.apply(this);
     }
 
     ModelMachineState newest() {

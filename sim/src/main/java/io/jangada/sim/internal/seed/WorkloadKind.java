@@ -1,5 +1,6 @@
 package io.jangada.sim.internal.seed;
 
+import io.jangada.sim.internal.load.TimerWorkload;
 import io.jangada.kv.Result;
 import io.jangada.sim.internal.load.KeyValueLoad;
 import io.jangada.sim.internal.load.SessionLoad;
@@ -50,7 +51,9 @@ public enum WorkloadKind {
     /** {@link ConsistencyLoad}, during a rolling upgrade if the seed is a multiple of 3. */
     CONSISTENCY,
     /** {@link #KEY_VALUE} in several groups that share their hosts; see {@link HostsWorkload}. */
-    HOSTS;
+    HOSTS,
+    /** {@link TimerWorkload}. */
+    TIMERS;
 
     /** A run of {@code scene} with this workload, not yet started. */
     public ConfiguredWorld<Result> world(Scene scene) {
@@ -82,10 +85,11 @@ public enum WorkloadKind {
                             SessionLoad.durableDatabaseWorld(
                                     seed, chunked, faults, sessionClients(scene));
                     case HOSTS -> HostsWorkload.world(scene);
+                    case TIMERS -> TimerWorkload.world(seed, chunked, faults);
                     case CONSISTENCY -> ConsistencyLoad.world(seed, chunked, faults);
                 };
         return switch (this) {
-            case KEY_VALUE, DATABASE, HOSTS -> world;
+            case KEY_VALUE, DATABASE, HOSTS, TIMERS -> world;
             case ROLLING_UPGRADE -> world.withRollingUpgrade();
             case DISK_ROLLBACK -> world.withDiskRollbacks();
 
@@ -137,7 +141,7 @@ public enum WorkloadKind {
                 .findFirst()
                 .orElseThrow(() ->
                         new IllegalArgumentException(
-                                "no such workload: %s; use key-value, database, rolling-upgrade, disk-rollback, sessions, durable, durable-database, durable-sessions, repair, consistency or hosts"
+                                "no such workload: %s; use key-value, database, rolling-upgrade, disk-rollback, sessions, durable, durable-database, durable-sessions, repair, consistency, hosts or timers"
                                         .formatted(word)));
     }
 
