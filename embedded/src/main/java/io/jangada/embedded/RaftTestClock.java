@@ -31,7 +31,11 @@ final class RaftTestClock {
         TestWaits.await(
                 "the timers to fire",
                 WAIT_TIMEOUT,
-                () -> members.stream().filter(each -> each.node().pollTimers(millis)).toList().isEmpty(),
+                () ->
+                        members.stream()
+                                .filter(each -> each.node().pollTimers(millis))
+                                .toList()
+                                .isEmpty(),
                 () -> "onTimer may block, or keep scheduling timers in the past");
     }
 

@@ -234,7 +234,9 @@ public final class RaftTestCluster<M extends StateMachine<R>, R> implements Auto
             addresses.forEach(builder::member);
             settings.accept(builder, id);
             allowedVersion = Math.min(allowedVersion, builder.settings().versions().allowed());
-            RaftNode<R> node = builder.start(clock.install(HostEnvironment.system(() -> network.newSockets(id))));
+            RaftNode<R> node =
+                    builder.start(
+                            clock.install(HostEnvironment.system(() -> network.newSockets(id))));
             running.put(id, new RunningMember<>(machine, node));
             return node;
         } catch (Throwable failure) {
@@ -291,9 +293,9 @@ public final class RaftTestCluster<M extends StateMachine<R>, R> implements Auto
 
     /**
      * Steps the wall clocks of all members forward, also across restarts. They keep running, and
-     * timeouts of requests, elections and sessions are not affected. If there is a ready leader, the
-     * {@linkplain io.jangada.node.Timers timers} that are due have fired when this returns, so that
-     * a read sees their effect.
+     * timeouts of requests, elections and sessions are not affected. If there is a ready leader,
+     * the {@linkplain io.jangada.node.Timers timers} that are due have fired when this returns, so
+     * that a read sees their effect.
      *
      * @param step from 0 to 36,500 days
      */

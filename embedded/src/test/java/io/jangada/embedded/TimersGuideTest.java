@@ -1,14 +1,14 @@
 package io.jangada.embedded;
 
-import io.jangada.embedded.internal.host.LogLimits;
-import io.jangada.embedded.internal.host.HostEnvironment;
-import io.jangada.node.StateMachine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.jangada.embedded.internal.LoopbackNetwork;
+import io.jangada.embedded.internal.host.HostEnvironment;
+import io.jangada.embedded.internal.host.LogLimits;
 import io.jangada.node.RaftCodec;
+import io.jangada.node.StateMachine;
 import io.jangada.node.StreamingStateMachine;
 import io.jangada.node.TimedStateMachine;
 import io.jangada.node.Timers;
@@ -32,7 +32,10 @@ import java.util.regex.Pattern;
 class TimersGuideTest {
     @TempDir Path directory;
 
-    static final class Lock implements TimedStateMachine<Boolean>, TypedStateMachine<String, Boolean>, StreamingStateMachine<Boolean> {
+    static final class Lock
+            implements TimedStateMachine<Boolean>,
+                    TypedStateMachine<String, Boolean>,
+                    StreamingStateMachine<Boolean> {
         static final long EXPIRY = 1; // a timer's id is any long
         final Timers timers = Timers.create();
         String owner = "";
@@ -126,7 +129,8 @@ class TimersGuideTest {
             try (RaftNode<Boolean> node =
                     restored(lock, address)
                             .start(HostEnvironment.system(() -> network.newSockets(1)))) {
-                assertThat(node.propose(RaftCodec.ofString(), "bob").join().orElseThrow()).isFalse();
+                assertThat(node.propose(RaftCodec.ofString(), "bob").join().orElseThrow())
+                        .isFalse();
                 assertThat(node.read(lock.timers::size).join()).isEqualTo(1);
                 assertThat(node.read(lock.timers::now).join()).isAfterOrEqualTo(acquired);
             }
@@ -144,7 +148,10 @@ class TimersGuideTest {
 
     @Test
     void pageShowsTestedCode() throws IOException {
-        String source = normalize(Files.readString(Path.of("src/test/java/io/jangada/embedded/TimersGuideTest.java")));
+        String source =
+                normalize(
+                        Files.readString(
+                                Path.of("src/test/java/io/jangada/embedded/TimersGuideTest.java")));
         String page = Files.readString(Path.of("../docs/develop/timers.md"));
         assertThat(Pattern.compile("```java\\n(.*?)```", Pattern.DOTALL).matcher(page).results())
                 .hasSize(2)

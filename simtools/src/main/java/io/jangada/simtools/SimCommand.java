@@ -129,9 +129,8 @@ final class SimCommand implements Callable<Integer> {
                         + " the logs of all members are damaged), consistency (members compare"
                         + " their stores, some of which diverge), hosts (three groups share each"
                         + " machine and its log), or timers (clients set timers while the wall"
-                        + " clocks step). By default each seed of the mix runs the first"
-                        + " two, every seventh of a series also hosts, and the other families run"
-                        + " key-value.")
+                        + " clocks step). By default each seed of the mix runs the first two, every"
+                        + " seventh of a series also hosts, and the other families run key-value.")
     @Nullable String workload;
 
     @Option(

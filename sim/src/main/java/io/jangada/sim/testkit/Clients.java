@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -32,6 +33,9 @@ final class Clients implements Workload<CheckedResult> {
 
     /** A client in a session ignores this share of the responses, and gets them from the cache. */
     private static final double RESPONSE_LOSS = 0.1;
+
+    private static final long CLOCK_STEP_MILLIS_MAX = TimeUnit.DAYS.toMillis(30);
+    private static final long CLOCK_STEP_PAUSE_NANOS_MAX = 600_000_000;
 
     private final Subject subject;
     private final History history;
@@ -72,6 +76,22 @@ final class Clients implements Workload<CheckedResult> {
             boolean inSession = history.reference.instance.codec != null && number > 0;
             (inSession ? new SessionClient(cluster, random) : new Client(cluster, random)).next();
         }
+        if (history.reference.instance.timers.isTimed()) {
+            stepClocks(cluster, cluster.choice("wall clocks", 0));
+        }
+    }
+
+    /** Lets timers of any length fire within a run of seconds. */
+    private void stepClocks(Cluster<CheckedResult> cluster, Choice random) {
+        long millis = random.spread(1, CLOCK_STEP_MILLIS_MAX);
+        for (int member = 0; member < cluster.members(); member++) {
+            cluster.stepWallClock(member, millis);
+        }
+        if (!stopped) {
+            cluster.after(
+                    random.between(0, CLOCK_STEP_PAUSE_NANOS_MAX),
+                    () -> stepClocks(cluster, random));
+        }
     }
 
     @Override
@@ -91,7 +111,7 @@ final class Clients implements Workload<CheckedResult> {
 
     @Override
     public @Nullable String check() {
-        int applied = history.commands.size();
+        long applied = history.commandCount();
         return applied < acknowledged || applied > commands.count()
                 ? "%s commands were sent and %s acknowledged, but %s were applied"
                         .formatted(commands.count(), acknowledged, applied)

@@ -4,9 +4,13 @@ import io.jangada.raft.Bytes;
 
 import org.jspecify.annotations.Nullable;
 
+import java.nio.ByteBuffer;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.EnumMap;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 
 /** How two replays of the same commands differ, at the indexes that both recorded. */
 final class Difference {
@@ -15,6 +19,7 @@ final class Difference {
         FAILURE,
         VIEW,
         RESULT,
+        TIMERS,
         SNAPSHOT,
         ENCODED_RESULT
     }
@@ -49,6 +54,15 @@ final class Difference {
                     Kind.VIEW,
                     kind -> ofValues("The state at index " + index, first.view(), second.view()));
         }
+        if (!first.timers().equals(second.timers())) {
+            firsts.computeIfAbsent(
+                    Kind.TIMERS,
+                    kind ->
+                            ofValues(
+                                    "The set of timers at index " + index,
+                                    deadlines(first),
+                                    deadlines(second)));
+        }
         Bytes ours = first.snapshot();
         Bytes theirs = second.snapshot();
         if (ours != null
@@ -58,6 +72,15 @@ final class Difference {
             firsts.put(Kind.SNAPSHOT, ofSnapshots(index, ours, theirs));
             reordered = Arrays.equals(sorted(ours), sorted(theirs));
         }
+    }
+
+    private static Observation deadlines(SoloReplay.State state) {
+        Map<Long, String> byId = new TreeMap<>();
+        ByteBuffer timers = state.timers().slice(Long.BYTES, state.timers().size()).buffer();
+        while (timers.hasRemaining()) {
+            byId.put(timers.getLong(), Instant.ofEpochMilli(timers.getLong()).toString());
+        }
+        return new Observation(byId);
     }
 
     private static byte[] sorted(Bytes bytes) {

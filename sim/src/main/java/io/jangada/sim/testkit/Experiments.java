@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -369,10 +370,9 @@ final class Experiments {
 
     private SoloReplay restored(int old, int cut, Bytes snapshot, int chunkBytes) {
         SoloReplay replay = old == 0 ? new SoloReplay(subject) : replay(old, Experiments::never);
-        SoloReplay.State state = baseline.states.get(indexAfter(cut));
-        int clusterVersion = state == null ? 0 : state.clusterVersion();
+        SoloReplay.State state = Objects.requireNonNull(baseline.states.get(indexAfter(cut)));
         return replay.then(each -> {
-            each.restore(indexAfter(cut), snapshot, clusterVersion, chunkBytes);
+            each.restore(indexAfter(cut), snapshot, state, chunkBytes);
             each.endBatch(checkpoints::contains);
         });
     }

@@ -43,6 +43,11 @@ final class History {
         return suspects;
     }
 
+    /** Leaves out the entries that fire timers. */
+    long commandCount() {
+        return commands.stream().filter(command -> !command.firesTimers()).count();
+    }
+
     /** Runs a step of the simulation unless a defect is known, and keeps the first defect. */
     <T extends @Nullable Object> T watch(List<Long> memberSuspects, Supplier<T> step) {
         if (defect != null) {

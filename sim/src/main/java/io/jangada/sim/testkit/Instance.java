@@ -5,6 +5,9 @@ import io.jangada.node.Image;
 import io.jangada.node.Loader;
 import io.jangada.node.StateMachine;
 import io.jangada.node.StreamingStateMachine;
+import io.jangada.node.TimedStateMachine;
+import io.jangada.node.VersionSupport;
+import io.jangada.node.internal.timer.TimerApplier;
 import io.jangada.node.session.ResultCodec;
 import io.jangada.raft.Bytes;
 
@@ -24,6 +27,10 @@ final class Instance {
     private static final int SNAPSHOT_BYTES_MAX = 16 << 20;
 
     final StateMachine<Object> machine;
+
+    /** Only a {@link SoloReplay} drives it. In the cluster, the member's own does. */
+    final TimerApplier timers;
+
     final @Nullable CheckedCodec codec;
     private final Subject subject;
     private int clusterVersion = ClusterVersion.INITIAL;
@@ -37,6 +44,12 @@ final class Instance {
         ResultCodec<Object> own =
                 this.<@Nullable ResultCodec<Object>>call("resultCodec", machine::resultCodec);
         this.codec = own == null ? null : new CheckedCodec(own, subject.name());
+        run(
+                "timers",
+                () ->
+                        TimerApplier.requireUsable(
+                                machine, VersionSupport.of("", ClusterVersion.LATEST)));
+        this.timers = new TimerApplier(machine, null);
     }
 
     /** Calls the application. {@code call} describes the call, as the start of a sentence. */
@@ -95,6 +108,17 @@ final class Instance {
                 "applyWithoutResult",
                 command,
                 returningTrue(() -> machine.applyWithoutResult(command.index(), command.bytes())));
+    }
+
+    /** Runs {@code firing}, which calls {@link TimedStateMachine#onTimer} for {@code entry}. */
+    void fire(CommittedCommand entry, Runnable firing) {
+        raiseClusterVersion(entry.clusterVersion());
+        place = "after the timers at index " + entry.index();
+        guard(
+                Problem.APPLY_THROWS,
+                subject.name() + ".onTimer",
+                () -> "Firing a timer at index " + entry.index(),
+                returningTrue(firing));
     }
 
     private <T> T execute(String method, CommittedCommand command, Supplier<T> code) {

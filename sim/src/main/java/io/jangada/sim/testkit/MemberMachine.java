@@ -2,9 +2,11 @@ package io.jangada.sim.testkit;
 
 import io.jangada.node.Image;
 import io.jangada.node.Loader;
-import io.jangada.node.StateMachine;
+import io.jangada.node.TimedStateMachine;
+import io.jangada.node.Timers;
 import io.jangada.node.session.ResultCodec;
 import io.jangada.raft.Bytes;
+import io.jangada.sim.internal.cluster.TimerForwarder;
 
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +19,7 @@ import java.util.List;
  * linger} and {@code maintain}), so that a seed replays, and {@code snapshotBytes}, so that
  * snapshots stay frequent.
  */
-final class MemberMachine implements StateMachine<CheckedResult> {
+final class MemberMachine implements TimerForwarder<CheckedResult> {
     private final Instance instance;
     private final History history;
     private final Activity activity;
@@ -33,6 +35,9 @@ final class MemberMachine implements StateMachine<CheckedResult> {
     /** The snapshot that was restored, from the end of the restore until {@link #applied}. */
     private @Nullable Bytes restored;
 
+    /** The last entry that has fired a timer. */
+    private @Nullable CommittedCommand firing;
+
     MemberMachine(Instance instance, History history, Activity activity) {
         this.instance = instance;
         this.history = history;
@@ -44,9 +49,31 @@ final class MemberMachine implements StateMachine<CheckedResult> {
     }
 
     private CommittedCommand next(long index, Bytes bytes) {
-        CommittedCommand command = new CommittedCommand(index, bytes, instance.clusterVersion());
+        return next(index, bytes, /* firesTimers= */ false);
+    }
+
+    private CommittedCommand next(long index, Bytes bytes, boolean firesTimers) {
+        long millis = instance.timers.table().millis();
+        CommittedCommand command =
+                new CommittedCommand(index, bytes, instance.clusterVersion(), millis, firesTimers);
         history.onCommand(position++, command);
         return command;
+    }
+
+    @Override
+    public @Nullable Timers timers() {
+        return instance.timers.isTimed() ? instance.timers.table() : null;
+    }
+
+    @Override
+    public void onTimer(long index, long id) {
+        watch(() -> {
+            if (firing == null || firing.index() != index) {
+                firing = next(index, Bytes.EMPTY, /* firesTimers= */ true);
+            }
+            instance.fire(
+                    firing, () -> ((TimedStateMachine<?>) instance.machine).onTimer(index, id));
+        });
     }
 
     @Override

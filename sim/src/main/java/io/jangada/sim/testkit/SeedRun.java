@@ -87,7 +87,7 @@ record SeedRun(Subject subject, Scenario scenario, CommandSource commands, Activ
                             "The simulator threw " + thrown,
                             thrown);
         }
-        activity.commands += history.commands.size();
+        activity.commands += history.commandCount();
         return history.defect() != null ? history.defect() : defect;
     }
 

@@ -15,7 +15,7 @@ final class SoloReplay {
     static final long START_INDEX = 1;
 
     /** What an instance reveals of its state between two commands. */
-    record State(@Nullable Bytes snapshot, Observation view, int clusterVersion) {}
+    record State(@Nullable Bytes snapshot, Observation view, int clusterVersion, Bytes timers) {}
 
     final Instance instance;
     final TreeMap<Long, CheckedResult> results = new TreeMap<>();
@@ -48,13 +48,24 @@ final class SoloReplay {
     }
 
     void apply(CommittedCommand command) {
-        index = command.index();
-        results.put(index, instance.apply(command));
+        execute(command, () -> results.put(index, instance.apply(command)));
     }
 
     void applyWithoutResult(CommittedCommand command) {
+        execute(command, () -> instance.applyWithoutResult(command));
+    }
+
+    /** Does a member's part of an entry, and {@code apply} if it has a command. */
+    private void execute(CommittedCommand command, Runnable apply) {
         index = command.index();
-        instance.applyWithoutResult(command);
+        if (command.firesTimers()) {
+            instance.fire(command, () -> instance.timers.advance(index, command.millis()));
+            return;
+        }
+        instance.timers.table().advanceTo(command.millis());
+        instance.timers.beginEntry();
+        apply.run();
+        instance.timers.endEntry(index);
     }
 
     /** Applies each command as a batch of its own. */
@@ -75,13 +86,19 @@ final class SoloReplay {
 
     void recordState() {
         states.put(
-                index, new State(instance.snapshot(), instance.view(), instance.clusterVersion()));
+                index,
+                new State(
+                        instance.snapshot(),
+                        instance.view(),
+                        instance.clusterVersion(),
+                        instance.timers.table().encode()));
     }
 
-    void restore(long at, Bytes snapshot, int clusterVersion, int chunkBytes) {
+    void restore(long at, Bytes snapshot, State state, int chunkBytes) {
         index = at;
+        instance.timers.table().restore(state.timers());
         instance.restore(at, snapshot, chunkBytes);
-        instance.raiseClusterVersion(clusterVersion);
+        instance.raiseClusterVersion(state.clusterVersion());
     }
 
     /**

@@ -1,10 +1,9 @@
 package io.jangada.embedded.internal.group;
 
-import io.jangada.embedded.internal.host.HostEnvironment;
-import java.util.function.UnaryOperator;
 import io.jangada.embedded.RaftTestHosts;
 import io.jangada.embedded.internal.LoopbackNetwork;
 import io.jangada.embedded.internal.admin.RemoteAccess;
+import io.jangada.embedded.internal.host.HostEnvironment;
 import io.jangada.raft.Bytes;
 import io.jangada.transport.Address;
 import io.jangada.transport.internal.mux.HostRequestHandler;
@@ -13,6 +12,7 @@ import io.jangada.transport.internal.socket.TransportSockets;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 
 /** The platform of one of the {@link RaftTestHosts}, whose connections a test can cut. */
 public final class LoopbackPlatform extends SystemPlatform {
@@ -21,7 +21,8 @@ public final class LoopbackPlatform extends SystemPlatform {
     private final UnaryOperator<HostEnvironment> clock;
 
     /** {@code clock} gives an environment the test's wall clock. */
-    public LoopbackPlatform(LoopbackNetwork loopback, long host, UnaryOperator<HostEnvironment> clock) {
+    public LoopbackPlatform(
+            LoopbackNetwork loopback, long host, UnaryOperator<HostEnvironment> clock) {
         this.loopback = loopback;
         this.host = host;
         this.clock = clock;

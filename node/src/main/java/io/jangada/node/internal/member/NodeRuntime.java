@@ -1,6 +1,5 @@
 package io.jangada.node.internal.member;
 
-import io.jangada.raft.Standing;
 import io.jangada.node.ChangeOutcome;
 import io.jangada.node.CloseSessionOutcome;
 import io.jangada.node.ClusterVersion;
@@ -63,6 +62,7 @@ import io.jangada.node.storage.ScrubPolicy;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
+import io.jangada.raft.Standing;
 import io.jangada.raft.Status;
 import io.jangada.raft.internal.Probes;
 

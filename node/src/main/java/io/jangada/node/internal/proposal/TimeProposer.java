@@ -60,7 +60,9 @@ public final class TimeProposer {
         this.retryNanos = timed ? member.clock().now() : 0;
         this.clock =
                 new QuorumClock(
-                        member.config().self(), member.transport()::isUnreachable, member.config().tick(),
+                        member.config().self(),
+                        member.transport()::isUnreachable,
+                        member.config().tick(),
                         member.electionTimeoutNanos() / 2,
                         retryNanos);
     }

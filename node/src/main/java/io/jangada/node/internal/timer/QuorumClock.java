@@ -1,6 +1,5 @@
 package io.jangada.node.internal.timer;
 
-import java.util.function.Predicate;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 
@@ -9,10 +8,12 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /**
  * Chooses the time that a leader writes into the log: the latest that a majority of the voters'
- * wall clocks has reached, so that no minority can move it. While those clocks are behind the log, or too few are known, the log's time continues on the monotonic clock. Owned by the driver.
+ * wall clocks has reached, so that no minority can move it. While those clocks are behind the log,
+ * or too few are known, the log's time continues on the monotonic clock. Owned by the driver.
  *
  * <p>The leader reads the clocks in <em>rounds</em>. A round lasts while the leader keeps needing
  * the time, and its own wall clock does not step.
@@ -68,8 +69,13 @@ public final class QuorumClock {
      * @param retryNanos the pause between two requests while the time is unknown
      * @param waitNanosMax how long a round waits for silent voters, if the others disagree
      */
-    public QuorumClock(ServerId self, Predicate<ServerId> isUnreachable, long retryNanos, long waitNanosMax, long now) {
- this.isUnreachable = isUnreachable;
+    public QuorumClock(
+            ServerId self,
+            Predicate<ServerId> isUnreachable,
+            long retryNanos,
+            long waitNanosMax,
+            long now) {
+        this.isUnreachable = isUnreachable;
         this.self = self;
         this.retryNanos = retryNanos;
         this.waitNanosMax = waitNanosMax;

@@ -125,7 +125,7 @@ public final class TimerTable implements Timers {
     }
 
     /** An earlier time has no effect. */
-    void advanceTo(long nextMillis) {
+    public void advanceTo(long nextMillis) {
         millis = Math.clamp(nextMillis, millis, MILLIS_MAX);
     }
 

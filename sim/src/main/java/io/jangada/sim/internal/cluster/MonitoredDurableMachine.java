@@ -5,6 +5,7 @@ import io.jangada.node.Image;
 import io.jangada.node.Loader;
 import io.jangada.node.Patcher;
 import io.jangada.node.SeekableImage;
+import io.jangada.node.internal.timer.TimerBackup;
 import io.jangada.raft.Bytes;
 import io.jangada.sim.internal.cluster.SnapshotFailures.Purpose;
 import io.jangada.sim.internal.world.DurableCase;
@@ -64,7 +65,8 @@ final class MonitoredDurableMachine<R> extends MonitoredStateMachine<R>
                     Loader.withHeader(
                             header -> index[0] = Capture.decode(header).index(),
                             Loader.whole(body -> {}));
-            for (Bytes chunk = image.next(); chunk != null; chunk = image.next()) {
+            Image state = TimerBackup.split(image).snapshot();
+            for (Bytes chunk = state.next(); chunk != null; chunk = state.next()) {
                 loader.take(chunk);
             }
             loader.end();

@@ -1,12 +1,11 @@
 package io.jangada.sim.internal.cluster;
 
-import java.util.Objects;
-import io.jangada.node.Timers;
-import io.jangada.node.TimedStateMachine;
 import io.jangada.node.ClusterVersion;
 import io.jangada.node.Image;
 import io.jangada.node.Loader;
 import io.jangada.node.StateMachine;
+import io.jangada.node.TimedStateMachine;
+import io.jangada.node.Timers;
 import io.jangada.node.session.ResultCodec;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
@@ -17,6 +16,7 @@ import io.jangada.sim.world.Workload;
 import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
+import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.zip.CRC32C;
 
@@ -45,6 +45,7 @@ public sealed class MonitoredStateMachine<R> implements TimerForwarder<R>
     private SnapshotFailures.@Nullable Injector snapshotFailures;
     private long state = INITIAL_STATE;
     private long index;
+    private long firingIndex;
     private int clusterVersion = ClusterVersion.INITIAL;
 
     /**
@@ -60,8 +61,11 @@ public sealed class MonitoredStateMachine<R> implements TimerForwarder<R>
     MonitoredStateMachine(
             StateMachine<R> machine, Workload<R> workload, InvariantOracle oracle, ServerId id) {
         this.machine = machine;
-        this.timed = TimerForwarder.expose(machine) instanceof TimedStateMachine<R> withTimers ? withTimers : null;
- this.workload = workload;
+        this.timed =
+                TimerForwarder.expose(machine) instanceof TimedStateMachine<R> withTimers
+                        ? withTimers
+                        : null;
+        this.workload = workload;
         this.oracle = oracle;
         this.id = id;
     }
@@ -128,12 +132,15 @@ public sealed class MonitoredStateMachine<R> implements TimerForwarder<R>
         return timed == null ? null : timed.timers();
     }
 
-    /** The oracle learns of the digest with the next command or snapshot. */
+    /** The digest gets an entry's first timer, and the oracle sees it with the next command. */
     @Override
     public void onTimer(long index, long timer) {
         Objects.requireNonNull(timed).onTimer(index, timer);
-        state = ((state * 31 + timer) * 31 + timed.timers().now().toEpochMilli()) ^ index;
-        onCommand(index);
+        if (index != firingIndex) {
+            firingIndex = index;
+            state = ((state * 31 + timer) * 31 + timed.timers().now().toEpochMilli()) ^ index;
+            onCommand(index);
+        }
         checkUserInvariant("after timer " + timer + " at entry " + index);
     }
 

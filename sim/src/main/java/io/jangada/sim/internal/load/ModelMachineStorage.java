@@ -1,6 +1,5 @@
 package io.jangada.sim.internal.load;
 
-import java.util.function.Function;
 import io.jangada.kv.Result;
 import io.jangada.node.DurableStateMachine;
 import io.jangada.sim.chance.Choice;
@@ -8,6 +7,7 @@ import io.jangada.sim.internal.world.MachineStorage;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 
 /**
  * The disk of a {@link ModelMachine}: a durable state, and the committed states after it. A crash

@@ -82,7 +82,12 @@ public final class SessionLoad extends ClientLoad implements StoreWorkload<Resul
             long seed, Setup setup, List<Trouble> faults, KeyValueLoad.Size size) {
         SessionLoad load = new SessionLoad(size, Flood.NONE, setup);
         return load.world(seed, setup, faults)
-                .withDurableMachines(host -> new ModelMachineStorage(host, storage -> new ModelMachine(storage, host.choice(), load.ledger::onApplied)));
+                .withDurableMachines(host ->
+                        new ModelMachineStorage(
+                                host,
+                                storage ->
+                                        new ModelMachine(
+                                                storage, host.choice(), load.ledger::onApplied)));
     }
 
     /** Like {@link #world}, with the database on a storage engine. */

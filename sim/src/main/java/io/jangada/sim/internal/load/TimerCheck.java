@@ -46,7 +46,8 @@ final class TimerCheck {
             return false;
         }
         if (!deadlines.containsKey(id)
-                || Collections.min(deadlines.entrySet(), Map.Entry.comparingByValue()).getKey() != id) {
+                || Collections.min(deadlines.entrySet(), Map.Entry.comparingByValue()).getKey()
+                        != id) {
             report.accept("TM2", "entry %d fired timer %d of %s".formatted(index, id, deadlines));
         }
         Long deadline = deadlines.remove(id);
@@ -67,7 +68,8 @@ final class TimerCheck {
         }
         seen.add(call);
         if (index < calls.lastKey() || call.millis < millis) {
-            report.accept("TM1", "entry %d has %s after the time %d".formatted(index, call, millis));
+            report.accept(
+                    "TM1", "entry %d has %s after the time %d".formatted(index, call, millis));
         }
         millis = call.millis;
         if (millis > latestMillis.getAsLong()) {

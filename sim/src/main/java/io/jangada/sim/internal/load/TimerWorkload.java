@@ -111,10 +111,11 @@ public final class TimerWorkload implements Workload<Result>, HealingGoal {
         long delay = random.happens(0.2) ? CANCEL : random.spread(1, DELAY_MILLIS_MAX) - 1;
         ByteBuffer command = ByteBuffer.allocate(3 * Long.BYTES);
         command.putLong(random.below(TIMERS)).putLong(delay).putLong(sent++);
-        cluster().propose(
-                random.below(cluster().members()),
-                Bytes.copyOf(command.flip()),
-                answer -> acknowledged += answer instanceof Answer.Got ? 1 : 0);
+        cluster()
+                .propose(
+                        random.below(cluster().members()),
+                        Bytes.copyOf(command.flip()),
+                        answer -> acknowledged += answer instanceof Answer.Got ? 1 : 0);
         // A long pause lets the leader's readings of the clocks expire.
         long pauseMillis = random.happens(0.01) ? 1500 : random.between(1, 80);
         cluster().after(pauseMillis * MS, () -> send(random));

@@ -1,9 +1,9 @@
 package io.jangada.sim.internal.seed;
 
-import io.jangada.sim.internal.load.TimerWorkload;
 import io.jangada.kv.Result;
 import io.jangada.sim.internal.load.KeyValueLoad;
 import io.jangada.sim.internal.load.SessionLoad;
+import io.jangada.sim.internal.load.TimerWorkload;
 import io.jangada.sim.internal.load.consistency.ConsistencyLoad;
 import io.jangada.sim.internal.load.database.DatabaseLoad;
 import io.jangada.sim.internal.world.ConfiguredWorld;
