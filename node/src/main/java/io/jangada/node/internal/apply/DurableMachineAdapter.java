@@ -10,6 +10,7 @@ import io.jangada.node.SpaceEffect;
 import io.jangada.node.StateMachine;
 import io.jangada.node.internal.queue.SnapshotChunkQueue;
 import io.jangada.node.internal.session.SavedResults;
+import io.jangada.node.internal.timer.LostTimersException;
 import io.jangada.raft.Bytes;
 
 import org.jspecify.annotations.Nullable;
@@ -230,7 +231,7 @@ public final class DurableMachineAdapter<R> implements StateMachine<R>, MachineA
 
     @Override
     public boolean isCausedByDamage(Throwable thrown) {
-        return machine.isCausedByDamage(thrown);
+        return thrown instanceof LostTimersException || machine.isCausedByDamage(thrown);
     }
 
     @Override

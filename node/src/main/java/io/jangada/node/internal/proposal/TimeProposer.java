@@ -34,7 +34,7 @@ public final class TimeProposer {
     private final TimerTable table;
     private final QuorumClock clock;
 
-    /** Whether the leader has needed the time in this turn, and does not know it. */
+    /** Whether commands or a timer wait in this turn, for the cluster version or for the clocks. */
     private boolean waiting;
 
     private long waitingSinceNanos;
@@ -82,13 +82,18 @@ public final class TimeProposer {
         long loggedMillis = table.millis();
         long now = member.clock().now();
         clock.observeLogged(loggedMillis, now);
-        if (!runner.leader().isSelf() || !(hasCommands || nanosUntilDeadline(now) <= 0)) {
+        boolean raised = isVersionRaised();
+        boolean needed =
+                runner.leader().isSelf()
+                        ? hasCommands || nanosUntilDeadline(now) <= 0
+                        : hasCommands && !raised;
+        if (!needed) {
             waiting = false;
             return false;
         }
         waitingSinceNanos = waiting ? waitingSinceNanos : now;
         waiting = true;
-        boolean sent = isVersionRaised() && readTime(now);
+        boolean sent = raised && readTime(now);
         if (!waiting && millis >= table.nextDeadlineMillis() && mayFire()) {
             sent |= !member.isDiskFull() && fire();
         }
@@ -164,7 +169,12 @@ public final class TimeProposer {
     }
 
     private void warnOfVersion() {
-        if (!warned && !isVersionRaised() && !holdsCommands() && mayFire()) {
+        if (!warned
+                && !isVersionRaised()
+                && !holdsCommands()
+                && runner.leader().id() != null
+                && member.applier().lastApplied()
+                        >= runner.protocol().core().status().lastLogIndex()) {
             warned = true;
             member.log().log(
                     LOG,

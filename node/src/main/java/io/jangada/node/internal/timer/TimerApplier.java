@@ -115,10 +115,7 @@ public final class TimerApplier {
             if (!saved.wasExecuted(index)) {
                 saved.saveTimers(index, table.encodeChanges());
             } else if (!tryReplay(saved, index)) {
-                throw new IllegalStateException(
-                        ("savedResult(%d) of %s lacks the timers that saveResult was given; delete"
-                             + " the state machine's data, so that this member rebuilds it")
-                                .formatted(index, machine.getClass().getName()));
+                throw new LostTimersException(machine.getClass(), index);
             }
         }
         table.endEntry();

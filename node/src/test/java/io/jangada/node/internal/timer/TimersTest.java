@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.node.ClusterVersion;
 import io.jangada.node.DurableStateMachine;
+import io.jangada.node.DurableStateMachine.Position;
 import io.jangada.node.OpenSessionOutcome;
 import io.jangada.node.Outcome;
 import io.jangada.node.Reason;
@@ -17,6 +18,7 @@ import io.jangada.node.VersionSupport;
 import io.jangada.node.session.RequestId;
 import io.jangada.node.session.ResultCodec;
 import io.jangada.node.support.Counter;
+import io.jangada.node.support.DurableCounter;
 import io.jangada.node.support.VirtualCluster;
 import io.jangada.node.support.VirtualCluster.VirtualMember;
 import io.jangada.raft.Bytes;
@@ -28,12 +30,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 
 /**
  * Whole members, whose drivers run only when they are woken or have asked for a turn. The command
@@ -313,14 +317,47 @@ class TimersTest {
     }
 
     @Test
-    void durableMachineThatLostItsTimersStops() {
+    void durableMachineThatLostItsTimersGetsThemFromAPeer() {
+        cluster = VirtualCluster.durable(1, 3, EVERY_20);
+        start();
+        VirtualMember follower = cluster.follower();
+        follower.storage.savesResults = false;
+        send(follower, 20_000);
+        follower.storage.savesResults = true;
+        restart(follower);
+        assertFiredOnAll(20_000L);
+    }
+
+    @Test
+    void soleMemberThatLostItsTimersAppliesNothing() {
         cluster = VirtualCluster.durable(1, 1, EVERY_20);
         VirtualMember leader = start();
         leader.storage.savesResults = false;
         send(leader, 5000);
         VirtualMember restarted = restart(leader);
-        cluster.until(restarted.member::isStopped);
-        assertThat(restarted.fatal.toString()).contains("lacks the timers");
+        assertThat(cluster.await(restarted.add(1))).isInstanceOf(Outcome.Refused.class);
+        cluster.run(10_000 * MS);
+        assertThat(restarted.member.readiness().reason()).contains("its store is damaged");
+        assertThat(restarted.member.context.applier().damage().description())
+                .contains("lacks the timers");
+    }
+
+    @Test
+    void soleMemberKeepsTimersOfEntriesThatItsLogHasLost() {
+        cluster = VirtualCluster.durable(1, 1, EVERY_20);
+        VirtualMember leader = start();
+        send(leader, 0);
+        cluster.await(leader.member.saveSnapshot());
+        Position last = leader.storage.written.position();
+        ByteBuffer record = ByteBuffer.allocate(29).put((byte) 255).putInt(24);
+        record.putLong(cluster.trueMillis()).putLong(5000).putLong(cluster.trueMillis() + 5000);
+        leader.storage.written =
+                new DurableCounter.State(
+                        new Position(last.index() + 3, last.term()),
+                        0,
+                        new TreeMap<>(Map.of(last.index() + 2, Bytes.copyOf(record.flip()))));
+        restart(leader);
+        assertFiredOnAll(5000L);
     }
 
     @Test
