@@ -110,6 +110,11 @@ class EnsureGroupTest extends HostTestBase {
                 .hasMessageContaining("belongs on this host");
         builder.restore(backup, addresses, RestoreOptions.DEFAULT, GroupProgress.NONE);
         hosts.put(a, builder.start());
+        assertThat(Path.of("../docs/operate/host-operations.md"))
+                .content()
+                .contains(
+                        "builder.restore(backup, addresses, RestoreOptions.DEFAULT,"
+                            + " GroupProgress.NONE);");
 
         assertThat(host(a).groups()).containsExactly(7L);
         host(a).ensureGroup(7, List.of(a)).join();
