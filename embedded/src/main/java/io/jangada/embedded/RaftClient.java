@@ -317,17 +317,8 @@ public final class RaftClient<C, R> implements AutoCloseable {
     }
 
     private <Q, A> CompletableFuture<A> sendQuery(long group, RaftQuery<Q, A> query, Q argument) {
-        Arguments.requireNonNull("query", query);
         var request =
-                new ClientRequest(
-                        ClientRequest.Kind.QUERY,
-                        cluster.name,
-                        group,
-                        query.name,
-                        query.argument.name(),
-                        query.answer.name(),
-                        null,
-                        query.argument.encode(argument));
+                Arguments.requireNonNull("query", query).toRequest(cluster.name, group, argument);
         return gate.submit(() ->
                 send(request).thenApply(response -> decode(query.answer, response.payload())));
     }

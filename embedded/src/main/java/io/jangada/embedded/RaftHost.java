@@ -40,7 +40,7 @@ import java.util.function.Supplier;
  *         .tls(authority, certificate, key).administrators("a", "b", "c")
  *         .start();
  * host.createGroup(7, List.of("a:7000", "b:7000", "c:7000")).join();
- * RaftOutcome<Long> outcome = host.group(7).propose(command).join();
+ * RaftOutcome<Long> outcome = host.group(7).proposer(Counter.class).propose(5L).join();
  * }</pre>
  *
  * <p>A group id is any number from 0, and a host is named by its {@code host:port}. This class is

@@ -9,6 +9,7 @@ import io.jangada.embedded.internal.member.RaftExceptions;
 import io.jangada.embedded.internal.member.RequestGate;
 import io.jangada.embedded.internal.member.RunningMember;
 import io.jangada.embedded.internal.membership.MembershipChange;
+import io.jangada.embedded.internal.remote.ClientRequest;
 import io.jangada.node.DurableStateMachine;
 import io.jangada.node.FollowerStatus;
 import io.jangada.node.Node;
@@ -47,7 +48,7 @@ import java.util.function.Supplier;
  *         .member(1, "a:7000").member(2, "b:7000").member(3, "c:7000")
  *         .tls(authority, certificate, key)
  *         .start();
- * RaftOutcome<String> outcome = bank.propose(command).join();
+ * RaftOutcome<String> outcome = bank.proposer(Ledger.class).propose(transfer).join();
  * long balance = bank.read(() -> ledger.balance("anna")).join();
  * }</pre>
  *
@@ -110,6 +111,16 @@ public final class RaftNode<R> implements AutoCloseable {
     private <T extends @Nullable Object> CompletableFuture<T> retry(
             Duration timeout, Supplier<CompletableFuture<T>> attempt) {
         return gate.submit(() -> RetryLoop.run(timeout, gate, loop -> attempt.get()));
+    }
+
+    /**
+     * Returns the typed form of {@link #propose(Bytes)}, which uses the state machine's own codec.
+     *
+     * @param type the class of this member's state machine, or one of its supertypes
+     * @throws IllegalArgumentException if the state machine is no {@code type}
+     */
+    public <C> RaftProposer<C, R> proposer(Class<? extends TypedStateMachine<C, R>> type) {
+        return proposals.proposer(type, this::propose);
     }
 
     /**
@@ -200,6 +211,25 @@ public final class RaftNode<R> implements AutoCloseable {
      */
     public <T extends @Nullable Object> CompletableFuture<T> read(Supplier<T> query) {
         return read(ReadMode.READ_INDEX, query);
+    }
+
+    /**
+     * Answers a {@linkplain RaftNodeBuilder#query registered query} linearizably, as {@link
+     * RaftClient#query(RaftQuery, Object)} does, but in one attempt. The answer is a copy of at
+     * most 4 MiB, made by its codec. An unknown query, another codec or a handler that throws cause
+     * {@link FailureReason#INVALID}.
+     */
+    public <Q, A> CompletableFuture<A> read(RaftQuery<Q, A> query, Q argument) {
+        ClientRequest request =
+                Arguments.requireNonNull("query", query)
+                        .toRequest(cluster(), ClientRequest.NO_GROUP, argument);
+        return gate.submit(() ->
+                CompletableFuture.completedFuture(request)
+                        .thenCompose(member.clientRequests()::answer)
+                        .thenApply(query.answer::decode)
+                        .exceptionally(thrown -> {
+                            throw RaftExceptions.ofThrown(thrown, false);
+                        }));
     }
 
     /**

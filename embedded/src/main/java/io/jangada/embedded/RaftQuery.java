@@ -1,13 +1,14 @@
 package io.jangada.embedded;
 
 import io.jangada.embedded.internal.Arguments;
+import io.jangada.embedded.internal.remote.ClientRequest;
 import io.jangada.node.RaftCodec;
 
 import java.util.regex.Pattern;
 
 /**
  * Declares a linearizable query, which members {@linkplain RaftNodeBuilder#query answer} and a
- * {@link RaftClient} sends. It is immutable.
+ * {@link RaftClient} or {@link RaftNode#read(RaftQuery, Object)} asks. It is immutable.
  *
  * @param <Q> the type of the argument
  * @param <A> the type of the answer
@@ -43,6 +44,18 @@ public final class RaftQuery<Q, A> {
                             + Arguments.quote(name));
         }
         return name;
+    }
+
+    ClientRequest toRequest(String cluster, long group, Q value) {
+        return new ClientRequest(
+                ClientRequest.Kind.QUERY,
+                cluster,
+                group,
+                name,
+                argument.name(),
+                answer.name(),
+                null,
+                argument.encode(value));
     }
 
     @Override

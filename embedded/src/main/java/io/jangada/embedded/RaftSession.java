@@ -6,6 +6,7 @@ import io.jangada.embedded.internal.member.NodeOutcomes;
 import io.jangada.embedded.internal.member.ProposalSubmitter;
 import io.jangada.embedded.internal.member.RequestGate;
 import io.jangada.node.RaftCodec;
+import io.jangada.node.TypedStateMachine;
 import io.jangada.node.internal.member.NodeRuntime;
 import io.jangada.node.session.RequestId;
 import io.jangada.node.session.SessionId;
@@ -63,6 +64,11 @@ public final class RaftSession<R> implements AutoCloseable {
      */
     public SessionId id() {
         return id;
+    }
+
+    /** Like {@link RaftNode#proposer}, for {@link #propose(Bytes)} in this session. */
+    public <C> RaftProposer<C, R> proposer(Class<? extends TypedStateMachine<C, R>> type) {
+        return proposals.proposer(type, this::propose);
     }
 
     /** Like {@link #propose(Bytes, Duration)}, for four times the request timeout. */

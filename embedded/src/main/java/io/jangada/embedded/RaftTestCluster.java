@@ -30,7 +30,7 @@ import java.util.function.Supplier;
  * <pre>{@code
  * try (var cluster = RaftTestCluster.start(directory, 3, Counter::new)) {
  *     cluster.stop(cluster.awaitLeader().id());
- *     cluster.awaitLeader().propose(Counter.COMMANDS, 5L).join();
+ *     cluster.awaitLeader().proposer(Counter.class).propose(5L).join();
  * }
  * }</pre>
  *

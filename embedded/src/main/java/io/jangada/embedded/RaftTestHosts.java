@@ -26,7 +26,7 @@ import java.util.function.LongFunction;
  * try (var hosts = RaftTestCluster.startHosts(directory, 3, replica -> RaftNode.builder(new Counter()))) {
  *     hosts.host(1).createGroup(7, hosts.addresses()).join();
  *     hosts.stop(3);
- *     hosts.awaitLeader(7).propose(Counter.COMMANDS, 5L).join();
+ *     hosts.awaitLeader(7).proposer(Counter.class).propose(5L).join();
  * }
  * }</pre>
  *

@@ -3,6 +3,8 @@ package io.jangada.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.embedded.internal.host.LogLimits;
+import io.jangada.embedded.internal.remote.ClientRequest;
+import io.jangada.embedded.internal.remote.ClientResponse;
 import io.jangada.node.RaftCodec;
 import io.jangada.node.TypedStateMachine;
 import io.jangada.node.session.RequestId;
@@ -105,7 +107,7 @@ final class CommandOrderTest extends ClusterTestBase {
                 var third = member(3, 3).start()) {
             List<RaftNode<String>> nodes = List.of(first, second, third);
             nodes.forEach(node -> Await.until(() -> node.status().clusterVersion() == 4));
-            int leader = (int) (long) first.transferLeadership(1).join();
+            first.transferLeadership(1).join();
             try (var client = client(2);
                     var session = second.openSession().join();
                     var threads = Executors.newCachedThreadPool()) {
@@ -119,7 +121,7 @@ final class CommandOrderTest extends ClusterTestBase {
                                                 () -> burst(500, propose), threads))
                                 .toList();
                 bursts.getFirst().join().getFirst().join();
-                nodes.get(leader - 1).node().close();
+                first.node().close();
 
                 List<Integer> all = new ArrayList<>();
                 for (var burst : bursts) {
@@ -140,9 +142,24 @@ final class CommandOrderTest extends ClusterTestBase {
                 var client = client(1)) {
             var early = new RequestId(node.openSession().join().id(), 2, 1);
 
-            assertThat(node.member.proposals().attempt(early, Bytes.utf8("a"), true).join())
-                    .isInstanceOf(
-                            version == 4 ? RaftOutcome.Rejected.class : RaftOutcome.Applied.class);
+            var batch =
+                    ClientRequest.ofBatch(
+                            "test",
+                            ClientRequest.NO_GROUP,
+                            "string",
+                            "string",
+                            early,
+                            List.of(Bytes.utf8("a"), Bytes.utf8("b")));
+            var response =
+                    (ClientResponse.Batch)
+                            node.member.clientRequests().propose(batch, _ -> true).join();
+
+            assertThat(response.responses())
+                    .isNotEmpty()
+                    .hasOnlyElementsOfType(
+                            version == 4
+                                    ? ClientResponse.Failure.class
+                                    : ClientResponse.Success.class);
             assertThat(positions(burst(200, client::propose))).hasSize(198).doesNotHaveDuplicates();
         }
     }

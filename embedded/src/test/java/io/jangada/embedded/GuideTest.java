@@ -126,18 +126,19 @@ class GuideTest extends ClusterTestBase {
                         node.close();
                     }
                 });
-        switch (node.propose(Counter.COMMANDS, 5L).join()) {
+        RaftProposer<Long, Long> additions = node.proposer(Counter.class);
+        switch (additions.propose(5L).join()) {
             case Applied<Long> applied -> log("the sum is " + applied.result());
             case Rejected<Long> rejected -> log("certainly not applied: " + rejected.message());
             case Unknown<Long> unknown -> log("may have been applied: " + unknown.message());
         }
         try (RaftSession<Long> session = node.openSession().join()) {
-            log("the sum is " + session.propose(Counter.COMMANDS, 5L).join().orElseThrow());
+            log("the sum is " + session.proposer(Counter.class).propose(5L).join().orElseThrow());
         }
         Membership members = node.addMember(4, d).join(); // on any existing member
         assertThat(members.voters()).containsExactly(1L, 2L, 3L, 4L);
         RaftOutcome<Long> outcome =
-                node.propose(Counter.COMMANDS, 5L).join(); // applied, rejected or unknown
+                node.proposer(Counter.class).propose(5L).join(); // applied, rejected or unknown
         long sum = node.read(() -> counter.sum).join(); // linearizable, and without locks
         assertThat(outcome.orElseThrow()).isEqualTo(15);
         assertThat(sum).isEqualTo(15);
@@ -186,7 +187,7 @@ class GuideTest extends ClusterTestBase {
             cluster.partition(first);
             RaftNode<Long> second = cluster.awaitLeader();
             assertNotEquals(first, second.id());
-            second.propose(Counter.COMMANDS, 5L).join().orElseThrow();
+            second.proposer(Counter.class).propose(5L).join().orElseThrow();
 
             cluster.heal();
             cluster.stop(second.id());

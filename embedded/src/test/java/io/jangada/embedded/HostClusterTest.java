@@ -35,7 +35,7 @@ class HostClusterTest extends HostTestBase {
 
     private void startAsInGuide(Path directory, String address) throws IOException {
         RaftHost<Long> host =
-                RaftHost.builder(replica -> RaftNode.builder(new Counter()))
+                RaftHost.builder(replica -> RaftNode.builder(new GuideTest.Counter()))
                         .cluster("ledger")
                         .directory(directory)
                         .address(address)
@@ -85,10 +85,9 @@ class HostClusterTest extends HostTestBase {
             startAsInGuide(directory(address), address);
         }
         RaftHost<Long> host = host(a);
-        Bytes command = Counter.add(5);
 
         host.ensureGroup(7, List.of(a, b, c)).join();
-        long sum = host.group(7).propose(command).join().orElseThrow();
+        long sum = host.group(7).proposer(GuideTest.Counter.class).propose(5L).join().orElseThrow();
         host.moveReplica(7, c, d).join();
         host.drain().join();
         host.deleteGroup(7).join();
@@ -97,7 +96,7 @@ class HostClusterTest extends HostTestBase {
         Await.until(() -> hosts.values().stream().allMatch(each -> each.groups().isEmpty()));
         String source =
                 Files.readString(Path.of("src/test/java/io/jangada/embedded/HostClusterTest.java"))
-                        .replaceAll("\\s", "");
+                        .replaceAll("\\s|GuideTest\\.", "");
         assertThat(
                         Pattern.compile("(?s)```java(.*?)```")
                                 .matcher(Files.readString(Path.of("../docs/develop/groups.md")))

@@ -36,6 +36,41 @@ class TypedCommandsTest {
     @TempDir Path directory;
 
     @Test
+    void proposersAndQueriesUseTheMembersCodecs() throws IOException {
+        var repeat = RaftQuery.of("repeat", LONG, RaftCodec.ofString());
+        try (var cluster =
+                RaftTestCluster.start(
+                        directory,
+                        1,
+                        _ -> new WordCounts(),
+                        (builder, _) ->
+                                builder.query(repeat, count -> "x".repeat(count.intValue())))) {
+            RaftNode<Long> node = cluster.node(1);
+            RaftSession<Long> session = node.openSession().join();
+
+            assertThat(node.proposer(WordCounts.class).propose("a").join().orElseThrow())
+                    .isEqualTo(1);
+            assertThat(session.proposer(WordCounts.class).propose("a").join().orElseThrow())
+                    .isEqualTo(2);
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> node.proposer(GuideTest.Counter.class))
+                    .withMessageContainingAll("WordCounts, not a", "Counter");
+
+            assertThat(node.read(repeat, 2L).join()).isEqualTo("xx");
+            ClusterTestBase.assertFails(
+                    node.read(repeat, -1L), FailureReason.INVALID, "count is negative");
+            ClusterTestBase.assertFails(
+                    node.read(WordCounts.COUNT, "a"),
+                    FailureReason.INVALID,
+                    "has registered [repeat]");
+            ClusterTestBase.assertFails(
+                    node.read(RaftQuery.of("repeat", LONG, LONG), 8L),
+                    FailureReason.INVALID,
+                    "answers is \"string\"");
+        }
+    }
+
+    @Test
     void rejectsBadCommandsOnEveryPathAndKeepsRunning() throws IOException {
         try (var cluster = RaftTestCluster.start(directory, 1, GuideTest.Counter::new)) {
             RaftNode<Long> node = cluster.node(1);

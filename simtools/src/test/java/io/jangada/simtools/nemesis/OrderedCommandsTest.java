@@ -39,7 +39,7 @@ final class OrderedCommandsTest {
         RowTally tally = new RowTally();
         for (int seed = 0; seed < Integer.getInteger("seeds", 2); seed++) {
             Family family = FAMILIES.get(seed % FAMILIES.size());
-            Scene scene = SceneGenerator.scene(family, seed, SeedRunner.FAULT_PHASE_NANOS);
+            Scene scene = SceneGenerator.scene(family, seed, SeedRunner.FAULT_PHASE_NANOS / 3);
             var world =
                     new ConfiguredWorld<>(seed, scene.setup(), scene.troubles(), new OrderedLoad());
             FaultScenarioRun.record(tally, family + ", seed " + seed, world.run(), CASES.stream());

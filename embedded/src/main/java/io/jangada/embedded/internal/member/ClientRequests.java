@@ -170,9 +170,12 @@ public record ClientRequests<R>(
     }
 
     public CompletableFuture<ClientResponse> query(ClientRequest request) {
+        return answer(request).thenApply(this::success);
+    }
+
+    public CompletableFuture<Bytes> answer(ClientRequest request) {
         return node.read(ReadMode.READ_INDEX, prepare(request, request.payload()))
-                .thenApply(NodeOutcomes::valueOf)
-                .thenApply(this::success);
+                .thenApply(NodeOutcomes::valueOf);
     }
 
     /** Checks a query, and returns the function that answers it on the apply thread. */

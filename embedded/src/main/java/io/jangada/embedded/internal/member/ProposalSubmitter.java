@@ -3,6 +3,7 @@ package io.jangada.embedded.internal.member;
 import io.jangada.embedded.FailureReason;
 import io.jangada.embedded.RaftException;
 import io.jangada.embedded.RaftOutcome;
+import io.jangada.embedded.RaftProposer;
 import io.jangada.embedded.internal.Arguments;
 import io.jangada.node.RaftCodec;
 import io.jangada.node.StateMachine;
@@ -19,12 +20,14 @@ import java.util.function.Function;
 /** Passes commands to the node, and rejects those that do not fit its codec. Thread-safe. */
 public final class ProposalSubmitter<R> {
     private final NodeRuntime<R> node;
+    private final StateMachine<R> machine;
 
     /** Empty unless the state machine is typed. */
     private final String codecName;
 
     ProposalSubmitter(NodeRuntime<R> node, StateMachine<R> machine) {
         this.node = node;
+        this.machine = machine;
         this.codecName =
                 machine instanceof TypedStateMachine<?, ?> typed ? typed.commandCodec().name() : "";
     }
@@ -46,6 +49,18 @@ public final class ProposalSubmitter<R> {
         } catch (IllegalArgumentException undecodable) {
             return rejected(undecodable.getMessage());
         }
+    }
+
+    public <C> RaftProposer<C, R> proposer(
+            Class<? extends TypedStateMachine<C, R>> type,
+            Function<Bytes, CompletableFuture<RaftOutcome<R>>> propose) {
+        if (!Arguments.requireNonNull("type", type).isInstance(machine)) {
+            throw new IllegalArgumentException(
+                    "the state machine is a %s, not a %s"
+                            .formatted(machine.getClass().getName(), type.getName()));
+        }
+        RaftCodec<C> codec = type.cast(machine).commandCodec();
+        return command -> encodeAnd(codec, command, propose);
     }
 
     public <C> CompletableFuture<RaftOutcome<R>> encodeAnd(
