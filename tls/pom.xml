@@ -17,6 +17,7 @@
     <test.tier>1</test.tier>
   </properties>
   <dependencies>
-    <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId></dependency>
+    <!-- Only Authority and PemWriter need it, which create certificates. -->
+    <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><optional>true</optional></dependency>
   </dependencies>
 </project>

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.tls.internal.Authority;
 import io.jangada.tls.internal.Pem;
+import io.jangada.tls.internal.PemWriter;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
@@ -201,11 +202,12 @@ final class TrustTest {
         assertRejected(fresh, trust, "");
         // The server keeps its certificate from the old CA, which the client still trusts.
         Trust clientTrust = trustOwnCa(Demands.NONE);
-        Pem.write(folder.resolve("server-trust.crt"), false, List.of(next.own().certificate()));
+        PemWriter.write(
+                folder.resolve("server-trust.crt"), false, List.of(next.own().certificate()));
         Trust changed = Trust.of(folder.resolve("server-trust.crt"), null, Demands.NONE);
         Identity serverIdentity = Objects.requireNonNull(server);
         InMemoryHandshake.run(fresh, clientTrust, serverIdentity, changed, "10.0.0.1");
-        Pem.write(
+        PemWriter.write(
                 folder.resolve("server-trust.crt"), false, List.of(authority.own().certificate()));
         assertThatThrownBy(() ->
                         InMemoryHandshake.run(
