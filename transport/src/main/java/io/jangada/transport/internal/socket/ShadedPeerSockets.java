@@ -206,6 +206,7 @@ public final class ShadedPeerSockets implements TransportSockets {
             @Nullable PeerTls tls,
             Duration connectTimeout,
             ScheduledExecutorService loop) {
+        DefaultLoadBalancer.registerIfMissing();
         NettyChannelBuilder builder =
                 address.socketPath() == null ? tcp(target, tls) : unix(address, tls);
         if (tls == null) {
