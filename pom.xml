@@ -392,6 +392,7 @@
       <activation><property><name>libraries</name></property></activation>
       <modules>
         <module>bom</module>
+        <module>raft-client</module>
       </modules>
       <properties>
         <maven.test.skip>true</maven.test.skip>

@@ -47,7 +47,8 @@ import java.util.stream.Stream;
  * violation.
  */
 final class ArchitectureTest {
-    private static final Set<String> MODULES_WITHOUT_CODE = Set.of("bom", "e2e", "rules");
+    private static final Set<String> MODULES_WITHOUT_CODE =
+            Set.of("bom", "e2e", "raft-client", "rules");
 
     /** The only class of {@code node} that starts threads. */
     private static final Set<String> THREADS = Set.of("io.jangada.node.internal.thread.Threads");
