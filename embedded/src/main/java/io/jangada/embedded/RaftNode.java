@@ -395,6 +395,19 @@ public final class RaftNode<R> implements AutoCloseable {
     }
 
     /**
+     * Has every member hash its snapshot at the same log index, and reports which members differ
+     * from the majority or did not answer. It changes nothing. Commands wait only while a member
+     * captures its snapshot, as for any other.
+     *
+     * <p>It needs a quorum, and fails with {@link FailureReason#BUSY} while this member runs
+     * another comparison. A member has the request timeout to respond and to reach the index, and
+     * the {@linkplain RaftNodeBuilder#stateMachineTimeout state machine timeout} to hash its state.
+     */
+    public CompletableFuture<StateComparison> compareStates() {
+        return gate.submit(member.comparer()::compare);
+    }
+
+    /**
      * Writes a snapshot to this member's directory now and compacts its log, within the {@linkplain
      * RaftNodeBuilder#stateMachineTimeout state machine timeout}. It completes with the last index
      * that the snapshot covers. If the state machine throws, it fails with {@link

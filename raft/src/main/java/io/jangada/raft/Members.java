@@ -4,6 +4,8 @@ import io.jangada.raft.internal.Check;
 
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -70,6 +72,23 @@ public record Members(
     /** Returns whether {@code server} is a voter or an outgoing voter. */
     public boolean isVoter(ServerId server) {
         return voters.contains(server) || outgoing.contains(server);
+    }
+
+    /**
+     * Returns the value that a majority of the voters has, and also a majority of the outgoing ones
+     * if this configuration is joint. A server without a value counts against every value.
+     */
+    public <T> Optional<T> majorityValue(Map<ServerId, T> values) {
+        return values.values().stream()
+                .filter(value -> isMajority(voters, values, value))
+                .filter(value -> !isJoint() || isMajority(outgoing, values, value))
+                .findFirst();
+    }
+
+    private static <T> boolean isMajority(
+            SortedSet<ServerId> voters, Map<ServerId, T> values, T value) {
+        long agreeing = voters.stream().filter(voter -> value.equals(values.get(voter))).count();
+        return agreeing > voters.size() / 2;
     }
 
     /** Returns all servers that receive the log, ordered by id. */

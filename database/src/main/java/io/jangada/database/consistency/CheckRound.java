@@ -6,8 +6,8 @@ import io.jangada.raft.ServerId;
 import org.jspecify.annotations.Nullable;
 
 import java.util.Collections;
+import java.util.Optional;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
 
 /** The hashes of one consistency check, and the verdicts that follow from them. */
@@ -33,11 +33,9 @@ final class CheckRound {
         if (hash == null) {
             return null;
         }
-        for (StateHash candidate : hashes.values()) {
-            if (isMajority(candidate, members.voters())
-                    && (!members.isJoint() || isMajority(candidate, members.outgoing()))) {
-                return candidate.equals(hash) ? CheckVerdict.AGREES : CheckVerdict.OUTVOTED;
-            }
+        Optional<StateHash> majority = members.majorityValue(hashes);
+        if (majority.isPresent()) {
+            return majority.get().equals(hash) ? CheckVerdict.AGREES : CheckVerdict.OUTVOTED;
         }
         boolean complete =
                 hashes.keySet().containsAll(members.voters())
@@ -50,11 +48,6 @@ final class CheckRound {
                         .anyMatch(other ->
                                 members.isVoter(other.getKey()) && !other.getValue().equals(hash));
         return contradicted ? CheckVerdict.DISPUTED : CheckVerdict.INCONCLUSIVE;
-    }
-
-    private boolean isMajority(StateHash hash, SortedSet<ServerId> voters) {
-        long agreeing = voters.stream().filter(voter -> hash.equals(hashes.get(voter))).count();
-        return agreeing > voters.size() / 2;
     }
 
     CheckResult result(CheckVerdict verdict) {

@@ -70,6 +70,13 @@ public final class RaftCommand extends RaftHostCommands {
         return endpoint.runCheck(Kind.CAN_STOP, "canStop", Stream.ofNullable(id).toArray()) ? 0 : 1;
     }
 
+    @Command(
+            name = "compare-states",
+            description = "Exits with 0 only if all members have the same state at one log index.")
+    int compareStates(@Mixin RaftEndpoint endpoint) throws StartupException {
+        return endpoint.runCheck(Kind.COMPARE_STATES, "consistent") ? 0 : 1;
+    }
+
     @Command(name = "transfer-leader", description = "Hands the leadership to another voter.")
     void transferLeader(
             @Mixin RaftEndpoint endpoint,

@@ -100,6 +100,7 @@ final class RaftCommandTest {
             assertThat(atA(0, "members update 20 " + b)).contains("20 " + b + " learner");
             assertThat(atA(0, "members promote 20")).doesNotContain("learner");
             assertThat(atA(0, "members add 20 " + b)).hasLineCount(3);
+            assertThat(atA(0, "compare-states")).contains("have the same state", "member 20: ");
             assertThat(atA(1, "readmit 20")).contains("member 20 is not refused by member 1");
             assertThat(atA(1, "members remove 20 --cluster other"))
                     .contains("belongs to cluster \"test\"");
@@ -266,6 +267,7 @@ final class RaftCommandTest {
             first.createGroup(8, List.of(a)).join();
             assertThat(atA(0, "groups")).contains("\n7 1 1 ", "\n8 1 1 ");
             assertThat(atA(1, "status")).contains("name a group");
+            assertThat(atA(0, "compare-states --group 7")).contains("have the same state");
             assertThat(atA(1, "can-stop")).contains("group 7: member 1 must not", "group 8: ");
             assertThat(raft(0, "can-stop --endpoint " + b)).contains("this host can be stopped");
             assertThat(atA(0, "backup @backup --group 7")).contains("cluster test.7");

@@ -4,6 +4,7 @@ import io.jangada.embedded.Membership;
 import io.jangada.embedded.RaftException;
 import io.jangada.embedded.RaftHost;
 import io.jangada.embedded.RaftNode;
+import io.jangada.embedded.StateComparison;
 import io.jangada.embedded.StopVerdict;
 import io.jangada.embedded.internal.client.ServedGroups;
 import io.jangada.embedded.internal.remote.AdminRequest;
@@ -123,6 +124,13 @@ record AdminService(ServedGroups served, Authorizer authorizer, AdminLog log)
             case DELETE_GROUP -> host(request).delete(responses);
             case REMOVE_REPLICA -> host(request).removeReplica(responses);
             case FORCE_GROUP -> host(request).force(responses);
+            case COMPARE_STATES -> {
+                StateComparison states = member(request).compareStates().get();
+                yield List.of(
+                        new AdminRow()
+                                .with("consistent", states.isConsistent())
+                                .with("report", states));
+            }
             case CAN_STOP -> {
                 if (served.groups().host() != null
                         && request.group() == ClientRequest.NO_GROUP

@@ -49,6 +49,7 @@ public final class RunningMember<R> {
     private final MembershipRequests changer;
     private final TransferForwarder transfers;
     private final StopCheck stopCheck;
+    private final StateComparer comparer;
     private final BackupSource backups;
     private final ClientRequests<R> clientRequests;
     private final ClientPolls clientPolls;
@@ -95,9 +96,11 @@ public final class RunningMember<R> {
         this.changer = new MembershipRequests(node, host, events, gate, electionTimeoutNanos);
         this.transfers = new TransferForwarder(node, transport, gate, requestTimeout);
         this.stopCheck = new StopCheck(node, host, node::readiness);
+        this.comparer = new StateComparer(node, transport, gate, settings);
         transport.setRequestHandler(
                 stopCheck.answerBefore(
-                        ClientPortRequest.answering(settings.clientPort(), transfers)));
+                        ClientPortRequest.answering(
+                                settings.clientPort(), comparer.answerBefore(transfers))));
         this.clientRequests = new ClientRequests<>(node, proposals, machine, settings.queries());
         this.clientPolls =
                 new ClientPolls(clientRequests, settings.topics(), clusterId, host.environment());
@@ -156,6 +159,10 @@ public final class RunningMember<R> {
 
     public StopCheck stopCheck() {
         return stopCheck;
+    }
+
+    public StateComparer comparer() {
+        return comparer;
     }
 
     public BackupSource backups() {

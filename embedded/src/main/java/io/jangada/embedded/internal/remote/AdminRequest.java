@@ -56,7 +56,8 @@ public record AdminRequest(Kind kind, String cluster, long group, List<String> a
         DELETE_GROUP,
         REMOVE_REPLICA,
         FORCE_GROUP,
-        CANCEL_MOVES;
+        CANCEL_MOVES,
+        COMPARE_STATES;
 
         public boolean onlyReports() {
             return this == GROUPS || this == STATUS || this == MEMBERS || this == HOST_STATUS;

@@ -59,6 +59,7 @@ public final class Applier<R> implements Part {
     private final long turnNanosMax;
 
     private final BackupRequests backups;
+    private final StateDigests digests;
 
     /** The last turn left nothing that waits for time to pass. */
     private volatile boolean asleep;
@@ -101,6 +102,7 @@ public final class Applier<R> implements Part {
         this.damage = new MachineDamage(adapter);
         this.patches = new PatchMailbox(adapter, inbox, wake);
         this.captures = new CaptureScheduler(capture, snapshotGuard, status);
+        this.digests = new StateDigests(machine, snapshotGuard);
         this.batches =
                 new BatchApplier<>(
                         adapter,
@@ -111,6 +113,7 @@ public final class Applier<R> implements Part {
                         status,
                         damage,
                         captures,
+                        digests,
                         inbox,
                         this::isTurnOver);
         this.restores =
@@ -208,6 +211,10 @@ public final class Applier<R> implements Part {
 
     public BackupRequests backups() {
         return backups;
+    }
+
+    public StateDigests digests() {
+        return digests;
     }
 
     /** Completes {@code batch} as soon as {@code readIndex} is applied. Driver thread. */

@@ -9,6 +9,7 @@ import io.jangada.node.internal.queue.PendingProposals;
 import io.jangada.node.internal.wire.EntryCodec;
 import io.jangada.node.internal.wire.EntryContent;
 import io.jangada.node.storage.Payload;
+import io.jangada.raft.Bytes;
 import io.jangada.raft.internal.Check;
 
 import java.util.List;
@@ -24,6 +25,7 @@ final class BatchApplier<R> {
     private final ApplyStatus status;
     private final MachineDamage damage;
     private final CaptureScheduler captures;
+    private final StateDigests digests;
     private final DriverInbox inbox;
     private final BooleanSupplier isTurnOver;
     private final StateMachine<R> machine;
@@ -41,6 +43,7 @@ final class BatchApplier<R> {
             ApplyStatus status,
             MachineDamage damage,
             CaptureScheduler captures,
+            StateDigests digests,
             DriverInbox inbox,
             BooleanSupplier isTurnOver) {
         this.adapter = adapter;
@@ -51,6 +54,7 @@ final class BatchApplier<R> {
         this.status = status;
         this.damage = damage;
         this.captures = captures;
+        this.digests = digests;
         this.inbox = inbox;
         this.isTurnOver = isTurnOver;
         this.machine = adapter.target();
@@ -83,6 +87,7 @@ final class BatchApplier<R> {
         boolean snapshotDue = false;
         boolean full = false;
         boolean concernsDriver = false;
+        Bytes marker = null;
         while (!snapshotDue && !full && queue.peek() instanceof EntryBatch batch) {
             status.setActivity(Activity.APPLYING, batch.first());
             Check.that(
@@ -97,7 +102,8 @@ final class BatchApplier<R> {
                 concernsDriver |= !(content instanceof EntryContent.Proposed);
                 entries.apply(index, content);
                 adapter.onEntryApplied(index, batch.terms().applyAsLong(index));
-                full = adapter.isBatchFull();
+                marker = digests.expectedMarker(content);
+                full = marker != null || adapter.isBatchFull();
                 full |= isTurnOver.getAsBoolean();
                 snapshotDue = own.trigger.recordEntry(payload.size(), machine);
             }
@@ -125,6 +131,10 @@ final class BatchApplier<R> {
             inbox.report(applied);
         } else {
             inbox.reportRoutine(applied);
+        }
+        if (marker != null) {
+            status.setActivity(Activity.SNAPSHOTTING, index);
+            digests.capture(marker, index);
         }
         captures.onBatchPublished(snapshotDue);
         return true;

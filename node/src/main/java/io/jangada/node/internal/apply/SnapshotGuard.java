@@ -80,6 +80,10 @@ public final class SnapshotGuard {
         return openSnapshots.get() < OPEN_SNAPSHOTS_MAX;
     }
 
+    void wakeSnapshotThread() {
+        wakeSnapshotThread.run();
+    }
+
     /** Closes the state machine's images that the member no longer needs. Snapshot thread. */
     public void closeReleased() {
         for (GuardedImage next = released.poll(); next != null; next = released.poll()) {

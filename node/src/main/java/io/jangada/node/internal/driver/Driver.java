@@ -442,6 +442,7 @@ public final class Driver<R> implements Part, ProtocolRunner {
             case DriverInbox.ChangeRequested change -> membership.onRequested(change);
             case DriverInbox.TransferRequested transfer -> leadership.request(transfer);
             case DriverInbox.TestEntryRequested() -> proposals.proposeTestEntry();
+            case DriverInbox.MarkerRequested(var marker) -> proposals.proposeDuplicate(marker);
             case DriverInbox.TurnRequested() -> {}
             case DriverInbox.FatalError(var what, var cause) -> failStop(what, cause);
         }

@@ -703,7 +703,7 @@ public final class Member<R> {
      * and when its {@link Part#patience} says so.
      */
     public Part snapshotWorker() {
-        return snapshotWorker;
+        return applier.digests().before(snapshotWorker);
     }
 
     /**
@@ -812,6 +812,7 @@ public final class Member<R> {
     public void close() {
         catchUp.writeHint();
         driver.stopAndFailRequests();
+        applier.digests().close();
         snapshotWorker.close();
         driver.recorder().turn();
         try {

@@ -28,6 +28,7 @@ import io.jangada.node.Transport;
 import io.jangada.node.TypedStateMachine;
 import io.jangada.node.VersionSupport;
 import io.jangada.node.internal.advice.NodeWording;
+import io.jangada.node.internal.apply.StateDigests;
 import io.jangada.node.internal.boot.BootGuard;
 import io.jangada.node.internal.boot.ReadmissionPlan;
 import io.jangada.node.internal.boot.Readmissions;
@@ -42,6 +43,7 @@ import io.jangada.node.internal.queue.DriverInbox.SnapshotFailed.Step;
 import io.jangada.node.internal.queue.PendingProposal;
 import io.jangada.node.internal.queue.RequestWatchdog;
 import io.jangada.node.internal.runtime.Chance;
+import io.jangada.node.internal.runtime.DigestProgress;
 import io.jangada.node.internal.runtime.Part;
 import io.jangada.node.internal.storage.Lane;
 import io.jangada.node.internal.storage.Opening;
@@ -237,6 +239,16 @@ public final class NodeRuntime<R> extends Node<R> {
      */
     public void proposeTestEntry() {
         member.context.inbox().report(new DriverInbox.TestEntryRequested());
+    }
+
+    /** Proposes an entry at which the members that expect it hash their state. It may be lost. */
+    public void proposeMarker(Bytes marker) {
+        member.context.inbox().report(new DriverInbox.MarkerRequested(marker));
+    }
+
+    /** See {@link StateDigests#poll}. */
+    public DigestProgress pollDigest(Bytes marker) {
+        return member.context.applier().digests().poll(marker);
     }
 
     /** Has the apply thread call {@link StateMachine#maintain} without delay. Any thread. */

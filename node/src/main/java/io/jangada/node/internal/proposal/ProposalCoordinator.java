@@ -198,10 +198,14 @@ public final class ProposalCoordinator<R> {
     public void proposeTestEntry() {
         int bytes = Math.min(Probe.LARGE_BYTES, journal.payloadBytesMax()) - ProposalId.BYTES;
         // Recovery would take zeros for a torn write.
-        Bytes padding = Bytes.utf8("p".repeat(bytes));
+        proposeDuplicate(Bytes.utf8("p".repeat(bytes)));
+    }
+
+    /** Proposes an entry that every member drops as a duplicate. */
+    public void proposeDuplicate(Bytes content) {
         proposeNodeCommand(
                 EntryCodec.encode(
-                        new ProposalId(member.config().self(), member.boot(), 0), padding));
+                        new ProposalId(member.config().self(), member.boot(), 0), content));
     }
 
     private void step(List<Payload> commands) {

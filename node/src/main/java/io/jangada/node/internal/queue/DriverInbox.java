@@ -166,6 +166,9 @@ public final class DriverInbox implements Transport.Receiver, Handshake.Source {
     /** A caller wants to see whether an entry can be replicated. */
     public record TestEntryRequested() implements Event {}
 
+    /** A caller wants the members that expect this marker to hash their state. */
+    public record MarkerRequested(Bytes marker) implements Event {}
+
     /** A caller has queued a listener or a snapshot request, which the end of a turn serves. */
     public record TurnRequested() implements Event {}
 

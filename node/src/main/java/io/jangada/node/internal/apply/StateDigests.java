@@ -1,0 +1,147 @@
+package io.jangada.node.internal.apply;
+
+import io.jangada.node.Image;
+import io.jangada.node.StateMachine;
+import io.jangada.node.internal.queue.DriverInbox.SnapshotFailed.Step;
+import io.jangada.node.internal.runtime.DigestProgress;
+import io.jangada.node.internal.runtime.Part;
+import io.jangada.node.internal.wire.EntryContent;
+import io.jangada.raft.Bytes;
+
+import org.jspecify.annotations.Nullable;
+
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.Queue;
+import java.util.SequencedMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+
+/**
+ * Hashes the state machine's snapshot as of a <em>marker</em>: an entry with the sequence number 0,
+ * which every release drops as a duplicate. A member reacts only to the markers that it was told to
+ * expect, so a replay hashes nothing. The apply thread captures the snapshot, and the snapshot
+ * thread reads it. Thread-safe.
+ */
+public final class StateDigests {
+    /** Beyond this, a member forgets the oldest marker. */
+    private static final int MARKERS_MAX = 8;
+
+    private record Job(Bytes marker, long index, Image image, MessageDigest hash) {}
+
+    private final StateMachine<?> machine;
+    private final SnapshotGuard guard;
+
+    /** Guarded by this. */
+    private final SequencedMap<Bytes, DigestProgress> markers = new LinkedHashMap<>();
+
+    /** Bounded by the guard's limit for open snapshots. */
+    private final Queue<Job> jobs = new ConcurrentLinkedQueue<>();
+
+    StateDigests(StateMachine<?> machine, SnapshotGuard guard) {
+        this.machine = machine;
+        this.guard = guard;
+    }
+
+    /** Returns how far the digest for {@code marker} is. The first call makes it expected. */
+    public synchronized DigestProgress poll(Bytes marker) {
+        DigestProgress progress =
+                markers.computeIfAbsent(marker, unknown -> DigestProgress.EXPECTING);
+        if (markers.size() > MARKERS_MAX) {
+            markers.pollFirstEntry();
+        }
+        return progress;
+    }
+
+    private synchronized boolean update(Bytes marker, DigestProgress progress) {
+        return markers.replace(marker, progress) != null;
+    }
+
+    /** Returns the marker if the entry is an expected one, which must then end its batch. */
+    @Nullable Bytes expectedMarker(EntryContent content) {
+        if (content instanceof EntryContent.Command entry && entry.id().sequence() == 0) {
+            synchronized (this) {
+                return DigestProgress.EXPECTING.equals(markers.get(entry.command()))
+                        ? entry.command()
+                        : null;
+            }
+        }
+        return null;
+    }
+
+    /** Called on the apply thread, after the batch that ends with the marker at {@code index}. */
+    void capture(Bytes marker, long index) {
+        if (!guard.hasRoom()) {
+            update(marker, DigestProgress.failed("has too many snapshots open"));
+            return;
+        }
+        update(marker, new DigestProgress(index, "", ""));
+        try {
+            Image image = guard.<@Nullable Image>call(Step.BACKUP, index, machine::snapshot);
+            if (image == null) {
+                update(marker, DigestProgress.failed("has a state machine without snapshots"));
+                return;
+            }
+            jobs.add(new Job(marker, index, guard.wrap(Step.BACKUP, index, image), sha256()));
+            guard.wakeSnapshotThread();
+        } catch (SnapshotGuard.FailedException reported) {
+            onFailure(marker, reported);
+        }
+    }
+
+    private void onFailure(Bytes marker, SnapshotGuard.FailedException failure) {
+        update(marker, DigestProgress.failed("could not take a snapshot: " + failure.getCause()));
+    }
+
+    private static MessageDigest sha256() {
+        try {
+            return MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException impossible) {
+            throw new IllegalStateException(impossible);
+        }
+    }
+
+    /** Returns a part that hashes one chunk before each turn of the snapshot thread's part. */
+    public Part before(Part snapshotWorker) {
+        return new Part() {
+            @Override
+            public boolean turn() {
+                boolean hashed = hashNextChunk();
+                return snapshotWorker.turn() || hashed;
+            }
+
+            @Override
+            public long patience(long usualNanos) {
+                return snapshotWorker.patience(usualNanos);
+            }
+        };
+    }
+
+    private boolean hashNextChunk() {
+        Job job = jobs.peek();
+        if (job == null) {
+            return false;
+        }
+        try {
+            Bytes chunk = job.image.next();
+            if (chunk == null) {
+                String digest = HexFormat.of().formatHex(job.hash.digest());
+                update(job.marker, new DigestProgress(job.index, digest, ""));
+            } else if (update(job.marker, new DigestProgress(job.index, "", ""))) {
+                job.hash.update(chunk.buffer());
+                return true;
+            }
+        } catch (SnapshotGuard.FailedException reported) {
+            onFailure(job.marker, reported);
+        }
+        jobs.remove().image.close();
+        return true;
+    }
+
+    /** Releases the snapshots that are not hashed yet. Call it after the last turns. */
+    public void close() {
+        jobs.forEach(job -> job.image.close());
+        jobs.clear();
+    }
+}
