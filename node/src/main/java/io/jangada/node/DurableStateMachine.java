@@ -10,10 +10,14 @@ import org.jspecify.annotations.Nullable;
  * lacks, the log is compacted only behind what it has made durable, and {@link #snapshot} is called
  * only when a follower or the application needs one.
  *
+ * <p>Implement {@link #open}, {@link #apply}, {@link #commit} and {@link #flush}, and the two
+ * methods of {@link StreamingStateMachine}. All others are optional.
+ *
  * <p>The machine need not fsync each command, because the log has it. It must store the position
  * that {@link #commit} gives it atomically with the state, so that after a crash it holds the exact
  * state of some earlier {@code commit}. It must never store the changes of a batch without that
- * batch's position.
+ * batch's position. From the start of a restore until the next flush, a crash may also leave it
+ * empty, at {@link Position#NONE}, because the member still has the snapshot.
  *
  * <p>The apply thread calls all methods but {@link #open}, {@link #needsMaintenance} and {@link
  * #isDiskFull}; {@link Node#close} calls {@link #flush} and {@link #durableIndex} once that thread
@@ -22,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  * <p>After a start, the member calls {@link #applied} and runs queries only once it has seen the
  * stored position committed, which needs a leader. It then calls {@link #clusterVersionRaised} with
  * the current version, so the machine need not store that. Snapshots of one index may differ
- * between members, so they may consist of a storage engine's files; see {@link SeekableImage}.
+ * between members, but comparing their states and simulating them need equal bytes from {@link
+ * #snapshot}. So send a storage engine's files only from {@link #snapshotForFollower}.
  *
  * @param <R> the result of a command, which is delivered to its proposer
  */
@@ -59,16 +64,20 @@ public interface DurableStateMachine<R> extends StateMachine<R> {
     void commit(Position position);
 
     /**
-     * Makes everything up to the last {@link #commit} durable. It may return before that is done;
-     * the member waits for {@link #durableIndex}.
+     * Makes everything up to the last {@link #commit} durable. It may return before that is done
+     * only if the machine overrides {@link #durableIndex}.
      */
     void flush();
 
     /**
      * Returns an index up to which the state is certain to survive a power failure. It is called
      * often while a flush is pending, so it must be cheap. If a flush has failed, it should throw.
+     * The member asks only after a {@link #flush} or an import, and the default says that those are
+     * complete when they return.
      */
-    long durableIndex();
+    default long durableIndex() {
+        return Long.MAX_VALUE;
+    }
 
     /**
      * Whether the machine lacks the disk space for more commands. The member then acts as if its
@@ -126,8 +135,8 @@ public interface DurableStateMachine<R> extends StateMachine<R> {
     /**
      * Starts restoring a snapshot that was taken at the given {@linkplain ClusterVersion cluster
      * version}. The member calls this in place of {@link #restorer()}. Until the {@link #commit}
-     * after {@link Loader#end} is durable, a crash must leave either the old state or the new one,
-     * each with its own position.
+     * after {@link Loader#end} is durable, a crash must leave the old state, the new one or an
+     * empty one, each with its own position.
      */
     default Loader restorer(int clusterVersion) {
         return restorer();

@@ -1,14 +1,11 @@
 package io.jangada.node;
 
-import io.jangada.raft.Bytes;
-
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.Objects;
-import java.util.Queue;
 
-/** Reads a snapshot from chunks in memory, and releases each after its use. Not thread-safe. */
+/** Reads a snapshot from a buffer, and releases each chunk after its use. Not thread-safe. */
 final class SnapshotInputStream extends InputStream {
     /** The buffer size of {@code InflaterInputStream}, the smallest among the JDK's decoders. */
     private static final int DECODER_BUFFER_BYTES_MIN = 512;
@@ -16,16 +13,16 @@ final class SnapshotInputStream extends InputStream {
     /** Covers the end marker, checksum and length of the usual compression formats. */
     private static final int TRAILER_BYTES_MAX = 32;
 
-    private final Queue<Bytes> chunks;
+    private final SnapshotBuffer chunks;
     private ByteBuffer current = ByteBuffer.allocate(0);
     private long unreadBytes;
     private int lastReadBytes;
     private boolean closed;
 
-    /** Takes ownership of {@code chunks}, of which none may be empty. */
-    SnapshotInputStream(Queue<Bytes> chunks) {
+    /** Takes ownership of {@code chunks}. */
+    SnapshotInputStream(SnapshotBuffer chunks) {
         this.chunks = chunks;
-        this.unreadBytes = chunks.stream().mapToLong(Bytes::size).sum();
+        this.unreadBytes = chunks.size();
     }
 
     @Override
@@ -61,7 +58,7 @@ final class SnapshotInputStream extends InputStream {
 
     private ByteBuffer nextChunk() {
         if (!current.hasRemaining()) {
-            current = chunks.remove().buffer();
+            current = Objects.requireNonNull(chunks.poll()).buffer();
         }
         return current;
     }
@@ -81,7 +78,7 @@ final class SnapshotInputStream extends InputStream {
     @Override
     public void close() {
         closed = true;
-        chunks.clear();
+        chunks.close();
     }
 
     long unreadBytes() {

@@ -5,20 +5,22 @@ import io.jangada.raft.Bytes;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
 import java.util.Objects;
-import java.util.Queue;
 
-/** Collects a snapshot in memory, as chunks of a bounded size. Not thread-safe. */
+/** Collects a snapshot in a buffer, as chunks of a bounded size. Not thread-safe. */
 final class SnapshotOutputStream extends OutputStream {
     /** Less than half of G1's smallest region, so that no chunk occupies regions of its own. */
     static final int CHUNK_BYTES_MAX = 256 << 10;
 
     private static final int FIRST_CHUNK_BYTES = 1 << 10;
 
-    private final Queue<Bytes> chunks = new ArrayDeque<>();
+    private final SnapshotBuffer chunks;
     private ByteBuffer current = ByteBuffer.allocate(FIRST_CHUNK_BYTES);
     private boolean closed;
+
+    SnapshotOutputStream(SnapshotBuffer chunks) {
+        this.chunks = chunks;
+    }
 
     @Override
     public void write(int value) throws IOException {
@@ -63,11 +65,5 @@ final class SnapshotOutputStream extends OutputStream {
             chunks.add(Bytes.owned(current.array()).slice(0, current.position()));
         }
         closed = true;
-    }
-
-    /** Closes the stream and returns its content, in which no chunk is empty. */
-    Queue<Bytes> finish() {
-        close();
-        return chunks;
     }
 }

@@ -8,10 +8,13 @@ import java.io.IOException;
 /** Buffers a snapshot, and passes it to {@link StreamingStateMachine#readSnapshot} at the end. */
 final class StreamedRestorer implements Loader {
     private final StreamingStateMachine<?> machine;
-    private final SnapshotOutputStream buffer = new SnapshotOutputStream();
+    private final SnapshotBuffer chunks;
+    private final SnapshotOutputStream buffer;
 
     StreamedRestorer(StreamingStateMachine<?> machine) {
         this.machine = machine;
+        this.chunks = new SnapshotBuffer(machine.snapshotBufferDirectory());
+        this.buffer = new SnapshotOutputStream(chunks);
     }
 
     @Override
@@ -23,7 +26,8 @@ final class StreamedRestorer implements Loader {
     @Override
     public void end() {
         String method = machine.getClass().getName() + ".readSnapshot";
-        SnapshotInputStream in = new SnapshotInputStream(buffer.finish());
+        buffer.close();
+        SnapshotInputStream in = new SnapshotInputStream(chunks);
         long size = in.unreadBytes();
         try (in) {
             machine.readSnapshot(in);

@@ -7,32 +7,29 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.ArrayDeque;
-import java.util.Queue;
 
-/** A snapshot of a {@link StreamingStateMachine}, which is serialized into memory as a whole. */
+/** A snapshot of a {@link StreamingStateMachine}, which is serialized into a buffer as a whole. */
 final class StreamedSnapshot implements Image {
     private final String machineName;
 
     /** Null once the state is serialized or this snapshot is closed. */
     private @Nullable SnapshotWriter writer;
 
-    private Queue<Bytes> chunks = new ArrayDeque<>();
+    private final SnapshotBuffer chunks;
 
-    private StreamedSnapshot(String machineName, SnapshotWriter writer) {
-        this.machineName = machineName;
-        this.writer = writer;
+    private StreamedSnapshot(StreamingStateMachine<?> machine) {
+        this.machineName = machine.getClass().getName();
+        this.chunks = new SnapshotBuffer(machine.snapshotBufferDirectory());
     }
 
     /** Serializes the state now, or at the first {@link #next} if the machine can capture it. */
     static Image capture(StreamingStateMachine<?> machine) {
-        String name = machine.getClass().getName();
-        SnapshotWriter captured = machine.captureSnapshot();
-        if (captured != null) {
-            return new StreamedSnapshot(name, captured);
+        StreamedSnapshot snapshot = new StreamedSnapshot(machine);
+        snapshot.writer = machine.captureSnapshot();
+        if (snapshot.writer == null) {
+            snapshot.writer = machine::writeSnapshot;
+            snapshot.serialize();
         }
-        StreamedSnapshot snapshot = new StreamedSnapshot(name, machine::writeSnapshot);
-        snapshot.serialize();
         return snapshot;
     }
 
@@ -40,14 +37,21 @@ final class StreamedSnapshot implements Image {
         if (writer == null) {
             return;
         }
-        try (SnapshotOutputStream out = new SnapshotOutputStream()) {
-            writer.writeTo(out);
-            chunks = out.finish();
+        boolean complete = false;
+        try {
+            SnapshotOutputStream out = new SnapshotOutputStream(chunks);
+            try (out) {
+                writer.writeTo(out);
+            }
+            complete = true;
         } catch (IOException failure) {
             throw new UncheckedIOException(
                     machineName + " could not write its snapshot: " + failure, failure);
         } finally {
             closeWriter();
+            if (!complete) {
+                chunks.close();
+            }
         }
     }
 
@@ -67,7 +71,8 @@ final class StreamedSnapshot implements Image {
 
     @Override
     public void close() {
-        chunks = new ArrayDeque<>();
-        closeWriter();
+        try (chunks) {
+            closeWriter();
+        }
     }
 }

@@ -5,16 +5,15 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.file.Path;
 
 /**
  * A {@link StateMachine} whose snapshots are plain streams. Implement {@link #apply}, {@link
  * #writeSnapshot} and {@link #readSnapshot}.
  *
- * <p>The member buffers the serialized snapshot on the heap, because a stream cannot be suspended
- * without a thread. Writing or restoring one therefore needs memory for its bytes in addition to
- * the state. The buffer consists of arrays of at most 256 KiB, so it may exceed 2 GiB, and each
- * array is released once it is consumed. For a state that does not fit into memory twice, implement
- * {@link StateMachine#snapshot} and {@link StateMachine#restorer} instead.
+ * <p>The member buffers the serialized snapshot, because a stream cannot be suspended without a
+ * thread. Writing or restoring one therefore needs room for its bytes in addition to the state: on
+ * the heap, or in the {@link #snapshotBufferDirectory}. The buffer may exceed 2 GiB.
  *
  * <p>An exception from {@link #apply} or {@link #readSnapshot} stops the member. If capturing or
  * writing a snapshot throws, the member reports that and tries again after a pause, so those
@@ -29,8 +28,8 @@ public interface StreamingStateMachine<R> extends StateMachine<R> {
      *
      * <p>Equal states must give equal bytes on every member, so do not write in hash order.
      *
-     * @param out a stream into memory that is valid during this call. It needs neither buffering
-     *     nor closing, but a wrapper that holds bytes back must be flushed or closed
+     * @param out a stream that is valid during this call. It needs neither buffering nor closing,
+     *     but a wrapper that holds bytes back must be flushed or closed
      */
     void writeSnapshot(OutputStream out) throws IOException;
 
@@ -42,7 +41,8 @@ public interface StreamingStateMachine<R> extends StateMachine<R> {
      * <p>Bytes that are left unread stop the member, because they mean that a part of the state was
      * not restored. To ignore them, call {@code in.transferTo(OutputStream.nullOutputStream())}.
      *
-     * @param in a stream from memory that is valid during this call, and may be wrapped and closed
+     * @param in a stream that is valid during this call, and may be wrapped and closed. Its {@code
+     *     available} is 0 only at the end
      */
     void readSnapshot(InputStream in) throws IOException;
 
@@ -62,6 +62,17 @@ public interface StreamingStateMachine<R> extends StateMachine<R> {
      */
     default @Nullable SnapshotWriter captureSnapshot() {
         return null;
+    }
+
+    /**
+     * Returns an existing directory in which the member buffers a snapshot beyond its first 4 MiB,
+     * or null to buffer all of it on the heap. The default is {@code java.io.tmpdir} for a {@link
+     * DurableStateMachine}, and null for any other. The apply thread calls this for each snapshot.
+     */
+    default @Nullable Path snapshotBufferDirectory() {
+        return this instanceof DurableStateMachine
+                ? Path.of(System.getProperty("java.io.tmpdir"))
+                : null;
     }
 
     /** Adapts {@link #captureSnapshot} or {@link #writeSnapshot}. Do not override it. */

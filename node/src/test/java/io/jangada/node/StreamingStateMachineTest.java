@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.jangada.node.StreamingStateMachine.SnapshotWriter;
 import io.jangada.raft.Bytes;
 
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -16,7 +18,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.util.ArrayDeque;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -230,13 +232,77 @@ class StreamingStateMachineTest {
     void readsMoreThanTwoGibibytes() throws IOException {
         int count = 8200;
         Bytes chunk = Bytes.owned(new byte[SnapshotOutputStream.CHUNK_BYTES_MAX]);
-        try (SnapshotInputStream in =
-                new SnapshotInputStream(new ArrayDeque<>(Collections.nCopies(count, chunk)))) {
+        SnapshotBuffer buffer = new SnapshotBuffer(null);
+        Collections.nCopies(count, chunk).forEach(buffer::add);
+        try (SnapshotInputStream in = new SnapshotInputStream(buffer)) {
             assertThat(in.available()).isEqualTo(Integer.MAX_VALUE);
             assertThat(in.transferTo(OutputStream.nullOutputStream()))
                     .isEqualTo((long) count * chunk.size())
                     .isGreaterThan(1L << 31);
             assertThat(in.isConsumed()).isTrue();
         }
+    }
+
+    @Test
+    void durableMachineBuffersALargeSnapshotInAFile(@TempDir Path directory) {
+        class Blob implements DurableStateMachine<Long>, StreamingStateMachine<Long> {
+            byte[] content = new byte[2 * SnapshotBuffer.HEAP_BYTES_MAX + 12_345];
+            @Nullable Path bufferDirectory;
+
+            @Override
+            public Position open() {
+                return Position.NONE;
+            }
+
+            @Override
+            public Long apply(long index, Bytes command) {
+                return index;
+            }
+
+            @Override
+            public void commit(Position position) {}
+
+            @Override
+            public void flush() {}
+
+            @Override
+            public void writeSnapshot(OutputStream out) throws IOException {
+                out.write(content);
+            }
+
+            @Override
+            public void readSnapshot(InputStream in) throws IOException {
+                content = in.readAllBytes();
+            }
+
+            @Override
+            public @Nullable Path snapshotBufferDirectory() {
+                return bufferDirectory != null
+                        ? bufferDirectory
+                        : StreamingStateMachine.super.snapshotBufferDirectory();
+            }
+        }
+        Blob source = new Blob();
+        Blob target = new Blob();
+        assertThat(source.snapshotBufferDirectory()).isDirectory();
+        source.bufferDirectory = directory;
+        target.bufferDirectory = directory;
+        new Random(1).nextBytes(source.content);
+
+        Loader loader = target.restorer();
+        try (Image image = source.snapshot()) {
+            for (Bytes chunk = image.next(); chunk != null; chunk = image.next()) {
+                loader.take(chunk);
+            }
+        }
+        loader.end();
+        assertThat(Bytes.owned(target.content).equals(Bytes.owned(source.content))).isTrue();
+        assertThat(directory).isEmptyDirectory();
+
+        source.bufferDirectory = directory.resolve("missing");
+        assertThatThrownBy(source::snapshot)
+                .hasMessageContaining("cannot buffer a snapshot in " + source.bufferDirectory);
+        assertThatThrownBy(() -> source.restorer().take(Bytes.owned(source.content)))
+                .hasMessageContaining("override snapshotBufferDirectory");
     }
 }

@@ -32,7 +32,11 @@ final class Experiments {
                     Experiments::lateSnapshotRead,
                     Experiments::restoreIntoNewInstance,
                     Experiments::restoreInSmallChunks,
-                    Experiments::restoreOverOldState);
+                    Experiments::restoreOverOldState,
+                    each -> each.crash(CrashExperiments::afterFlush),
+                    each -> each.crash(CrashExperiments::beforeCommit),
+                    each -> each.crash(CrashExperiments::inCommit),
+                    each -> each.crash(CrashExperiments::inRestore));
 
     private static final int SHORT_LIST_MAX = 8;
     private static final int MAINTAIN_CALLS_MAX = 8;
@@ -147,8 +151,9 @@ final class Experiments {
 
     private @Nullable Defect repeat(int commandsInAll) {
         awaitClockTick();
+        int cost = commands.size() + (subject.isDurable() ? 128 : 8); // An instance is not free.
         Defect defect = null;
-        for (int done = 0; defect == null && done < commandsInAll; done += commands.size() + 8) {
+        for (int done = 0; defect == null && done < commandsInAll; done += cost) {
             SoloReplay again = replay(commands.size(), checkpoints::contains);
             defect = nondeterminism(subject, baseline, again);
         }
@@ -166,8 +171,7 @@ final class Experiments {
         Problem problem = Problem.NOT_DETERMINISTIC;
         if (difference.isOnly(Difference.Kind.RESULT)) {
             problem = Problem.RESULTS_DIFFER;
-        } else if (difference.isOnly(Difference.Kind.SNAPSHOT)
-                && ours.differing(theirs).isEmpty()) {
+        } else if (difference.isOnly(Difference.Kind.SNAPSHOT) && ours.showEqualState(theirs)) {
             problem = Problem.SNAPSHOT_BYTES;
         }
         return difference
@@ -249,9 +253,9 @@ final class Experiments {
 
     private @Nullable Defect inOneBatch() {
         return compare(
-                Problem.APPLIED_CHANGES_STATE,
-                "The first instance had applied called after each command, the second only after"
-                        + " the last.",
+                subject.isDurable() ? Problem.BATCH_SIZE_MATTERS : Problem.APPLIED_CHANGES_STATE,
+                "The first instance had %s called after each command, the second only after the last."
+                        .formatted(subject.isDurable() ? "commit" : "applied"),
                 new SoloReplay(subject)
                         .then(replay -> {
                             commands.forEach(replay::apply);
@@ -329,6 +333,12 @@ final class Experiments {
         return null;
     }
 
+    private @Nullable Defect crash(Function<CrashExperiments, @Nullable Defect> experiment) {
+        return subject.isDurable()
+                ? experiment.apply(new CrashExperiments(subject, commands, cuts, baseline))
+                : null;
+    }
+
     /**
      * Lets an instance that has applied {@code old} commands restore the snapshot after {@code cut}
      * commands, and apply the rest.
@@ -349,7 +359,7 @@ final class Experiments {
         Fields copy = Fields.ofInstance(restored(old, cut, snapshot, chunkBytes).instance.machine);
         boolean equalStates =
                 difference.isOnly(Difference.Kind.SNAPSHOT)
-                        && (difference.isReordered() || original.differing(copy).isEmpty());
+                        && (difference.isReordered() || original.showEqualState(copy));
         String second =
                 (old == 0 ? "A new instance" : "An instance at index " + indexAfter(old))
                         + " (second) restored its snapshot of index "

@@ -1,5 +1,7 @@
 package io.jangada.sim.testkit;
 
+import io.jangada.node.DurableStateMachine;
+
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.Collection;
@@ -17,8 +19,10 @@ final class Fields {
     private static final int SHOWN_MAX = 3;
 
     private final Map<String, String> contents = new LinkedHashMap<>();
+    private final boolean durable;
 
     private Fields(Object machine, Predicate<Field> selected) {
+        durable = machine instanceof DurableStateMachine;
         for (Field field : Content.readableFields(machine.getClass())) {
             if (selected.test(field)) {
                 contents.putIfAbsent(field.getName(), Content.of(Content.read(field, machine)));
@@ -26,8 +30,13 @@ final class Fields {
         }
     }
 
+    /** Leaves out the fields of a durable state machine, which are paths and handles. */
     static Fields ofInstance(Object machine) {
-        return new Fields(machine, field -> !Modifier.isStatic(field.getModifiers()));
+        return new Fields(
+                machine,
+                field ->
+                        !Modifier.isStatic(field.getModifiers())
+                                && !(machine instanceof DurableStateMachine));
     }
 
     /** Leaves out constants of other types than containers and counters, such as loggers. */
@@ -52,6 +61,10 @@ final class Fields {
         return contents.keySet().stream()
                 .filter(name -> !content(name).equals(other.content(name)))
                 .toList();
+    }
+
+    boolean showEqualState(Fields other) {
+        return !durable && differing(other).isEmpty();
     }
 
     /** Returns a line for each of the first fields that differ, or an empty string. */

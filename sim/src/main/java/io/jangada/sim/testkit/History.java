@@ -132,6 +132,10 @@ final class History {
                     "A member was given other bytes to restore than were written.\n"
                             + Difference.ofSnapshots(index, known, snapshot));
         }
+        return commandsUpTo(index);
+    }
+
+    int commandsUpTo(long index) {
         int found =
                 Collections.binarySearch(
                         commands,

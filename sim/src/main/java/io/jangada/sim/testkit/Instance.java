@@ -32,6 +32,10 @@ final class Instance {
     final TimerApplier timers;
 
     final @Nullable CheckedCodec codec;
+
+    /** Null unless the state machine is durable. */
+    @Nullable Storage storage;
+
     private final Subject subject;
     private int clusterVersion = ClusterVersion.INITIAL;
 
@@ -65,7 +69,11 @@ final class Instance {
         }
     }
 
-    private <T extends @Nullable Object> T call(String method, Supplier<T> code) {
+    String name() {
+        return subject.name();
+    }
+
+    <T extends @Nullable Object> T call(String method, Supplier<T> code) {
         return guard(
                 Problem.MACHINE_THROWS,
                 subject.name() + "." + method,
@@ -73,7 +81,7 @@ final class Instance {
                 code);
     }
 
-    private void run(String method, Runnable code) {
+    void run(String method, Runnable code) {
         call(method, returningTrue(code));
     }
 

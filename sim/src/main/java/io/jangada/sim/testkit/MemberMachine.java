@@ -19,7 +19,7 @@ import java.util.List;
  * linger} and {@code maintain}), so that a seed replays, and {@code snapshotBytes}, so that
  * snapshots stay frequent.
  */
-final class MemberMachine implements TimerForwarder<CheckedResult> {
+class MemberMachine implements TimerForwarder<CheckedResult> {
     private final Instance instance;
     private final History history;
     private final Activity activity;
@@ -44,7 +44,14 @@ final class MemberMachine implements TimerForwarder<CheckedResult> {
         this.activity = activity;
     }
 
-    private void watch(Runnable step) {
+    /** Continues from the state that a durable instance has stored. */
+    final void resumeAt(long index) {
+        position = history.commandsUpTo(index);
+        appliedIndex = index;
+        lastRestore = List.of(index);
+    }
+
+    final void watch(Runnable step) {
         history.watch(lastRestore, Instance.returningTrue(step));
     }
 

@@ -27,7 +27,7 @@ enum Problem {
     RESTORE_KEEPS_STATE(
             "%s does not replace its old state when it restores a snapshot.",
             "A member that has fallen behind restores a snapshot into the instance that it already"
-                    + " has. Clear or replace every field first."),
+                    + " has. Clear or replace every field, and delete every stored row, first."),
     RESTORE_NEEDS_WHOLE_CHUNKS(
             "%s cannot restore a snapshot that arrives in other chunks than it wrote.",
             "Loader.take receives the bytes with any boundaries. Buffer them, or use"
@@ -70,9 +70,29 @@ enum Problem {
     TEST_THROWS("The %s threw an exception.", "The exception comes from the test's own code."),
     BAD_TEST("The %s cannot be used.", ""),
     DURABLE_MACHINE(
-            "%s is a DurableStateMachine, which Simulation does not support.",
-            "To test its commands and snapshots, pass a plain StateMachine that runs the same"
-                    + " logic on storage in memory."),
+            "%s is a DurableStateMachine, so it needs a directory.",
+            "Call Simulation.of(directory, factory), whose factory takes the path for one"
+                    + " instance."),
+    WRONG_POSITION(
+            "%s.open returns a wrong position.",
+            "Return the index and the term that commit has stored with the state, or Position.NONE"
+                    + " for an empty one. Let flush write everything that was committed."),
+    STORAGE_OMITS_STATE(
+            "%s loses state in a restart: commit does not store it, or open does not load it.",
+            "Store everything that commands change, also what you keep in fields."),
+    POSITION_NOT_ATOMIC(
+            "%s does not store its position atomically with its changes.",
+            "After a crash the member applies the commands after the position again. Let apply only"
+                    + " collect its changes, and let commit write them and the position in one"
+                    + " transaction."),
+    BATCH_SIZE_MATTERS(
+            "The state of %s depends on how many commands it commits together.",
+            "Let apply see the uncommitted changes of the commands before it. Neither commit nor"
+                    + " applied may change the replicated state."),
+    RESTORE_NOT_ATOMIC(
+            "%s keeps a partial restore after a crash.",
+            "Restore in the transaction that the next commit ends. Or delete the position first,"
+                    + " and let open delete all rows if it finds none."),
     UNTESTED("The simulation tested too little of %s.", ""),
     JANGADA(
             "This is a bug in Jangada, not in %s.",

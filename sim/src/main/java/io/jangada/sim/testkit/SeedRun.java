@@ -17,7 +17,7 @@ record SeedRun(Subject subject, Scenario scenario, CommandSource commands, Activ
     void run() {
         Diagnosis diagnosis;
         try {
-            diagnosis = examine();
+            diagnosis = subject.closingInstances(this::examine);
         } catch (Defect ofFactory) {
             diagnosis = Diagnosis.of(ofFactory);
         }
@@ -68,10 +68,14 @@ record SeedRun(Subject subject, Scenario scenario, CommandSource commands, Activ
         Clients clients = new Clients(subject, history, commands, activity);
         Defect defect = null;
         try {
-            World.Run run =
+            ConfiguredWorld<CheckedResult> world =
                     new ConfiguredWorld<>(
-                                    scenario.seed(), scenario.setup(), scenario.faults(), clients)
-                            .run();
+                            scenario.seed(), scenario.setup(), scenario.faults(), clients);
+            if (subject.isDurable()) {
+                world.withDurableMachines(
+                        host -> new MemberStorage(subject, history, activity, host));
+            }
+            World.Run run = world.run();
             count(run.coverage());
             Violation violation = run.violation();
             if (violation != null) {

@@ -21,7 +21,7 @@ record Shrinker(Subject subject, List<Long> suspects, int total) {
     /** Runs one experiment, and returns its defect with the fewest commands, or null. */
     @Nullable Diagnosis diagnose(
             Experiments start, Function<Experiments, @Nullable Defect> experiment) {
-        Defect defect = experiment.apply(start);
+        Defect defect = subject.closingInstances(() -> experiment.apply(start));
         if (defect == null) {
             return null;
         }
@@ -46,7 +46,9 @@ record Shrinker(Subject subject, List<Long> suspects, int total) {
                 return false;
             }
             commands += fewer.size();
-            Defect found = experiment.apply(new Experiments(subject, fewer, suspects));
+            Defect found =
+                    subject.closingInstances(
+                            () -> experiment.apply(new Experiments(subject, fewer, suspects)));
             // States that differ only between two checkpoints show first as different results.
             if (found == null
                     || !(defect.isLike(found) || found.problem == Problem.NOT_DETERMINISTIC)) {

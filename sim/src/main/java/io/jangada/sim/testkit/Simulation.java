@@ -1,5 +1,6 @@
 package io.jangada.sim.testkit;
 
+import io.jangada.node.DurableStateMachine;
 import io.jangada.node.RaftCodec;
 import io.jangada.node.StateMachine;
 import io.jangada.node.TypedStateMachine;
@@ -7,6 +8,7 @@ import io.jangada.raft.Bytes;
 
 import org.jspecify.annotations.Nullable;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,8 +31,9 @@ import java.util.function.Supplier;
  * }</pre>
  *
  * <p>The cluster runs the library's real code on the calling thread, with simulated time, disks and
- * network. It starts no thread, writes no file and prints nothing. A seed determines the commands
- * and the faults, so a failure can be replayed with {@link #seed}.
+ * network. It starts no thread, prints nothing, and writes only the files of a durable state
+ * machine. A seed determines the commands and the faults, so a failure can be replayed with {@link
+ * #seed}.
  *
  * <p>Instances of the state machine are compared by their results, their snapshots and their {@link
  * #state}. Results need no {@code equals}: arrays, collections, records and other objects are also
@@ -47,7 +50,8 @@ public final class Simulation<M extends StateMachine<?>> {
     private static final Duration DURATION_MIN = Duration.ofSeconds(5);
     private static final Duration DURATION_MAX = Duration.ofMinutes(10);
 
-    private final Supplier<? extends M> factory;
+    private final Function<Path, ? extends M> factory;
+    private final @Nullable Path directory;
     private final List<Subject.Invariant> invariants = new ArrayList<>();
     private @Nullable Function<? super Random, Bytes> generator;
     private Function<Object, @Nullable Object> view = machine -> null;
@@ -57,8 +61,9 @@ public final class Simulation<M extends StateMachine<?>> {
     private Duration duration = Duration.ofSeconds(5);
     private int maxCommandBytes = 16 << 10;
 
-    private Simulation(Supplier<? extends M> factory) {
+    private Simulation(Function<Path, ? extends M> factory, @Nullable Path directory) {
         this.factory = factory;
+        this.directory = directory;
     }
 
     /**
@@ -67,7 +72,24 @@ public final class Simulation<M extends StateMachine<?>> {
      * @param factory returns a new state machine in its initial state at each call
      */
     public static <M extends StateMachine<?>> Simulation<M> of(Supplier<? extends M> factory) {
-        return new Simulation<>(Objects.requireNonNull(factory, "factory must not be null"));
+        Objects.requireNonNull(factory, "factory must not be null");
+        return new Simulation<>(unused -> factory.get(), null);
+    }
+
+    /**
+     * Starts to describe the simulation of a durable state machine, on its real storage. A crash
+     * continues on a copy of its files: the current ones after a kill, and those of the last flush
+     * or a later commit after a power cut. The files of one instance may have 64 MiB.
+     *
+     * @param directory where the simulation creates a directory for each instance. It deletes each
+     *     again, after it has closed an instance that is {@link AutoCloseable}
+     * @param factory returns a new state machine that keeps all its files in the given directory
+     */
+    public static <M extends DurableStateMachine<?>> Simulation<M> of(
+            Path directory, Function<Path, ? extends M> factory) {
+        return new Simulation<>(
+                Objects.requireNonNull(factory, "factory must not be null"),
+                Objects.requireNonNull(directory, "directory must not be null"));
     }
 
     /**
@@ -232,7 +254,7 @@ public final class Simulation<M extends StateMachine<?>> {
         if (generator == null) {
             throw new IllegalStateException("commands must be set: call .commands(random -> ...)");
         }
-        Subject subject = new Subject(factory, List.copyOf(invariants), view);
+        Subject subject = new Subject(factory, directory, List.copyOf(invariants), view);
         long first = onlySeed == null ? 1 : onlySeed;
         int count = onlySeed == null ? seeds : 1;
         Activity activity = new Activity();

@@ -1,10 +1,12 @@
 package io.jangada.sim.testkit;
 
+import io.jangada.node.DurableStateMachine.Position;
 import io.jangada.raft.Bytes;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
@@ -78,6 +80,10 @@ final class SoloReplay {
 
     /** Ends a batch, and records the state if this index is a checkpoint. */
     void endBatch(LongPredicate checkpoints) {
+        if (instance.storage != null) {
+            // The term varies, so that a machine must store it.
+            instance.storage.commit(new Position(index, (index + 1) / 2));
+        }
         instance.applied(index);
         if (checkpoints.test(index)) {
             recordState();
@@ -92,6 +98,10 @@ final class SoloReplay {
                         instance.view(),
                         instance.clusterVersion(),
                         instance.timers.table().encode()));
+    }
+
+    Storage storage() {
+        return Objects.requireNonNull(instance.storage);
     }
 
     void restore(long at, Bytes snapshot, State state, int chunkBytes) {

@@ -6,8 +6,10 @@ import io.jangada.node.StateMachine;
 import org.jspecify.annotations.Nullable;
 
 import java.lang.reflect.Modifier;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -21,15 +23,22 @@ final class Subject {
 
     final List<Invariant> invariants;
     final Function<Object, @Nullable Object> view;
-    private final Supplier<? extends @Nullable StateMachine<?>> factory;
+    private final Function<Path, ? extends @Nullable StateMachine<?>> factory;
+
+    /** Holds a directory for each instance; null unless the state machine is durable. */
+    private final @Nullable Path directory;
+
+    private final ArrayDeque<Storage> storages = new ArrayDeque<>();
     private final ArrayDeque<Object> recent = new ArrayDeque<>();
     private String name = "StateMachine";
 
     Subject(
-            Supplier<? extends @Nullable StateMachine<?>> factory,
+            Function<Path, ? extends @Nullable StateMachine<?>> factory,
+            @Nullable Path directory,
             List<Invariant> invariants,
             Function<Object, @Nullable Object> view) {
         this.factory = factory;
+        this.directory = directory;
         this.invariants = invariants;
         this.view = view;
     }
@@ -39,20 +48,50 @@ final class Subject {
         return name;
     }
 
-    @SuppressWarnings({"unchecked", "ReferenceEquality"}) // Results only go to their own codec.
+    boolean isDurable() {
+        return directory != null;
+    }
+
+    /** Returns an instance in its initial state, which is open if it is durable. */
     Instance newInstance() {
+        if (!isDurable()) {
+            return create(Path.of(""));
+        }
+        Storage storage = newStorage(Storage.Remains.NONE);
+        storage.open();
+        return storage.instance;
+    }
+
+    Storage newStorage(Storage.Remains remains) {
+        Storage storage = new Storage(Objects.requireNonNull(directory), remains, this::create);
+        storage.instance.storage = storage;
+        storages.push(storage);
+        return storage;
+    }
+
+    /** Runs {@code code}, and then closes the durable instances that it has created. */
+    <T extends @Nullable Object> T closingInstances(Supplier<T> code) {
+        int before = storages.size();
+        try {
+            return code.get();
+        } finally {
+            while (storages.size() > before) {
+                storages.pop().close();
+            }
+        }
+    }
+
+    @SuppressWarnings({"unchecked", "ReferenceEquality"}) // Results only go to their own codec.
+    private Instance create(Path files) {
         StateMachine<?> machine =
-                Instance.guard(Problem.TEST_THROWS, "factory", () -> "It", factory::get);
+                Instance.guard(
+                        Problem.TEST_THROWS, "factory", () -> "It", () -> factory.apply(files));
         if (machine == null) {
             throw new Defect(Problem.BAD_TEST, "factory", "It returned null.");
         }
         name = nameOf(machine.getClass());
-        if (machine instanceof DurableStateMachine) {
-            throw new Defect(
-                    Problem.DURABLE_MACHINE,
-                    name,
-                    "The simulation has no disk for it, and would never call open, commit or"
-                            + " flush.");
+        if (machine instanceof DurableStateMachine && !isDurable()) {
+            throw new Defect(Problem.DURABLE_MACHINE, name, "Simulation.of was given none.");
         }
         if (recent.stream().anyMatch(other -> other == machine) && hasFields(machine.getClass())) {
             throw new Defect(Problem.SAME_INSTANCE, name, "Two calls returned the same object.");

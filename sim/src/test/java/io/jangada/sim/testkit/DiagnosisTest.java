@@ -686,7 +686,7 @@ final class DiagnosisTest {
         Trouble endless = new Trouble.Pause(2_000_000_000L, 1, Long.MAX_VALUE / 2);
         SeedRun run =
                 new SeedRun(
-                        new Subject(Ledger::new, List.of(), _ -> null),
+                        new Subject(_ -> new Ledger(), null, List.of(), _ -> null),
                         new Scenario(1, usual.setup(), List.of(endless)),
                         new CommandSource(Ledger::command, 1, 100),
                         new Activity());
@@ -698,7 +698,7 @@ final class DiagnosisTest {
 
     @Test
     void memberThatIsGivenOtherCommandsOrBytesIsBlamedOnJangada() {
-        History history = new History(new Subject(Ledger::new, List.of(), _ -> null));
+        History history = new History(new Subject(_ -> new Ledger(), null, List.of(), _ -> null));
         history.onCommand(0, new CommittedCommand(2, Bytes.utf8("close a"), 1));
         history.onSnapshot(2, Bytes.utf8("0"));
 
@@ -817,7 +817,7 @@ final class DiagnosisTest {
     }
 
     @Test
-    void refusesDurableStateMachine() {
+    void refusesDurableStateMachineWithoutDirectory() {
         class StoredLedger extends Ledger implements DurableStateMachine<String> {
             @Override
             public Position open() {
@@ -836,8 +836,9 @@ final class DiagnosisTest {
             }
         }
         assertThat(failure(StoredLedger::new))
-                .hasMessageStartingWith("StoredLedger is a DurableStateMachine, which Simulation")
-                .hasMessageContaining("pass a plain StateMachine");
+                .hasMessageStartingWith(
+                        "StoredLedger is a DurableStateMachine, so it needs a directory")
+                .hasMessageContaining("Simulation.of(directory, factory)");
     }
 
     @Test

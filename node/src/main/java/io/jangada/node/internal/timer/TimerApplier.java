@@ -63,7 +63,8 @@ public final class TimerApplier {
         }
     }
 
-    private static boolean savesResults(StateMachine<?> machine) {
+    /** Whether a durable {@code machine} overrides {@link DurableStateMachine#savedResult}. */
+    public static boolean savesResults(StateMachine<?> machine) {
         try {
             return machine.getClass().getMethod("savedResult", long.class).getDeclaringClass()
                     != DurableStateMachine.class;

@@ -78,6 +78,11 @@ public final class DurabilityCheck {
         rebuilding = true;
     }
 
+    /** The member must be able to rebuild the state from its own files. */
+    void onStateDropped() {
+        durableIndex = 0;
+    }
+
     /** Returns the digest of the state that the machine must have at {@code position}. */
     long onOpened(Position position) {
         world.trace(host.id, "opens its state machine at", position);

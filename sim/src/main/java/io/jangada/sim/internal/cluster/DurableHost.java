@@ -54,6 +54,11 @@ public final class DurableHost<R> implements MachineStorage.Host {
         return damage.isPresent();
     }
 
+    @Override
+    public void onStateDropped() {
+        check.onStateDropped();
+    }
+
     public DurabilityCheck check() {
         return check;
     }
@@ -65,9 +70,14 @@ public final class DurableHost<R> implements MachineStorage.Host {
 
     @Override
     public void crashPoint(DurableCase reached) {
+        crashPoint(reached.label());
+    }
+
+    @Override
+    public void crashPoint(String label) {
         if (host.isUp() && world.isFaultPhase() && choice.happens(CRASH_AT_POINT)) {
-            world.trace("!", host.id, reached.label());
-            check.count(reached);
+            world.trace("!", host.id, label);
+            world.count(label);
             throw new DiskFaultModel.SimulatedCrash();
         }
     }

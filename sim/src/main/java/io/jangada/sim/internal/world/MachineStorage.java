@@ -17,6 +17,12 @@ public interface MachineStorage<R> {
         /** Now and then ends the process here, by throwing an {@link Error}, and counts that. */
         void crashPoint(DurableCase reached);
 
+        /** Like {@link #crashPoint(DurableCase)}, for a point that no run is required to reach. */
+        default void crashPoint(String label) {}
+
+        /** Says that a restore has begun, after which a crash may leave an empty state. */
+        default void onStateDropped() {}
+
         /** Whether the store has unreadable data now. */
         default boolean isDamaged() {
             return false;
