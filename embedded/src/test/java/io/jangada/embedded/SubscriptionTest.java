@@ -156,7 +156,7 @@ final class SubscriptionTest extends ClusterTestBase {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long")
     void deliversEachEventOnceWhileLeadersCrashAndRestart() throws IOException {
         for (long id = 1; id <= 3; id++) {
             start(id, 3);
@@ -180,7 +180,7 @@ final class SubscriptionTest extends ClusterTestBase {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long")
     void asksTheOtherMembersBeforeItReportsALoss() throws IOException {
         Words forgetful = new Words();
         start(
@@ -200,7 +200,7 @@ final class SubscriptionTest extends ClusterTestBase {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long")
     void followsAReplicaToAnotherHost() throws IOException {
         try (var a = host(1);
                 var b = host(2);
@@ -405,7 +405,7 @@ final class SubscriptionTest extends ClusterTestBase {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long")
     void waitingPollsLeaveRoomForCommands() throws IOException {
         Words words = new Words();
         start(publishing(words), 1, 1);
@@ -425,6 +425,37 @@ final class SubscriptionTest extends ClusterTestBase {
             propose(one, List.of("b"));
             subscribers.forEach(subscriber -> subscriber.assertGets(List.of("b")));
             assertThat(waiting).allSatisfy(changed -> assertThat(changed.join()).isEqualTo(2));
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void aMemberThatIsCutOffDoesNotReportSilence() throws IOException {
+        start(1, 2);
+        start(2, 2);
+        try (var client =
+                WordCounts.client(port(1), port(2))
+                        .requestTimeout(Duration.ofSeconds(10))
+                        .build()) {
+            long leader = cluster.leader();
+            Recorder subscriber = Recorder.of(client.subscribe(WORDS), ALL);
+            cluster.node(3 - leader).node().close();
+            Await.until(subscriber.ended::isDone);
+            assertThat(TestCluster.failureOf(subscriber.ended).reason())
+                    .isIn(FailureReason.NO_LEADER, FailureReason.BEHIND, FailureReason.STOPPED);
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void tenThousandSubscribersGetEveryEvent() throws IOException {
+        start(1, 1);
+        try (var client = WordCounts.client(port(1)).build()) {
+            List<Recorder> subscribers = Stream.generate(Recorder::new).limit(10_000).toList();
+            subscribers.forEach(client.subscribe(WORDS)::subscribe);
+            subscribers.forEach(subscriber -> subscriber.request(ALL));
+            numbers(0, 100).forEach(word -> propose(client, List.of(word)));
+            subscribers.forEach(subscriber -> subscriber.assertGets(numbers(0, 100)));
         }
     }
 }

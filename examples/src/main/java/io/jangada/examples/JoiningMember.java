@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -33,21 +34,17 @@ final class JoiningMember {
     private JoiningMember() {}
 
     /**
-     * Starts a member. One that joins passes {@link Members#NONE} and learns the configuration from
-     * the log.
+     * Starts a member that counts its commands. One that joins passes {@link Members#NONE} and
+     * learns the configuration from the log.
      */
     static Node<Long> start(
-            Path directory,
-            ServerId self,
-            Members members,
-            Addresses addresses,
-            ReplicatedLog machine)
+            Path directory, ServerId self, Members members, Addresses addresses, AtomicLong count)
             throws IOException {
         Incarnations incarnations = IncarnationFile.open(directory.resolve("peers-" + self));
         return Node.open(
                 directory.resolve("member-" + self),
                 Config.of(self, members, Settings.of(100, 1000)),
-                machine,
+                (index, command) -> count.incrementAndGet(),
                 identity ->
                         new GrpcTransport(
                                 TransportSettings.of(identity, addresses, "example"), incarnations),
@@ -84,17 +81,17 @@ final class JoiningMember {
         List<Node<Long>> nodes = new ArrayList<>();
         try {
             for (ServerId id : three.voters()) {
-                nodes.add(start(directory, id, three, addresses, new ReplicatedLog()));
+                nodes.add(start(directory, id, three, addresses, new AtomicLong()));
             }
-            out.accept("" + nodes.getFirst().propose(Bytes.utf8("anna 1 hello")).join());
-            ReplicatedLog log = new ReplicatedLog();
-            nodes.add(start(directory, four, Members.NONE, addresses, log));
+            out.accept("" + nodes.getFirst().propose(Bytes.utf8("hello")).join());
+            AtomicLong count = new AtomicLong();
+            nodes.add(start(directory, four, Members.NONE, addresses, count));
             Node<Long> fourth = nodes.getLast();
             out.accept("learns: " + change(nodes.getFirst(), current -> current.withLearner(four)));
             out.accept("votes: " + change(nodes.getFirst(), current -> current.promote(four)));
             out.accept("goes: " + change(fourth, current -> current.without(one)));
             nodes.removeFirst().close();
-            out.accept(log.tail(fourth, 1, (at, line) -> out.accept(at + ": " + line)) + "");
+            out.accept(fourth.read().join() + ": the fourth member has counted " + count.get());
         } finally {
             nodes.forEach(Node::close);
         }

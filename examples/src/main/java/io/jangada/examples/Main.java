@@ -40,23 +40,26 @@ final class Main {
         LIBRARY_LOG.setLevel(Level.WARNING); // Election lines would bury the example's output.
         Path directory = Files.createTempDirectory("jangada-example");
         switch (name) {
-            case "lock" -> LockService.run(directory, System.out::println);
-            case "log" -> ReplicatedLog.run(directory, System.out::println);
-            case "join" -> JoiningMember.run(directory, addresses(), System.out::println);
-            case "shards" ->
-                    ShardedLedger.run(
+            case "jobs" ->
+                    JobQueueDemo.run(
                             directory,
-                            IntStream.rangeClosed(1, 4)
-                                    .mapToObj(id -> "127.0.0.1:2402" + id)
-                                    .toList(),
+                            loopback("2403", 3),
+                            loopback("2404", 3),
                             System.out::println);
+            case "join" -> JoiningMember.run(directory, addresses(), System.out::println);
+            case "shards" -> ShardedLedger.run(directory, loopback("2402", 4), System.out::println);
             default -> {
-                System.err.println(
-                        "Usage: jangada example lock|log|join|shards|client [ENDPOINT...]");
+                System.err.println("Usage: jangada example jobs|join|shards|client [ENDPOINT...]");
                 System.err.println("       jangada example secure CERTIFICATES ENDPOINT...");
                 System.exit(1);
             }
         }
+    }
+
+    private static List<String> loopback(String portPrefix, int count) {
+        return IntStream.rangeClosed(1, count)
+                .mapToObj(id -> "127.0.0.1:" + portPrefix + id)
+                .toList();
     }
 
     private static Addresses addresses() {

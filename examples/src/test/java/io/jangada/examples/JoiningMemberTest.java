@@ -23,10 +23,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("long")
@@ -39,12 +38,11 @@ class JoiningMemberTest {
     void runsExample() throws IOException {
         List<String> out = new ArrayList<>();
         JoiningMember.run(directory, addresses(), out::add);
-        assertThat(out).hasSize(6);
+        assertThat(out).hasSize(5);
         assertThat(out.get(0)).startsWith("Applied[").endsWith("result=1]");
         assertThat(out.subList(1, 4))
                 .containsExactly("learns: Changed[]", "votes: Changed[]", "goes: Changed[]");
-        assertThat(out.get(4)).isEqualTo("1: anna 1 hello");
-        assertThat(out.get(5)).startsWith("Ready[");
+        assertThat(out.get(4)).startsWith("Ready[").endsWith("has counted 1");
     }
 
     /**
@@ -59,12 +57,12 @@ class JoiningMemberTest {
         List<Node<Long>> nodes = new ArrayList<>();
         try {
             for (ServerId id : three.voters()) {
-                nodes.add(JoiningMember.start(directory, id, three, all, new ReplicatedLog()));
+                nodes.add(JoiningMember.start(directory, id, three, all, new AtomicLong()));
             }
-            assertThat(nodes.getFirst().propose(Bytes.utf8("anna 1 a")).join())
+            assertThat(nodes.getFirst().propose(Bytes.utf8("a")).join())
                     .isInstanceOf(Outcome.Applied.class);
-            ReplicatedLog log = new ReplicatedLog();
-            Node<Long> fourth = JoiningMember.start(directory, FOUR, Members.NONE, all, log);
+            AtomicLong count = new AtomicLong();
+            Node<Long> fourth = JoiningMember.start(directory, FOUR, Members.NONE, all, count);
             nodes.add(fourth);
             assertThat(JoiningMember.change(nodes.getFirst(), now -> now.withLearner(FOUR)))
                     .isEqualTo(new ChangeOutcome.Changed());
@@ -85,13 +83,12 @@ class JoiningMemberTest {
             assertThat(JoiningMember.change(fourth, now -> now.without(gone)))
                     .isEqualTo(new ChangeOutcome.Changed());
 
-            Map<Long, String> read = new TreeMap<>();
-            // Until it knows the new leader, the read fails and returns no lines.
+            // Until it knows the new leader, the read fails.
             long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-            while (!(log.tail(fourth, 1, read::put) instanceof ReadOutcome.Ready)) {
+            while (!(fourth.read().join() instanceof ReadOutcome.Ready)) {
                 assertThat(System.nanoTime()).isLessThan(end);
             }
-            assertThat(read).containsExactly(Map.entry(1L, "anna 1 a"));
+            assertThat(count).hasValue(1);
             assertThat(fourth.members().voters()).contains(FOUR).doesNotContain(gone).hasSize(3);
         } finally {
             nodes.forEach(Node::close);
@@ -105,17 +102,16 @@ class JoiningMemberTest {
         Addresses all = addresses();
         Addresses own = Addresses.NONE.with(one, Objects.requireNonNull(all.urls().get(one)));
         try (Node<Long> node =
-                JoiningMember.start(directory, one, Members.of(one), own, new ReplicatedLog())) {
+                JoiningMember.start(directory, one, Members.of(one), own, new AtomicLong())) {
             assertThat(JoiningMember.change(node, now -> now.withLearner(FOUR)))
                     .isEqualTo(new ChangeOutcome.Changed());
         }
 
         try (Node<Long> node =
                         JoiningMember.start(
-                                directory, one, Members.of(one), all, new ReplicatedLog());
+                                directory, one, Members.of(one), all, new AtomicLong());
                 Node<Long> _ =
-                        JoiningMember.start(
-                                directory, FOUR, Members.NONE, all, new ReplicatedLog())) {
+                        JoiningMember.start(directory, FOUR, Members.NONE, all, new AtomicLong())) {
             assertThat(JoiningMember.change(node, now -> now.promote(FOUR)))
                     .isEqualTo(new ChangeOutcome.Changed());
         }

@@ -38,8 +38,9 @@ public final class RemotePolls {
     private final Set<Runnable> stopChecks = ConcurrentHashMap.newKeySet();
     private final Semaphore freeBytes = new Semaphore(WAITERS_BYTES_MAX);
 
-    // Owned by the client's event loop.
-    private final Map<ClientRequest, CompletableFuture<PollResponse>> inFlight = new HashMap<>();
+    // Written by the client's event loop.
+    private final Map<ClientRequest, CompletableFuture<PollResponse>> inFlight =
+            new ConcurrentHashMap<>();
     private final Map<String, Integer> callsByPort = new HashMap<>();
 
     /**
@@ -119,6 +120,10 @@ public final class RemotePolls {
      *     command that the caller has seen acknowledged
      */
     CompletableFuture<PollResponse> poll(ClientRequest request, boolean linearizable) {
+        CompletableFuture<PollResponse> joined = linearizable ? null : inFlight.get(request);
+        if (joined != null) {
+            return joined; // A task for each subscriber would queue ahead of the client's commands.
+        }
         return CompletableFuture.completedFuture(request)
                 .thenComposeAsync(
                         queued ->
