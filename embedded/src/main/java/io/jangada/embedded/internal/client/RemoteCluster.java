@@ -21,6 +21,13 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class RemoteCluster {
     static final int PORTS_MAX = 1024;
 
+    /** The response of 0.7.0 to a kind of request that it does not know. */
+    private static final ClientResponse UNKNOWN_KIND =
+            new ClientResponse.Failure(
+                    FailureReason.INVALID,
+                    "the request is malformed: its kind is unknown, or its request id is invalid",
+                    false);
+
     public final String name;
     public final List<String> seeds;
     public final ClientChannels channels;
@@ -69,7 +76,7 @@ public final class RemoteCluster {
             known.pollFirstEntry();
         }
         return channels.call(address, request.encode(), timeout)
-                .thenApply(bytes -> decode(port, bytes))
+                .thenApply(bytes -> decode(port, request, bytes))
                 .exceptionally(RemoteCluster::failure);
     }
 
@@ -78,9 +85,17 @@ public final class RemoteCluster {
                 new ClientResponse.Elsewhere(reason, message, List.of()));
     }
 
-    private static ClientResponse decode(String port, Bytes bytes) {
+    private static ClientResponse decode(String port, ClientRequest request, Bytes bytes) {
         try {
             ClientResponse response = ClientResponse.decode(bytes);
+            if (request.kind().isPoll() && response.equals(UNKNOWN_KIND)) {
+                return new ClientResponse.Failure(
+                        FailureReason.UNSUPPORTED,
+                        port
+                                + " runs a release without subscriptions and waiting queries;"
+                                + " upgrade it",
+                        false);
+            }
             return response instanceof ClientResponse.Elsewhere(var reason, var message, var others)
                     ? new ClientResponse.Elsewhere(reason, port + ": " + message, others)
                     : response;

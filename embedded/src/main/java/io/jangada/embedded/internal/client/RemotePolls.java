@@ -206,17 +206,9 @@ public final class RemotePolls {
     }
 
     private static RaftException explain(String port, Throwable thrown) {
-        if (!(RetryLoop.unwrap(thrown) instanceof RaftException failure)) {
-            return RaftExceptions.of(
-                    FailureReason.INVALID, port + ": the response is malformed", false, thrown);
-        }
-        // The words of 0.7.0 for a kind of request that it does not know.
-        return String.valueOf(failure.getMessage()).startsWith("the request is malformed: its kind")
-                ? RaftExceptions.of(
-                        FailureReason.UNSUPPORTED,
-                        port
-                                + " runs a release without subscriptions and waiting queries;"
-                                + " upgrade it")
-                : failure;
+        return RetryLoop.unwrap(thrown) instanceof RaftException failure
+                ? failure
+                : RaftExceptions.of(
+                        FailureReason.INVALID, port + ": the response is malformed", false, thrown);
     }
 }

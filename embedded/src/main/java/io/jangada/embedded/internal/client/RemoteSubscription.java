@@ -21,8 +21,8 @@ import java.util.function.Function;
 
 /**
  * One subscriber of a topic. A virtual thread of its own makes all its calls, so it may block. It
- * polls only while it has demand, and holds one response. Section numbers are those of the Reactive
- * Streams specification.
+ * polls only while it has demand, and holds one response. The numbered rules are those of the
+ * Reactive Streams specification.
  */
 public final class RemoteSubscription<E> implements Flow.Subscription {
     private static final System.Logger LOG = System.getLogger(RemoteSubscription.class.getName());
@@ -52,7 +52,7 @@ public final class RemoteSubscription<E> implements Flow.Subscription {
     /** Starts after a position, or without one at the cluster's current state. */
     public void start(
             Flow.Subscriber<? super Positioned<E>> subscriber, @Nullable RaftPosition after) {
-        Objects.requireNonNull(subscriber, "subscriber"); // §1.9
+        Objects.requireNonNull(subscriber, "subscriber"); // Rule 1.9
         polls.admit(ended, 0);
         wakeAfter(ended);
         Thread.ofVirtual().name("jangada-subscriber").start(() -> run(subscriber, after));
@@ -71,7 +71,7 @@ public final class RemoteSubscription<E> implements Flow.Subscription {
             if (ended.isCompletedExceptionally()) {
                 subscriber.onError(RetryLoop.unwrap(ended.exceptionNow()));
             }
-        } catch (RuntimeException thrown) { // §2.13
+        } catch (RuntimeException thrown) { // Rule 2.13
             LOG.log(
                     Level.WARNING,
                     "a subscriber has thrown, which cancels its subscription",
@@ -131,7 +131,7 @@ public final class RemoteSubscription<E> implements Flow.Subscription {
         if (count <= 0) {
             ended.completeExceptionally(
                     new IllegalArgumentException(
-                            "a request must be positive (§3.9), was " + count));
+                            "a request must be positive (rule 3.9), was " + count));
             return;
         }
         demand.updateAndGet(before -> before + count < 0 ? Long.MAX_VALUE : before + count);
