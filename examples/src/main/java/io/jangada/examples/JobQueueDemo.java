@@ -1,6 +1,7 @@
 package io.jangada.examples;
 
 import io.jangada.embedded.RaftClient;
+import io.jangada.embedded.RaftClientBuilder;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -12,11 +13,10 @@ import java.util.function.Consumer;
 final class JobQueueDemo {
     private JobQueueDemo() {}
 
-    static RaftClient<String, Boolean> connect(List<String> ports) throws IOException {
+    static RaftClientBuilder<String, Boolean> clientOf(List<String> ports) {
         return RaftClient.builder(JobQueue.TEXT, JobQueue.OK)
                 .cluster("jobs")
-                .seeds(ports.toArray(String[]::new))
-                .build();
+                .seeds(ports.toArray(String[]::new));
     }
 
     @SuppressWarnings("try") // The members only need to run.
@@ -25,7 +25,7 @@ final class JobQueueDemo {
         try (var first = JobQueue.start(directory.resolve("1"), 1, peers, ports.get(0));
                 var second = JobQueue.start(directory.resolve("2"), 2, peers, ports.get(1));
                 var third = JobQueue.start(directory.resolve("3"), 3, peers, ports.get(2));
-                var client = connect(ports)) {
+                var client = clientOf(ports).build()) {
             for (String command : List.of("add 1", "add 2", "add 3", "claim 3")) {
                 out.accept(command + ": " + client.propose(command).join().orElseThrow());
             }

@@ -42,7 +42,7 @@ final class JobQueueTest {
             List<String> peers = List.of(arguments).subList(2, 5);
             List<String> ports = List.of(arguments).subList(5, 8);
             if (id == 0) {
-                var client = JobQueueDemo.connect(ports);
+                var client = JobQueueDemo.clientOf(ports).requestTimeout(Await.TIMEOUT).build();
                 Thread.startVirtualThread(() ->
                         JobQueue.work(
                                         client,
@@ -53,7 +53,6 @@ final class JobQueueTest {
                                 .join());
             } else {
                 var _ = JobQueue.start(Path.of(arguments[1]), id, peers, ports.get(id - 1));
-                System.out.println("started");
             }
             System.in.transferTo(OutputStream.nullOutputStream());
             System.exit(0);
@@ -123,29 +122,33 @@ final class JobQueueTest {
 
     @Test
     @Tag("long")
-    void runsEveryJobWhileAWorkerAndEachMemberAreKilled() throws IOException {
+    void runsEveryJobWhileAWorkerAndAllMembersAreKilled() throws IOException {
         List<Process> members = List.of(spawn(1), spawn(2), spawn(3));
         Process hanging = spawn(0);
         Set<Long> done = ConcurrentHashMap.newKeySet();
-        try (var client = JobQueueDemo.connect(addresses.subList(3, 6))) {
+        try (var client =
+                JobQueueDemo.clientOf(addresses.subList(3, 6))
+                        .requestTimeout(Await.TIMEOUT)
+                        .build()) {
             assertThat(client.propose("add 0").join().orElseThrow()).isTrue();
             assertThat(hanging.inputReader().readLine()).isEqualTo("0");
             kill(hanging);
             var worker = JobQueue.work(client, done::add);
-            for (int id = 1; id <= 3; id++) {
-                var added =
-                        LongStream.rangeClosed(10L * id - 9, 10L * id)
-                                .mapToObj(job -> client.propose("add " + job))
-                                .toList();
-                kill(members.get(id - 1));
-                assertThat(spawn(id).inputReader().readLine()).isEqualTo("started");
-                assertThat(added).allMatch(outcome -> outcome.join().orElseThrow());
-            }
-            Await.until(() -> done.size() == 31 || worker.isDone());
+            var added =
+                    LongStream.rangeClosed(1, 30)
+                            .mapToObj(job -> client.propose("add " + job))
+                            .toList();
+            Await.until(() -> !done.isEmpty());
+            members.forEach(JobQueueTest::kill);
+            spawn(1);
+            spawn(2); // The third member stays down.
+            assertThat(added).allMatch(outcome -> outcome.join().orElseThrow());
+            assertThat(client.propose("add 31").join().orElseThrow()).isTrue();
+            Await.until(() -> done.size() == 32 || worker.isDone());
             assertThat(worker).isNotDone();
             assertThat(done)
                     .containsExactlyInAnyOrderElementsOf(
-                            LongStream.rangeClosed(0, 30).boxed().toList());
+                            LongStream.rangeClosed(0, 31).boxed().toList());
         }
     }
 }
