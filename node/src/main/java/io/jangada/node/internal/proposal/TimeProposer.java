@@ -140,7 +140,8 @@ public final class TimeProposer {
         if (!mayFire() || table.nextDeadlineMillis() == Long.MAX_VALUE) {
             return Long.MAX_VALUE;
         }
-        if (millis == TimerTable.NO_TIME || clock.isOutdated(now, member.clock().wallMillis())) {
+        // A replay may have taken the log's time beyond the last reading.
+        if (millis < table.millis() || clock.isOutdated(now, member.clock().wallMillis())) {
             return 0;
         }
         long sleepMillis = Math.min(table.nextDeadlineMillis() - millis, SLEEP_MILLIS_MAX);

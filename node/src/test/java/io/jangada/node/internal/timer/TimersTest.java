@@ -267,6 +267,19 @@ class TimersTest {
         assertThat(firings.getFirst().millis()).isGreaterThanOrEqualTo(set + 4000);
     }
 
+    @Test
+    void leaderThatReadsTheClocksDuringItsReplayStillFires() {
+        cluster = new VirtualCluster(1, 1, SnapshotPolicy.DEFAULT);
+        VirtualMember old = start();
+        send(old, 0);
+        cluster.wallErrors.put(old.id, YEAR);
+        send(old, 3000);
+        cluster.wallErrors.clear();
+        cluster.applyBytesMax = 1; // The replay takes many turns, and the command comes early.
+        send(restart(old), 0);
+        assertFiredOnAll(3000L);
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void timersSurviveSnapshotsTransfersAndRestarts(boolean durable) {
