@@ -21,12 +21,14 @@ import java.util.concurrent.CompletableFuture;
 final class CompareStatesTest {
     private static final class Count implements StreamingStateMachine<Long> {
         volatile long step = 1;
+        volatile CompletableFuture<Void> mayApply = CompletableFuture.completedFuture(null);
         volatile CompletableFuture<Void> mayWrite = CompletableFuture.completedFuture(null);
         final CompletableFuture<Void> writing = new CompletableFuture<>();
         private long count;
 
         @Override
         public Long apply(long index, Bytes command) {
+            mayApply.join();
             return count += step;
         }
 
@@ -66,14 +68,15 @@ final class CompareStatesTest {
             RaftNode<Long> node = cluster.node(1);
             cluster.awaitLeader();
 
-            // The state changes with almost every entry, so only equal indexes give equal digests.
+            // Member 2 finds the comparison's entry and later commands in one backlog.
+            cluster.machine(2).mayApply = new CompletableFuture<>();
+            count(node);
             CompletableFuture<StateComparison> underLoad = node.compareStates();
-            while (!underLoad.isDone()) {
-                for (int i = 0; i < 20; i++) {
-                    var _ = cluster.node(2).propose(Bytes.utf8("+"));
-                }
+            cluster.machine(1).writing.join();
+            for (int i = 0; i < 20; i++) {
                 count(node);
             }
+            cluster.machine(2).mayApply.complete(null);
             assertThat(underLoad.join().isConsistent()).as("%s", underLoad.join()).isTrue();
             assertThat(underLoad.join().digests()).containsOnlyKeys(1L, 2L, 3L);
 

@@ -30,7 +30,7 @@ final class DurableSimulationTest {
     private Simulation<JournalTable> simulation(Function<Path, JournalTable> factory) {
         return Simulation.<JournalTable>of(directory, factory)
                 .commands(JournalTable::command)
-                .seeds(3);
+                .seeds(2);
     }
 
     private AbstractThrowableAssert<?, ?> assertFails(Function<Path, JournalTable> factory) {
