@@ -13,6 +13,7 @@ import io.jangada.node.StreamingStateMachine;
 import io.jangada.node.TimedStateMachine;
 import io.jangada.node.Timers;
 import io.jangada.node.TypedStateMachine;
+import io.jangada.node.internal.timer.TimerTable;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -87,6 +88,23 @@ class TimersGuideTest {
 
             cluster.advanceTime(Duration.ofSeconds(30));
             assertEquals("", leader.read(() -> lock.owner).join());
+        }
+    }
+
+    @Test
+    void comparisonOfStatesIncludesTheTimers() throws IOException {
+        try (var cluster = RaftTestCluster.start(directory, 2, Lock::new)) {
+            RaftNode<Boolean> leader = cluster.awaitLeader();
+            leader.propose(RaftCodec.ofString(), "alice").join().orElseThrow();
+            assertThat(leader.compareStates().join().isConsistent()).isTrue();
+            TimerTable table = (TimerTable) cluster.machine(leader.id()).timers;
+            leader.read(
+                            () -> {
+                                table.advanceTo(table.millis() + 1);
+                                return true;
+                            })
+                    .join();
+            assertThat(leader.compareStates().join().isConsistent()).isFalse();
         }
     }
 

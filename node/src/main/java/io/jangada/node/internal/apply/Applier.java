@@ -102,7 +102,7 @@ public final class Applier<R> implements Part {
         this.damage = new MachineDamage(adapter);
         this.patches = new PatchMailbox(adapter, inbox, wake);
         this.captures = new CaptureScheduler(capture, snapshotGuard, status);
-        this.digests = new StateDigests(machine, snapshotGuard);
+        this.digests = new StateDigests(machine, own.timers(), snapshotGuard);
         this.batches =
                 new BatchApplier<>(
                         adapter,

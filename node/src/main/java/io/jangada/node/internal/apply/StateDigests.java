@@ -5,6 +5,8 @@ import io.jangada.node.StateMachine;
 import io.jangada.node.internal.queue.DriverInbox.SnapshotFailed.Step;
 import io.jangada.node.internal.runtime.DigestProgress;
 import io.jangada.node.internal.runtime.Part;
+import io.jangada.node.internal.timer.TimerBackup;
+import io.jangada.node.internal.timer.TimerTable;
 import io.jangada.node.internal.wire.EntryContent;
 import io.jangada.raft.Bytes;
 
@@ -31,6 +33,7 @@ public final class StateDigests {
     private record Job(Bytes marker, long index, Image image, MessageDigest hash) {}
 
     private final StateMachine<?> machine;
+    private final TimerTable timers;
     private final SnapshotGuard guard;
 
     /** Guarded by this. */
@@ -39,7 +42,8 @@ public final class StateDigests {
     /** Bounded by the guard's limit for open snapshots. */
     private final Queue<Job> jobs = new ConcurrentLinkedQueue<>();
 
-    StateDigests(StateMachine<?> machine, SnapshotGuard guard) {
+    StateDigests(StateMachine<?> machine, TimerTable timers, SnapshotGuard guard) {
+        this.timers = timers;
         this.machine = machine;
         this.guard = guard;
     }
@@ -83,7 +87,8 @@ public final class StateDigests {
                 update(marker, DigestProgress.failed("has a state machine without snapshots"));
                 return;
             }
-            jobs.add(new Job(marker, index, guard.wrap(Step.BACKUP, index, image), sha256()));
+            Image state = guard.wrap(Step.BACKUP, index, TimerBackup.join(timers, image));
+            jobs.add(new Job(marker, index, state, sha256()));
             guard.wakeSnapshotThread();
         } catch (SnapshotGuard.FailedException reported) {
             onFailure(marker, reported);

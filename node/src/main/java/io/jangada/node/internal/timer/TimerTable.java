@@ -61,6 +61,11 @@ public final class TimerTable implements Timers {
 
     @Override
     public void schedule(long id, Instant deadline) {
+        long seconds = Math.clamp(deadline.getEpochSecond(), -1, MILLIS_MAX);
+        scheduleAtMillis(id, seconds * 1000 + Math.ceilDiv(deadline.getNano(), 1_000_000));
+    }
+
+    public void scheduleAtMillis(long id, long deadlineMillis) {
         List<Timer> changed = requireEntry();
         requireTime();
         if (size() >= SIZE_MAX && !byId.containsKey(id)) {
@@ -68,9 +73,7 @@ public final class TimerTable implements Timers {
                     "cannot schedule timer %d: %d are pending, which is Timers.SIZE_MAX"
                             .formatted(id, size()));
         }
-        long seconds = Math.clamp(deadline.getEpochSecond(), -1, MILLIS_MAX);
-        long roundedUp = seconds * 1000 + Math.ceilDiv(deadline.getNano(), 1_000_000);
-        changed.add(put(new Timer(id, Math.max(roundedUp, 0))));
+        changed.add(put(new Timer(id, Math.max(deadlineMillis, 0))));
     }
 
     @Override

@@ -84,7 +84,7 @@ public final class DurableHost<R> implements MachineStorage.Host {
 
     /** Creates and opens the state machine of the process that is starting. */
     Position openMachine() {
-        machine = new MonitoredDurableMachine<>(storage.newMachine(), world, host, this);
+        machine = MonitoredDurableMachine.of(storage.newMachine(), world, host, this);
         try {
             return machine.open();
         } catch (RuntimeException thrown) {

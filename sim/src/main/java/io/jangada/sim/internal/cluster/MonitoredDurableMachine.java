@@ -5,6 +5,7 @@ import io.jangada.node.Image;
 import io.jangada.node.Loader;
 import io.jangada.node.Patcher;
 import io.jangada.node.SeekableImage;
+import io.jangada.node.TimedStateMachine;
 import io.jangada.node.internal.timer.TimerBackup;
 import io.jangada.raft.Bytes;
 import io.jangada.sim.internal.cluster.SnapshotFailures.Purpose;
@@ -19,9 +20,20 @@ import java.nio.ByteBuffer;
  * The bytes of its snapshots differ between members, so they are not compared. Instead each
  * snapshot's header names the position and the digest at which it was captured.
  */
-final class MonitoredDurableMachine<R> extends MonitoredStateMachine<R>
+sealed class MonitoredDurableMachine<R> extends MonitoredStateMachine<R>
         implements DurableStateMachine<R> {
     private static final int HEADER_BYTES = 2 * Long.BYTES + 1;
+
+    private static final class TimedDurable<R> extends MonitoredDurableMachine<R>
+            implements TimedStateMachine<R> {
+        TimedDurable(
+                DurableStateMachine<R> machine,
+                SimWorld<R> world,
+                SimHost<R> on,
+                DurableHost<R> host) {
+            super(machine, world, on, host);
+        }
+    }
 
     /** The header of a snapshot. */
     private record Capture(long index, long state, boolean seekable) {
@@ -50,6 +62,14 @@ final class MonitoredDurableMachine<R> extends MonitoredStateMachine<R>
         this.machine = machine;
         this.host = host;
         this.check = host.check();
+    }
+
+    /** The result is timed if {@code machine} is. */
+    static <R> MonitoredDurableMachine<R> of(
+            DurableStateMachine<R> machine, SimWorld<R> world, SimHost<R> on, DurableHost<R> host) {
+        return TimerForwarder.timersOf(machine) == null
+                ? new MonitoredDurableMachine<>(machine, world, on, host)
+                : new TimedDurable<>(machine, world, on, host);
     }
 
     /** Returns {@code state} as a snapshot that a member restores as that of {@code index}. */

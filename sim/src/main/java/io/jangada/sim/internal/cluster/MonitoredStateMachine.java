@@ -6,6 +6,7 @@ import io.jangada.node.Loader;
 import io.jangada.node.StateMachine;
 import io.jangada.node.TimedStateMachine;
 import io.jangada.node.Timers;
+import io.jangada.node.internal.timer.TimerTable;
 import io.jangada.node.session.ResultCodec;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
@@ -24,8 +25,15 @@ import java.util.zip.CRC32C;
  * Wraps a workload's state machine and reports its commands, results and snapshots to the oracle.
  * It keeps a digest of everything applied, which it stores in the header of each snapshot.
  */
-public sealed class MonitoredStateMachine<R> implements TimerForwarder<R>
-        permits MonitoredDurableMachine {
+public sealed class MonitoredStateMachine<R> implements StateMachine<R>
+        permits MonitoredDurableMachine, MonitoredStateMachine.Timed {
+    private static final class Timed<R> extends MonitoredStateMachine<R>
+            implements TimedStateMachine<R> {
+        Timed(StateMachine<R> machine, Workload<R> workload, InvariantOracle oracle, ServerId id) {
+            super(machine, workload, oracle, id);
+        }
+    }
+
     /** Is called on the apply thread, while the member's replicated state is that of the index. */
     public interface Listener {
         void onApplied(long index, boolean restored);
@@ -37,7 +45,6 @@ public sealed class MonitoredStateMachine<R> implements TimerForwarder<R>
     static final long INITIAL_STATE = 1;
 
     private final StateMachine<R> machine;
-    private final @Nullable TimedStateMachine<R> timed;
     private final Workload<R> workload;
     private final InvariantOracle oracle;
     private final ServerId id;
@@ -61,13 +68,18 @@ public sealed class MonitoredStateMachine<R> implements TimerForwarder<R>
     MonitoredStateMachine(
             StateMachine<R> machine, Workload<R> workload, InvariantOracle oracle, ServerId id) {
         this.machine = machine;
-        this.timed =
-                TimerForwarder.expose(machine) instanceof TimedStateMachine<R> withTimers
-                        ? withTimers
-                        : null;
         this.workload = workload;
         this.oracle = oracle;
         this.id = id;
+    }
+
+    /** Monitors a new machine of {@code workload}, and is timed if that is. */
+    static <R> MonitoredStateMachine<R> of(
+            Workload<R> workload, InvariantOracle oracle, ServerId id) {
+        StateMachine<R> machine = workload.machine();
+        return TimerForwarder.timersOf(machine) == null
+                ? new MonitoredStateMachine<>(machine, workload, oracle, id)
+                : new Timed<>(machine, workload, oracle, id);
     }
 
     public void listen(Listener next) {
@@ -127,18 +139,21 @@ public sealed class MonitoredStateMachine<R> implements TimerForwarder<R>
         }
     }
 
-    @Override
-    public @Nullable Timers timers() {
-        return timed == null ? null : timed.timers();
+    /** Only the timed subclasses offer this and {@link #onTimer} to a member. */
+    public Timers timers() {
+        return Objects.requireNonNull(TimerForwarder.timersOf(machine));
     }
 
     /** The digest gets an entry's first timer, and the oracle sees it with the next command. */
-    @Override
     public void onTimer(long index, long timer) {
-        Objects.requireNonNull(timed).onTimer(index, timer);
+        if (machine instanceof TimerForwarder<R> wrapper) {
+            wrapper.onTimer(index, timer);
+        } else {
+            ((TimedStateMachine<R>) machine).onTimer(index, timer);
+        }
         if (index != firingIndex) {
             firingIndex = index;
-            state = ((state * 31 + timer) * 31 + timed.timers().now().toEpochMilli()) ^ index;
+            state = ((state * 31 + timer) * 31 + ((TimerTable) timers()).millis()) ^ index;
             onCommand(index);
         }
         checkUserInvariant("after timer " + timer + " at entry " + index);

@@ -327,13 +327,13 @@ public final class SimHost<R> {
                 .forEach(warning -> RecoveryProbes.countWarning(warning, world.coverage()));
         MonitoredStateMachine<R> watched =
                 durable == null
-                        ? new MonitoredStateMachine<>(world.workload(), world.oracle(), id)
+                        ? MonitoredStateMachine.of(world.workload(), world.oracle(), id)
                         : durable.machine();
         machine = watched;
         Config config = world.config(id);
         queueLimits = new QueueLimitCheck(config, world.setup().limits(), world.setup().members());
         agents.clear();
-        Member<R> started = assemble(config, recovered, TimerForwarder.expose(watched));
+        Member<R> started = assemble(config, recovered, watched);
         member = started;
         diskFaults.watchVoteWrites(shared == null);
         world.extensions.forEach(each -> each.onStarted(this, started));

@@ -1,6 +1,6 @@
 package io.jangada.sim.internal.load;
 
-import io.jangada.node.Timers;
+import io.jangada.node.internal.timer.TimerTable;
 
 import org.jspecify.annotations.Nullable;
 
@@ -34,14 +34,14 @@ final class TimerCheck {
     }
 
     /** {@code deadline} is null for a command that cancels the timer. */
-    void onCommand(long index, long id, @Nullable Long deadline, Timers timers) {
+    void onCommand(long index, long id, @Nullable Long deadline, TimerTable timers) {
         if (isFirst(index, 0, id, timers)) {
             deadlines.compute(id, (key, old) -> deadline);
         }
     }
 
     /** {@code position} counts the earlier firings of the entry. Returns whether it is new. */
-    boolean onTimer(long index, int position, long id, Timers timers) {
+    boolean onTimer(long index, int position, long id, TimerTable timers) {
         if (!isFirst(index, position, id, timers)) {
             return false;
         }
@@ -57,8 +57,8 @@ final class TimerCheck {
         return true;
     }
 
-    private boolean isFirst(long index, int position, long id, Timers timers) {
-        Call call = new Call(id, timers.now().toEpochMilli(), timers.size());
+    private boolean isFirst(long index, int position, long id, TimerTable timers) {
+        Call call = new Call(id, timers.millis(), timers.size());
         List<Call> seen = calls.computeIfAbsent(index, key -> new ArrayList<>());
         if (position < seen.size()) {
             if (!seen.get(position).equals(call)) {

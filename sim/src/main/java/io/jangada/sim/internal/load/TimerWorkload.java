@@ -6,6 +6,7 @@ import io.jangada.node.Loader;
 import io.jangada.node.StateMachine;
 import io.jangada.node.TimedStateMachine;
 import io.jangada.node.Timers;
+import io.jangada.node.internal.timer.TimerTable;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
 import io.jangada.sim.chance.Choice;
@@ -21,7 +22,6 @@ import io.jangada.sim.world.Workload;
 import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
-import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 
@@ -180,7 +180,7 @@ public final class TimerWorkload implements Workload<Result>, HealingGoal {
 
     /** Has no state beside its timers. */
     private final class Machine implements TimedStateMachine<Result> {
-        private final Timers timers = Timers.create();
+        private final TimerTable timers = new TimerTable();
         private long firingIndex;
         private int firings;
 
@@ -193,14 +193,14 @@ public final class TimerWorkload implements Workload<Result>, HealingGoal {
         public Result apply(long index, Bytes command) {
             long id = command.longAt(0);
             long delay = command.longAt(Long.BYTES);
-            Instant now = timers.now();
-            check.onCommand(index, id, delay == CANCEL ? null : now.toEpochMilli() + delay, timers);
+            long now = timers.millis();
+            check.onCommand(index, id, delay == CANCEL ? null : now + delay, timers);
             if (delay == CANCEL) {
                 timers.cancel(id);
             } else {
-                timers.schedule(id, now.plusMillis(delay));
+                timers.scheduleAtMillis(id, now + delay);
             }
-            return new Result.Done(now.toEpochMilli());
+            return new Result.Done(now);
         }
 
         @Override
