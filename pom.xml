@@ -188,6 +188,8 @@
           <version>5.1.14</version>
           <configuration>
             <protoc>${protoc.version}</protoc>
+            <!-- The folders of the .proto files would count as packages of the Java module. -->
+            <embedSourcesInClassOutputs>false</embedSourcesInClassOutputs>
             <plugins>
               <plugin kind="binary-maven">
                 <groupId>io.grpc</groupId>
