@@ -20,7 +20,6 @@
   <dependencies>
     <dependency><groupId>io.jangada</groupId><artifactId>transport</artifactId></dependency>
     <dependency><groupId>io.jangada</groupId><artifactId>tls</artifactId></dependency>
-    <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><scope>test</scope></dependency>
   </dependencies>
   <profiles>
     <!-- The test cluster uses package-private code, so it is compiled here. Applications get it as a jar of its own. -->

@@ -20,6 +20,10 @@
     <dependency><groupId>io.jangada</groupId><artifactId>embedded</artifactId><optional>true</optional></dependency>
   </dependencies>
   <build>
+    <resources>
+      <resource><directory>..</directory><includes><include>LICENSE</include></includes><targetPath>META-INF</targetPath></resource>
+      <resource><directory>.</directory><includes><include>THIRD-PARTY.txt</include></includes><targetPath>META-INF</targetPath></resource>
+    </resources>
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -68,10 +72,12 @@
                     <exclude>module-info.class</exclude>
                     <exclude>META-INF/versions/**</exclude>
                     <exclude>META-INF/native*/**</exclude>
-                    <!-- The licences of the native code. -->
-                    <exclude>META-INF/license/**</exclude>
                     <exclude>META-INF/proguard/**</exclude>
                     <exclude>META-INF/services/reactor.*</exclude>
+                    <!-- Bouncy Castle's signatures, and its unused provider, which would keep most of its classes. -->
+                    <exclude>META-INF/*.SF</exclude>
+                    <exclude>META-INF/*.RSA</exclude>
+                    <exclude>META-INF/services/java.security.Provider</exclude>
                   </excludes>
                 </filter>
               </filters>
@@ -79,6 +85,7 @@
                 <relocation><pattern>io.grpc</pattern><shadedPattern>io.jangada.shaded.io.grpc</shadedPattern></relocation>
                 <relocation><pattern>io.perfmark</pattern><shadedPattern>io.jangada.shaded.io.perfmark</shadedPattern></relocation>
                 <relocation><pattern>com.google</pattern><shadedPattern>io.jangada.shaded.com.google</shadedPattern></relocation>
+                <relocation><pattern>org.bouncycastle</pattern><shadedPattern>io.jangada.shaded.org.bouncycastle</shadedPattern></relocation>
               </relocations>
               <transformers>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>

@@ -17,7 +17,6 @@
     <test.tier>1</test.tier>
   </properties>
   <dependencies>
-    <!-- Only Authority and PemWriter need it, which create certificates. -->
-    <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><optional>true</optional></dependency>
+    <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId></dependency>
   </dependencies>
 </project>

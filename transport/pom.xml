@@ -48,7 +48,6 @@
       </exclusions>
     </dependency>
     <dependency><groupId>io.jangada</groupId><artifactId>tls</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><scope>test</scope></dependency>
   </dependencies>
   <build>
     <plugins>

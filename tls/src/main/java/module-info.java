@@ -2,8 +2,8 @@
 @SuppressWarnings("module") // The modules that it exports to are compiled later.
 module io.jangada.tls {
     requires java.naming;
-    requires static org.bouncycastle.pkix;
-    requires static org.bouncycastle.provider;
+    requires org.bouncycastle.pkix;
+    requires org.bouncycastle.provider;
     requires static org.jspecify;
 
     exports io.jangada.tls;

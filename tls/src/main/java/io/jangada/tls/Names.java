@@ -1,5 +1,7 @@
 package io.jangada.tls;
 
+import org.bouncycastle.util.IPAddress;
+
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.security.cert.CertificateParsingException;
@@ -7,9 +9,7 @@ import java.security.cert.X509Certificate;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
 
 import javax.naming.NamingException;
 import javax.naming.directory.Attribute;
@@ -25,8 +25,6 @@ import javax.security.auth.x500.X500Principal;
 public final class Names {
     private static final int DNS_NAME = 2;
     private static final int IP_ADDRESS = 7;
-    private static final String OCTET = "(25[0-5]|2[0-4]\\d|[01]?\\d?\\d)";
-    private static final Pattern IPV4 = Pattern.compile("(" + OCTET + "\\.){3}" + OCTET);
 
     private Names() {}
 
@@ -73,7 +71,8 @@ public final class Names {
                 .anyMatch(name -> {
                     String text = String.valueOf(name.get(1));
                     return switch ((int) name.getFirst()) {
-                        case DNS_NAME -> toAddress(host).isEmpty() && matches(text, host);
+                        case DNS_NAME ->
+                                !IPAddress.isValid(bareAddress(host)) && matches(text, host);
                         case IP_ADDRESS -> isSameAddress(text, host);
                         default -> false;
                     };
@@ -117,22 +116,14 @@ public final class Names {
     }
 
     private static boolean isSameAddress(String one, String other) {
-        Optional<InetAddress> address = toAddress(one);
-        return address.isPresent() && address.equals(toAddress(other));
-    }
-
-    /** Parses an address literal. Only for those does {@code getByName} make no DNS query. */
-    private static Optional<InetAddress> toAddress(String host) {
-        String address = bareAddress(host);
+        String address = bareAddress(other);
         try {
-            if (address.contains(":")) {
-                return Optional.of(InetAddress.getByName("[" + address + "]"));
-            }
-            return IPV4.matcher(address).matches()
-                    ? Optional.of(InetAddress.getByName(address))
-                    : Optional.empty();
+            // getByName would look up anything but an address literal in the DNS.
+            return IPAddress.isValid(one)
+                    && IPAddress.isValid(address)
+                    && InetAddress.getByName(one).equals(InetAddress.getByName(address));
         } catch (UnknownHostException notAnAddress) {
-            return Optional.empty();
+            return false;
         }
     }
 }

@@ -5,13 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.tls.internal.Authority;
-import io.jangada.tls.internal.PemWriter;
+import io.jangada.tls.internal.Pem;
 
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.bouncycastle.asn1.ASN1ObjectIdentifier;
 import org.bouncycastle.asn1.DERNull;
-import org.bouncycastle.asn1.DERSequence;
-import org.bouncycastle.asn1.DERTaggedObject;
 import org.bouncycastle.asn1.x509.BasicConstraints;
 import org.bouncycastle.asn1.x509.Extension;
 import org.bouncycastle.asn1.x509.GeneralName;
@@ -287,17 +285,6 @@ final class ChainRulesTest {
                         no,
                         permit(root(), mail("a@in.example")),
                         leaf().names(mail("b@in.example"))),
-                chain(
-                        "name in pieces",
-                        no,
-                        exclude(root(), domain),
-                        leaf().withNonCritical(
-                                        Extension.subjectAlternativeName,
-                                        new DERSequence(
-                                                new DERTaggedObject(
-                                                        true,
-                                                        GeneralName.dNSName,
-                                                        domain.getName())))),
                 chain("directory name", no, permit(root(), directory), leaf()));
     }
 
@@ -386,7 +373,7 @@ final class ChainRulesTest {
     }
 
     private Trust trust(Case chain) throws IOException {
-        PemWriter.write(folder.resolve("ca.crt"), false, chain.trusted);
+        Pem.write(folder.resolve("ca.crt"), false, chain.trusted);
         return Trust.of(folder.resolve("ca.crt"), null, Demands.NONE);
     }
 

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.tls.internal.Authority;
 import io.jangada.tls.internal.Pem;
-import io.jangada.tls.internal.PemWriter;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -80,9 +79,9 @@ final class IdentityTest {
         String chosen = Objects.requireNonNull(identity.chooseEngineServerAlias("EC", null, null));
         assertThat(identity.chooseEngineServerAlias("RSA", null, null)).isNull();
         Authority.Issued second = Authority.selfSigned(SUBJECT, later);
-        PemWriter.write(certificate(), false, List.of(second.certificate()));
+        Pem.write(certificate(), false, List.of(second.certificate()));
         assertThat(identity.certificate()).isEqualTo(first.certificate());
-        PemWriter.write(key(), true, List.of(second.key()));
+        Pem.write(key(), true, List.of(second.key()));
         assertThat(identity.certificate()).isEqualTo(second.certificate());
         // A handshake in progress keeps the pair that it chose.
         assertThat(identity.getPrivateKey(chosen)).isEqualTo(first.key());
@@ -103,7 +102,7 @@ final class IdentityTest {
         Authority authority = Authority.create("ours", later);
         Authority.Issued issued = authority.issue(SUBJECT, Instant.now(), later);
         issued.write(certificate(), key());
-        PemWriter.write(
+        Pem.write(
                 certificate(), false, List.of(authority.own().certificate(), issued.certificate()));
         assertThatThrownBy(() -> Identity.of(certificate(), key()))
                 .hasMessageStartingWith(certificate() + " is in the wrong order");

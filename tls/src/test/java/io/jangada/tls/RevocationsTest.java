@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.jangada.testing.Await;
 import io.jangada.tls.internal.Authority;
 import io.jangada.tls.internal.Pem;
-import io.jangada.tls.internal.PemWriter;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -87,8 +86,7 @@ final class RevocationsTest {
     @Test
     void revokesAnIntermediateThatTheCallerLeavesOut() throws IOException {
         Authority.Issued sub = new TestCertificate("sub").authority().signedBy(authority.own());
-        PemWriter.write(
-                file("ca.crt"), false, List.of(authority.own().certificate(), sub.certificate()));
+        Pem.write(file("ca.crt"), false, List.of(authority.own().certificate(), sub.certificate()));
         authority.revoke(file("crl"), List.of(sub.certificate()));
         X509Certificate[] chain = {new TestCertificate("leaf").signedBy(sub).certificate()};
         assertThatThrownBy(() -> trust().checkClientTrusted(chain, "EC"))

@@ -8,7 +8,6 @@ import static java.nio.charset.StandardCharsets.UTF_16LE;
 
 import io.jangada.tls.internal.Authority;
 import io.jangada.tls.internal.Pem;
-import io.jangada.tls.internal.PemWriter;
 
 import org.bouncycastle.asn1.DERSequence;
 import org.bouncycastle.asn1.x509.KeyPurposeId;
@@ -181,7 +180,7 @@ final class SavedPemTest {
     }
 
     private String pem(Object part) throws IOException {
-        PemWriter.write(folder.resolve("part"), false, List.of(part));
+        Pem.write(folder.resolve("part"), false, List.of(part));
         return Files.readString(folder.resolve("part"));
     }
 

@@ -46,7 +46,6 @@ final class TestCertificate {
 
     private final X500Name subject;
     private final Map<ASN1ObjectIdentifier, ASN1Encodable> critical = new LinkedHashMap<>();
-    private final Map<ASN1ObjectIdentifier, ASN1Encodable> nonCritical = new LinkedHashMap<>();
     private KeyPair keys = generate("EC", 256);
     private BigInteger serial = BigInteger.valueOf(SERIALS.incrementAndGet());
     private Instant from = Instant.now().minus(Duration.ofDays(2));
@@ -80,12 +79,6 @@ final class TestCertificate {
 
     TestCertificate with(ASN1ObjectIdentifier extension, ASN1Encodable value) {
         critical.put(extension, value);
-        return this;
-    }
-
-    /** The JDK accepts such an extension even if it cannot parse it. */
-    TestCertificate withNonCritical(ASN1ObjectIdentifier extension, ASN1Encodable value) {
-        nonCritical.put(extension, value);
         return this;
     }
 
@@ -174,9 +167,6 @@ final class TestCertificate {
         var builder = new X509v3CertificateBuilder(issuer, serial, begin, end, subject, publicKey);
         for (var extension : critical.entrySet()) {
             builder.addExtension(extension.getKey(), true, extension.getValue());
-        }
-        for (var extension : nonCritical.entrySet()) {
-            builder.addExtension(extension.getKey(), false, extension.getValue());
         }
         return builder.build(signer);
     }

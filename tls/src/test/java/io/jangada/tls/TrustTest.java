@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.tls.internal.Authority;
 import io.jangada.tls.internal.Pem;
-import io.jangada.tls.internal.PemWriter;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
@@ -202,12 +201,11 @@ final class TrustTest {
         assertRejected(fresh, trust, "");
         // The server keeps its certificate from the old CA, which the client still trusts.
         Trust clientTrust = trustOwnCa(Demands.NONE);
-        PemWriter.write(
-                folder.resolve("server-trust.crt"), false, List.of(next.own().certificate()));
+        Pem.write(folder.resolve("server-trust.crt"), false, List.of(next.own().certificate()));
         Trust changed = Trust.of(folder.resolve("server-trust.crt"), null, Demands.NONE);
         Identity serverIdentity = Objects.requireNonNull(server);
         InMemoryHandshake.run(fresh, clientTrust, serverIdentity, changed, "10.0.0.1");
-        PemWriter.write(
+        Pem.write(
                 folder.resolve("server-trust.crt"), false, List.of(authority.own().certificate()));
         assertThatThrownBy(() ->
                         InMemoryHandshake.run(

@@ -1,5 +1,8 @@
 package io.jangada.tls.internal;
 
+import org.bouncycastle.asn1.ASN1ObjectIdentifier;
+import org.bouncycastle.asn1.x509.AlgorithmIdentifier;
+import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
@@ -11,26 +14,21 @@ import java.security.cert.X509Certificate;
 import java.security.interfaces.RSAPublicKey;
 import java.security.spec.MGF1ParameterSpec;
 import java.security.spec.PSSParameterSpec;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /** The keys and the signatures of certificates that Go's TLS accepts. */
 public final class Algorithms {
-    static final Der RSA = Der.objectIdentifier("1.2.840.113549.1.1.1");
-    static final Der EC = Der.objectIdentifier("1.2.840.10045.2.1");
-
     private static final int RSA_BITS_MIN = 1024;
     private static final int RSA_BITS_MAX = 8192;
+    private static final String RSA = "1.2.840.113549.1.1.1";
     private static final String RSA_PSS = "1.2.840.113549.1.1.10";
+    private static final String EC = "1.2.840.10045.2.1";
     private static final String ED25519 = "1.3.101.112";
 
     /** P-256, P-384 and P-521. */
-    private static final List<Der> CURVES =
-            Stream.of("1.2.840.10045.3.1.7", "1.3.132.0.34", "1.3.132.0.35")
-                    .map(Der::objectIdentifier)
-                    .toList();
+    private static final Set<String> CURVES =
+            Set.of("1.2.840.10045.3.1.7", "1.3.132.0.34", "1.3.132.0.35");
 
     /** RSA and ECDSA with SHA-256, SHA-384 and SHA-512, and Ed25519. */
     private static final Set<String> SIGNATURES =
@@ -51,9 +49,10 @@ public final class Algorithms {
 
     /** Continues "the certificate" with what is wrong with its key, or returns null. */
     public static @Nullable String findKeyDefect(X509Certificate certificate) {
-        List<Der> kind =
-                Der.read(certificate.getPublicKey().getEncoded()).elements().getFirst().elements();
-        Der algorithm = kind.getFirst();
+        AlgorithmIdentifier kind =
+                SubjectPublicKeyInfo.getInstance(certificate.getPublicKey().getEncoded())
+                        .getAlgorithm();
+        String algorithm = kind.getAlgorithm().getId();
         if (algorithm.equals(RSA) && certificate.getPublicKey() instanceof RSAPublicKey key) {
             int bits = key.getModulus().bitLength();
             return bits >= RSA_BITS_MIN && bits <= RSA_BITS_MAX
@@ -61,8 +60,11 @@ public final class Algorithms {
                     : "has an RSA key of %d bits, but needs %d to %d"
                             .formatted(bits, RSA_BITS_MIN, RSA_BITS_MAX);
         }
-        boolean knownCurve = algorithm.equals(EC) && CURVES.contains(kind.getLast());
-        return knownCurve || algorithm.equals(Der.objectIdentifier(ED25519))
+        boolean knownCurve =
+                algorithm.equals(EC)
+                        && kind.getParameters() instanceof ASN1ObjectIdentifier curve
+                        && CURVES.contains(curve.getId());
+        return knownCurve || algorithm.equals(ED25519)
                 ? null
                 : "has a key that is not RSA, P-256, P-384, P-521 or Ed25519";
     }

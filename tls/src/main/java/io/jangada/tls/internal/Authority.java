@@ -76,8 +76,8 @@ public final class Authority {
          * file.
          */
         public void write(Path certificateFile, Path keyFile) throws IOException {
-            PemWriter.write(keyFile, true, List.of(key));
-            PemWriter.write(certificateFile, false, List.of(certificate));
+            Pem.write(keyFile, true, List.of(key));
+            Pem.write(certificateFile, false, List.of(certificate));
         }
 
         /** Omits the private key. */
@@ -168,7 +168,7 @@ public final class Authority {
             }
         }
         certificates.forEach(each -> serialNumbers.add(each.getSerialNumber()));
-        PemWriter.write(list, false, List.of(signCrl(serialNumbers)));
+        Pem.write(list, false, List.of(signCrl(serialNumbers)));
     }
 
     private X509CRL signCrl(SortedSet<BigInteger> serialNumbers) {

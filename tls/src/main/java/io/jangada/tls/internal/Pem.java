@@ -2,14 +2,33 @@ package io.jangada.tls.internal;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
+import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
+import org.bouncycastle.cert.X509CRLHolder;
+import org.bouncycastle.cert.X509CertificateHolder;
+import org.bouncycastle.cert.jcajce.JcaX509CRLConverter;
+import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
+import org.bouncycastle.openssl.CertificateTrustBlock;
+import org.bouncycastle.openssl.PEMKeyPair;
+import org.bouncycastle.openssl.X509TrustedCertificateBlock;
+import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
+import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
+import org.bouncycastle.openssl.jcajce.JcaPKCS8Generator;
+
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.StringWriter;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.cert.CRLException;
@@ -21,8 +40,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Reads PEM files, accepting the key formats that common tools produce. Every {@link IOException}
- * names the file and the cause. A block that would be lost is an error.
+ * Reads and writes PEM files, accepting the key formats that common tools produce. Every {@link
+ * IOException} names the file and the cause. A block that would be lost is an error.
  *
  * <p>Internal to Jangada: public only for its other modules.
  */
@@ -52,38 +71,25 @@ public final class Pem {
     }
 
     private static X509Certificate toCertificate(PemBlock block) throws IOException {
-        if (!block.label().matches("(X509 |TRUSTED )?CERTIFICATE")) {
+        Object decoded = block.decode();
+        if (decoded instanceof X509TrustedCertificateBlock trusted) {
+            CertificateTrustBlock limits = trusted.getTrustBlock();
+            if (limits != null
+                    && !(limits.getUses().isEmpty() && limits.getProhibitions().isEmpty())) {
+                throw block.error(
+                        "has OpenSSL's trust settings, which would have no effect; remove them with"
+                                + " `openssl x509`");
+            }
+            decoded = trusted.getCertificateHolder();
+        }
+        if (!(decoded instanceof X509CertificateHolder holder)) {
             throw block.error("is not an X.509 certificate");
         }
-        boolean isTrusted = block.label().startsWith("TRUSTED");
-        if (isTrusted && block.decode(Pem::hasTrustSettings)) {
-            throw block.error(
-                    "has OpenSSL's trust settings, which would have no effect; remove them with"
-                            + " `openssl x509`");
-        }
-        InputStream encoded =
-                block.decode(
-                        values -> open(isTrusted ? values.elements().getFirst() : values.unwrap()));
         try {
-            return (X509Certificate)
-                    CertificateFactory.getInstance("X.509").generateCertificate(encoded);
+            return new JcaX509CertificateConverter().getCertificate(holder);
         } catch (CertificateException malformed) {
             throw block.error("is malformed: " + malformed.getMessage());
         }
-    }
-
-    /** After the certificate, OpenSSL lists its trusted uses, then its rejected ones as [0]. */
-    private static boolean hasTrustSettings(Der values) {
-        return values.elements().stream()
-                .skip(1)
-                .flatMap(settings -> settings.requireTag(Der.SEQUENCE).elements().stream())
-                .filter(field -> field.tag() == Der.SEQUENCE || field.tag() == Der.FIELD_0)
-                .anyMatch(uses -> !uses.content().isEmpty());
-    }
-
-    /** A {@link CertificateFactory} would search anything but a sequence for PEM text. */
-    private static InputStream open(Der value) {
-        return new ByteArrayInputStream(value.requireTag(Der.SEQUENCE).toByteArray());
     }
 
     /**
@@ -95,7 +101,7 @@ public final class Pem {
         PrivateKey found = null;
         for (PemBlock block : readBlocks(file)) {
             if (block.label().endsWith("PRIVATE KEY")) {
-                PrivateKey key = PemKeys.privateKey(block);
+                PrivateKey key = toKey(block);
                 if (found != null && !found.equals(key)) {
                     throw block.error("is a second key; keep only one");
                 }
@@ -108,6 +114,20 @@ public final class Pem {
         return found;
     }
 
+    private static PrivateKey toKey(PemBlock block) throws IOException {
+        PrivateKeyInfo info =
+                switch (block.decode()) {
+                    case PEMKeyPair pair -> pair.getPrivateKeyInfo();
+                    case PrivateKeyInfo bare -> bare;
+                    default -> throw block.error("has a password; decrypt it with `openssl pkey`");
+                };
+        try {
+            return new JcaPEMKeyConverter().getPrivateKey(info);
+        } catch (IOException unknown) {
+            throw block.error("is malformed, or its kind is not supported");
+        }
+    }
+
     /**
      * Returns the first public key in the file, which may be part of a certificate or a key pair.
      *
@@ -118,9 +138,18 @@ public final class Pem {
             if (block.label().endsWith("CERTIFICATE")) {
                 return toCertificate(block).getPublicKey();
             }
-            PublicKey key = PemKeys.publicKey(block);
-            if (key != null) {
-                return key;
+            SubjectPublicKeyInfo info =
+                    switch (block.decode()) {
+                        case SubjectPublicKeyInfo bare -> bare;
+                        case PEMKeyPair pair -> pair.getPublicKeyInfo();
+                        default -> null;
+                    };
+            if (info != null) {
+                try {
+                    return new JcaPEMKeyConverter().getPublicKey(info);
+                } catch (IOException unknown) {
+                    throw block.error("is malformed, or its kind is not supported");
+                }
             }
         }
         throw new IOException(file + " has no public key in PEM form");
@@ -140,11 +169,10 @@ public final class Pem {
                 }
             } else {
                 for (PemBlock block : PemBlock.split(file, new String(content, ISO_8859_1))) {
-                    if (!block.label().equals("X509 CRL")) {
+                    if (!(block.decode() instanceof X509CRLHolder list)) {
                         throw block.error("is not a revocation list, and revokes nothing");
                     }
-                    InputStream encoded = block.decode(values -> open(values.unwrap()));
-                    lists.add((X509CRL) factory.generateCRL(encoded));
+                    lists.add(new JcaX509CRLConverter().getCRL(list));
                 }
             }
         } catch (CRLException | CertificateException malformed) {
@@ -180,11 +208,64 @@ public final class Pem {
     }
 
     /** The message of a {@link FileSystemException} may be no more than the file's name. */
-    static String reason(IOException failed) {
+    private static String reason(IOException failed) {
         return switch (failed) {
             case AccessDeniedException denied -> "permission denied";
             case FileSystemException other when other.getReason() != null -> other.getReason();
             default -> failed.toString();
         };
+    }
+
+    /**
+     * Replaces {@code file} atomically with certificates, a key or a CRL. If {@code isPrivate},
+     * only the owner can read it. Any other file keeps its owner, group and mode.
+     */
+    public static void write(Path file, boolean isPrivate, Iterable<?> parts) throws IOException {
+        StringWriter text = new StringWriter();
+        try (JcaPEMWriter pem = new JcaPEMWriter(text)) {
+            for (Object part : parts) {
+                // Write keys as PKCS #8, because some clients cannot read the older formats.
+                pem.writeObject(
+                        part instanceof PrivateKey key ? new JcaPKCS8Generator(key, null) : part);
+            }
+        }
+        try {
+            replace(file, isPrivate, text.toString());
+        } catch (IOException failed) {
+            throw new IOException(file + " cannot be written: " + reason(failed), failed);
+        }
+    }
+
+    private static void replace(Path file, boolean isPrivate, String text) throws IOException {
+        Path temporary =
+                Files.createTempFile(
+                        file.toAbsolutePath().getParent(),
+                        ".new",
+                        ".pem",
+                        PosixFilePermissions.asFileAttribute(
+                                PosixFilePermissions.fromString(
+                                        isPrivate ? "rw-------" : "rw-r--r--")));
+        try {
+            Files.writeString(temporary, text);
+            if (!isPrivate && Files.exists(file)) {
+                copyAccess(Files.readAttributes(file, PosixFileAttributes.class), temporary);
+            }
+            Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+        } finally {
+            Files.deleteIfExists(temporary);
+        }
+    }
+
+    private static void copyAccess(PosixFileAttributes previous, Path file) throws IOException {
+        PosixFileAttributeView view =
+                Files.getFileAttributeView(
+                        file, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
+        try {
+            view.setOwner(previous.owner());
+            view.setGroup(previous.group());
+            view.setPermissions(previous.permissions());
+        } catch (FileSystemException notPermitted) {
+            // With another owner or group, the old mode could lock the file's readers out.
+        }
     }
 }

@@ -1,19 +1,19 @@
 package io.jangada.tls.internal;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import org.bouncycastle.openssl.PEMParser;
 
 import java.io.IOException;
+import java.io.StringReader;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
-import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * One block of a PEM file (RFC 7468), also one that is indented or follows a byte order mark.
+ * One block of a PEM file. Bouncy Castle decodes it, but does not find it: its reader takes a block
+ * that does not begin exactly at the start of a line for a comment, and skips it.
  *
  * @param line the number of its first line
  * @param body the text between its first and last line
@@ -98,20 +98,18 @@ record PemBlock(Path file, int line, String label, String body) {
         return damaged(file, line, "the " + label + " " + problem);
     }
 
-    boolean isEncrypted() {
-        return label.startsWith("ENCRYPTED") || body.contains("Proc-Type: 4,ENCRYPTED");
-    }
-
-    /** Gives {@code reader} a sequence of the block's values. It throws if they are malformed. */
-    <T> T decode(Function<Der, T> reader) throws IOException {
-        // A line with a colon is a header (RFC 1421).
-        String base64 =
-                body.lines().filter(each -> !each.contains(":")).collect(Collectors.joining());
-        try {
-            byte[] bytes = Base64.getDecoder().decode(base64.replaceAll("\\s", ""));
-            return reader.apply(new Der(Der.SEQUENCE, new String(bytes, ISO_8859_1)));
-        } catch (RuntimeException malformed) {
+    /** Returns the object that Bouncy Castle's {@link PEMParser} makes of this block. */
+    Object decode() throws IOException {
+        String text = "-----BEGIN " + label + "-----\n" + body + "\n-----END " + label + "-----\n";
+        Object decoded;
+        try (PEMParser parser = new PEMParser(new StringReader(text))) {
+            decoded = parser.readObject();
+        } catch (IOException | RuntimeException malformed) {
             throw error("is malformed or truncated");
         }
+        if (decoded == null) {
+            throw error("is empty");
+        }
+        return decoded;
     }
 }
