@@ -114,7 +114,7 @@ class EnsureGroupTest extends HostTestBase {
                 .content()
                 .contains(
                         "builder.restore(backup, addresses, RestoreOptions.DEFAULT,"
-                            + " GroupProgress.NONE);");
+                                + " GroupProgress.NONE);");
 
         assertThat(host(a).groups()).containsExactly(7L);
         host(a).ensureGroup(7, List.of(a)).join();
