@@ -45,6 +45,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 
 /** A transport for tests that collects received frames and keeps incarnations in memory. */
 public final class TestTransport implements Transport.Receiver, Incarnations, AutoCloseable {
@@ -151,10 +152,14 @@ public final class TestTransport implements Transport.Receiver, Incarnations, Au
 
     /** Records a new boot of the member in {@code directory}. */
     public static BootGuard boot(TransportSettings settings, Path directory) throws IOException {
+        return boot(settings, directory, () -> 0);
+    }
+
+    public static BootGuard boot(TransportSettings settings, Path directory, LongSupplier clock)
+            throws IOException {
         Identity identity =
                 Identity.expected(CLUSTER, settings.self(), settings.incarnation(), INITIAL);
-        return BootGuard.open(
-                FileDisk.open(directory), identity, BOOT_IDS::incrementAndGet, () -> 0);
+        return BootGuard.open(FileDisk.open(directory), identity, BOOT_IDS::incrementAndGet, clock);
     }
 
     public TestTransport start() {

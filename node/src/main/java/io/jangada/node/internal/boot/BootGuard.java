@@ -60,6 +60,7 @@ public final class BootGuard {
     private final LongSupplier clock;
     private final FoundingGuard founding;
     private final RivalClusters rivals;
+    private final HandshakeBacklog backlog;
     private final CloneDetector clones = new CloneDetector();
     private final Map<ServerId, RefusedDirectory> refusedPeers = new ConcurrentSkipListMap<>();
     private final Set<ServerId> acceptedBy = new ConcurrentSkipListSet<>();
@@ -102,6 +103,7 @@ public final class BootGuard {
         this.divergence = state.divergence();
         this.unstored = new NoSpaceBackoff(clock, RETRY_NANOS_MAX);
         this.rivals = new RivalClusters(clock);
+        this.backlog = new HandshakeBacklog(clock);
         this.founding = new FoundingGuard(identity.memberId(), this, clock);
     }
 
@@ -162,6 +164,10 @@ public final class BootGuard {
 
     public boolean hasHandshake() {
         return hasHandshake;
+    }
+
+    public HandshakeBacklog backlog() {
+        return backlog;
     }
 
     // This member's own directory.

@@ -131,6 +131,11 @@ public final class Handshake {
 
     // The peers' hellos.
 
+    /** Wraps a step before it is queued, so that the member notices if it hangs. Never blocks. */
+    public Runnable track(Runnable step) {
+        return guard == null ? step : guard.backlog().track(step);
+    }
+
     /** Returns a refusal that only says why. */
     public HelloRefusal refusal(String description) {
         return new HelloRefusal(description, null, false, !hasEmptyLog());

@@ -51,6 +51,9 @@ public final class DiskStage implements Timeouts {
 
     private long outrunNanos;
 
+    /** How long handshakes have made no progress while this process ran. */
+    private long handshakeNanos;
+
     public DiskStage(Timeouts random, long electionTimeoutNanos) {
         this.random = random;
         this.limits = StallLimits.of(electionTimeoutNanos);
@@ -89,20 +92,47 @@ public final class DiskStage implements Timeouts {
         outrunNanos = othersAhead ? Math.min(outrunNanos + elapsedNanos, writeAgeNanos) : 0;
     }
 
+    /**
+     * Follows {@link #update}. A handshake waits for the disk too, and a leader that cannot accept
+     * a peer may have no write of the log that would show it.
+     */
+    void updateHandshakes(long elapsedNanos, long waitNanos) {
+        handshakeNanos = Math.min(handshakeNanos + elapsedNanos, waitNanos);
+        if (isHandshakeStalled()) {
+            slowAtNanos = lastTickNanos;
+            everSlow = true;
+            behind = true;
+        }
+    }
+
+    private boolean isHandshakeStalled() {
+        return handshakeNanos >= limits.unprovenNanos();
+    }
+
     boolean isOutrun() {
         return outrunNanos >= limits.provenNanos();
     }
 
     boolean isStalled() {
+        return isLogStalled() || isHandshakeStalled();
+    }
+
+    private boolean isLogStalled() {
         return isOutrun() || waitingNanos >= limits.unprovenNanos();
     }
 
     @Nullable Stall stall() {
-        return isStalled()
+        if (isLogStalled()) {
+            return new Stall(
+                    Readiness.Stage.DISK,
+                    waitingNanos,
+                    "no write of the log or the vote has completed");
+        }
+        return isHandshakeStalled()
                 ? new Stall(
                         Readiness.Stage.DISK,
-                        waitingNanos,
-                        "no write of the log or the vote has completed")
+                        handshakeNanos,
+                        "no handshake with a peer has completed")
                 : null;
     }
 

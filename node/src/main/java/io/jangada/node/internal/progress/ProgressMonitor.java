@@ -106,6 +106,7 @@ public final class ProgressMonitor {
                 Math.max(leaderCommit, status.commitIndex()) > status.durableIndex()
                         || (!termDurable && status.leader() != null);
         disk.updateStall(elapsedNanos, othersAhead);
+        disk.updateHandshakes(elapsedNanos, member.inbox().bootGuard().backlog().waitNanos());
         // Entries that wait for a slow disk do not count against the state machine.
         long ready = Math.min(status.commitIndex(), status.durableIndex());
         apply.update(elapsedNanos, ready, member.applier().lastApplied());

@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 /** Members whose disk is slow or stuck, on virtual time. */
 class SlowDiskTest {
     private static final long ELECTION = 150 * VirtualCluster.MILLISECOND;
+    private static final long SECOND = 1_000 * VirtualCluster.MILLISECOND;
     private static final long STUCK = 3_600_000 * VirtualCluster.MILLISECOND;
 
     @Test
@@ -66,6 +67,41 @@ class SlowDiskTest {
             world.until(() -> stuck.counter.indexes.equals(next.counter.indexes));
             assertThat(stuck.fatal).isEmpty();
         }
+    }
+
+    @Test
+    void leaderWhoseHandshakesHangTransfersUntilTheyEnd() {
+        VirtualCluster world = new VirtualCluster(3, 3);
+        VirtualMember stuck = world.leader();
+        world.priorities.put(stuck.id, 1);
+        Runnable hello = stuck.guard.backlog().track(() -> {});
+        world.run(6 * SECOND);
+        assertThat(stuck.isLeader()).as("not before seven seconds").isTrue();
+        world.run(2 * SECOND);
+        assertThat(stuck.isLeader()).isFalse();
+
+        long term = world.leader().member.status().currentTerm();
+        world.run(25 * SECOND);
+        assertThat(stuck.member.status().currentTerm()).as("no transfer back").isEqualTo(term);
+
+        hello.run();
+        world.until(stuck::isLeader);
+    }
+
+    @Test
+    void leaderStaysWhileItsHandshakesAdvance() {
+        VirtualCluster world = new VirtualCluster(3, 3);
+        VirtualMember leader = world.leader();
+        Runnable first = leader.guard.backlog().track(() -> {});
+        Runnable second = leader.guard.backlog().track(() -> {});
+        world.run(5 * SECOND);
+        first.run();
+        world.run(5 * SECOND);
+        second.run();
+        world.run(10 * SECOND);
+
+        assertThat(leader.isLeader()).isTrue();
+        assertThat(leader.member.stats().leaderChanges()).isOne();
     }
 
     @Test

@@ -91,7 +91,10 @@ public final class PeerService {
         this.counters = counters;
         this.warnings = warnings;
         this.requestHandler = requestHandler;
-        this.offloader = new HandshakeOffloader(handshakeLoop, WAITING_CALLS_MAX);
+        this.offloader =
+                new HandshakeOffloader(
+                        step -> handshakeLoop.execute(helloExchange.handshake().track(step)),
+                        WAITING_CALLS_MAX);
     }
 
     public Map<String, StreamHandler> handlers() {

@@ -39,6 +39,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Tests which frames of an inbound stream are delivered, including those that gRPC passes on after
@@ -145,6 +146,24 @@ class PeerServiceTest {
         assertThat(stream.onMessage(entry)).as("reads on").isTrue();
         assertThat(b.inbox).hasSize(2);
         assertThat(handshakeTasks).isEmpty();
+    }
+
+    @Test
+    void memberSeesAHelloThatWaitsForTheHandshakeLoop(@TempDir Path directory) throws IOException {
+        AtomicLong now = new AtomicLong(100);
+        BootGuard guard = TestTransport.boot(b.settings, directory, now::get);
+        PeerService guarded =
+                newService(
+                        new HelloExchange(
+                                b.settings, peers, b, TestTransport.guarded(b, guard), null));
+        Objects.requireNonNull(guarded.handlers().get(PeerProtocol.FRAMES))
+                .onOpened(new Call(), new Headers());
+        now.addAndGet(5);
+        assertThat(guard.backlog().waitNanos()).isEqualTo(5);
+
+        handshakeTasks.remove().run();
+        now.addAndGet(5);
+        assertThat(guard.backlog().waitNanos()).isZero();
     }
 
     @Test
