@@ -68,18 +68,6 @@ class HostClusterTest extends HostTestBase {
     }
 
     @Test
-    void guideOfTheLastReleaseShowsThisCode() throws IOException {
-        start(a, b, c);
-        RaftHost<Long> host = host(a);
-        Bytes command = Counter.add(5);
-
-        host.createGroup(7, List.of(a, b, c)).join();
-        long sum = host.group(7).propose(command).join().orElseThrow();
-
-        assertThat(sum).isEqualTo(5);
-    }
-
-    @Test
     void guideShowsThisCode() throws IOException {
         for (String address : List.of(a, b, c, d)) {
             startAsInGuide(directory(address), address);
