@@ -119,7 +119,8 @@ test('a member that is cut off from the leader gets no advice for a lost quorum'
   for (const viewer of [follower, other]) {
     await open(page, viewer);
     await expect(memberRow(page, other.name)).toContainText('Cut off');
-    await expect(tile(page, 'Leader')).toContainText(leader.name);
+    // The tile shortens a long name.
+    await expect(tile(page, 'Leader')).toContainText(leader.name.slice(0, 20));
     await expect(page.getByRole('main')).toContainText(`${other.name} is cut off from the leader ${leader.name}.`);
     await expect(page.getByRole('main')).not.toContainText('majority');
   }

@@ -12,15 +12,15 @@ const position = async (page) => Number(await page.locator('.clock').getAttribut
 const realTime = (page) => page.getByLabel('Speed').selectOption('1');
 
 for (const [scene, steps, ending, leader] of [
-  ['split-vote', 6, 'S2 wins term 2', 'S2, leader, term 2'],
-  ['figure-7', 5, 'All logs are equal', 'S1, leader, term 8'],
-  ['figure-8', 5, 'The entry is overwritten', 'S5, leader, term 5'],
-  ['figure-8-committed', 6, 'The entry survives', 'S2, leader, term 5'],
-  ['no-op', 5, 'The read sees the write', 'S2, leader, term 2'],
-  ['add-server', 6, 'The change is complete', 'S1, leader, term 1'],
-  ['pre-vote', 3, 'It returns without an election', 'S1, leader, term 1'],
-  ['power-loss', 3, 'The leader repairs the log', 'S1, leader, term 1'],
-  ['snapshot', 3, 'The snapshot replaces the log', 'S1, leader, term 1'],
+  ['split-vote', 6, 'S2 wins term 2', 'S2, term 2, leader'],
+  ['figure-7', 5, 'All logs are equal', 'S1, term 8, leader'],
+  ['figure-8', 5, 'The entry is overwritten', 'S5, term 5, leader'],
+  ['figure-8-committed', 6, 'The entry survives', 'S2, term 5, leader'],
+  ['no-op', 5, 'The read sees the write', 'S2, term 2, leader'],
+  ['add-server', 6, 'The change is complete', 'S1, term 1, leader'],
+  ['pre-vote', 3, 'It returns without an election', 'S1, term 1, leader'],
+  ['power-loss', 3, 'The leader repairs the log', 'S1, term 1, leader'],
+  ['snapshot', 3, 'The snapshot replaces the log', 'S1, term 1, leader'],
 ]) {
   test(`plays the scene ${scene}`, async ({ page, playground }) => {
     await openScene(page, playground.url, scene);
@@ -41,7 +41,7 @@ test('elects a new leader, reproduces the run from its link, and forks it', asyn
   await openScene(page, playground.url, 'pre-vote');
   await button(page, 'Heal').click();
   await button(page, 'Stop').click();
-  await expect(button(page, 'S1, stopped, term 1')).toBeVisible();
+  await expect(button(page, 'S1, term 1, stopped')).toBeVisible();
   await realTime(page);
   await button(page, 'Play').click();
   await expect(page.getByRole('button', { name: /^S[2-5], leader/ })).toBeVisible();
@@ -54,7 +54,7 @@ test('elects a new leader, reproduces the run from its link, and forks it', asyn
   await expect.poll(() => page.locator('.board').innerText()).toBe(board);
 
   await page.getByRole('slider').fill('250');
-  await expect(button(page, 'S1, leader, term 1')).toBeVisible();
+  await expect(button(page, 'S1, term 1, leader')).toBeVisible();
   await button(page, 'Write').click();
   await expect(page.getByRole('slider')).toHaveAttribute('max', '250');
   await realTime(page);
@@ -127,7 +127,7 @@ test('narrates nothing before the first step of a scene', async ({ page, playgro
 test('a learner cannot be timed out', async ({ page, playground }) => {
   await openScene(page, playground.url, 'add-server');
   await button(page, 'Add server').click();
-  await page.getByRole('button', { name: /^S6, learner/ }).click();
+  await page.getByRole('button', { name: /^S6, term \d+, learner/ }).click();
   await expect(button(page, 'Time out')).toBeDisabled();
 });
 
@@ -151,7 +151,7 @@ test('inspects and drops a message', async ({ page, playground }) => {
 
 test('works by keyboard', async ({ page, playground }) => {
   await openScene(page, playground.url, 'no-op');
-  await button(page, 'S3, follower, term 1').press('Enter');
+  await button(page, 'S3, term 1, follower').press('Enter');
   const start = await position(page);
   for (const key of ['s', 'm', 'd', 'ArrowRight']) {
     await page.keyboard.press(key);

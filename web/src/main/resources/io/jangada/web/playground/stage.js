@@ -105,7 +105,7 @@ function serverNode(player, frame, server, { x, y }) {
   const term = server.term < 0 ? '?' : server.term;
   const side = y < CENTRE.y - 1 ? -1 : 1;
   return svg`<g class="server ${server.condition} ${server.role ?? ''} ${termClass(server.term)}" transform="translate(${x} ${y})" role="button" tabindex="0"
-      aria-label="${server.name}, ${state}, term ${term}" aria-pressed=${!player.selectedMessage && player.selectedServer === server.name}
+      aria-label="${server.name}, term ${term}, ${state}" aria-pressed=${!player.selectedMessage && player.selectedServer === server.name}
       @click=${select} @keydown=${onActivation(select)}>
     <circle class="halo" r="47"></circle>
     <circle class="track" r=${TIMER_RADIUS}></circle>
