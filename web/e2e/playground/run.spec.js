@@ -44,7 +44,7 @@ test('elects a new leader, reproduces the run from its link, and forks it', asyn
   await expect(button(page, 'S1, term 1, stopped')).toBeVisible();
   await realTime(page);
   await button(page, 'Play').click();
-  await expect(page.getByRole('button', { name: /^S[2-5], leader/ })).toBeVisible();
+  await expect(page.getByRole('button', { name: /^S[2-5], term \d+, leader/ })).toBeVisible();
   await button(page, 'Copy link').click();
   await expect(page.getByRole('group', { name: 'Election Safety' })).toContainText('2 checks');
   await idle(page);
@@ -108,7 +108,7 @@ test('an overwritten write gets its outcome', async ({ page, playground }) => {
   for (const name of ['Heal', 'Isolate', 'Write']) await button(page, name).click();
   await page.getByLabel('Speed').selectOption('4');
   await button(page, 'Play').click();
-  await expect(page.getByRole('button', { name: /^S[2-5], leader/ })).toBeVisible();
+  await expect(page.getByRole('button', { name: /^S[2-5], term \d+, leader/ })).toBeVisible();
   await button(page, 'Heal').click();
 
   await expect(events(page)).toContainText('The write of x=1 has failed: a later leader has overwritten its entry.');
@@ -141,7 +141,7 @@ test('the menu returns to the shown scene if another cannot start', async ({ pag
 
 test('inspects and drops a message', async ({ page, playground }) => {
   await openScene(page, playground.url, 'no-op');
-  const message = button(page, 'AppendEntries from S1 to S3');
+  const message = page.getByRole('button', { name: /^AppendEntries from S1 to S3 \(/ });
   await message.click();
   await expect(page.getByRole('region', { name: 'Selection' })).toContainText(/leaderCommit\s*2/);
   await button(page, 'Drop message').click();

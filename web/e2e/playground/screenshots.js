@@ -40,7 +40,7 @@ try {
   await capture('scene');
 
   await openScene('no-op');
-  await button(page, 'AppendEntries from S1 to S3').click();
+  await page.getByRole('button', { name: /^AppendEntries from S1 to S3 \(/ }).click();
   await capture('message');
 
   await button(page, 'Partition…').click();

@@ -77,13 +77,15 @@ function messageDot(player, message, pointOf) {
   const select = () => player.selectMessage(message);
   const label = `${type} from ${message.from} to ${message.to}${direction === 'REFUSED' ? ', refused' : ''}`;
   const radius = topic === 'HEARTBEAT' ? 7.5 : 10;
-  return svg`<g class="message topic-${topic} ${direction}" transform="translate(${x} ${y})" role="button" tabindex="0" aria-label=${label}
+  const glyph = direction === 'REFUSED' ? '✕' : GLYPHS[topic];
+  const count = entries > 9 ? '+' : entries || '';
+  return svg`<g class="message topic-${topic} ${direction}" transform="translate(${x} ${y})" role="button" tabindex="0" aria-label="${label} (${glyph}${count})"
       aria-pressed=${player.selectedMessage?.id === message.id} @pointerdown=${select} @click=${select} @keydown=${onActivation(select)}>
     <title>${label}</title>
     <circle class="halo" r="16"></circle>
     <path class="tip" d="M${radius - 2} -5.5L${radius + 6} 0L${radius - 2} 5.5Z" transform="rotate(${degrees})"></path>
     <circle class="dot" r=${radius}></circle>
-    <text dy="0.36em">${direction === 'REFUSED' ? '✕' : GLYPHS[topic]}${entries > 0 ? svg`<tspan class="count">${entries > 9 ? '+' : entries}</tspan>` : nothing}</text>
+    <text dy="0.36em">${glyph}${count ? svg`<tspan class="count">${count}</tspan>` : nothing}</text>
   </g>`;
 }
 
