@@ -319,7 +319,8 @@ public final class RaftHost<R> implements AutoCloseable {
      * host, unless it was restored from the same file before. Make the same call on every host,
      * with copies of the same directory. It fails with {@link FailureReason#INVALID}, and restores
      * nothing, if the backup lacks a group that is not {@linkplain RestoreOptions#withSkippedGroups
-     * skipped}. {@link RaftHostBuilder#restore} does the same before the host starts.
+     * skipped}, or if it does not name this host. A host that was backed up without groups restores
+     * nothing, and succeeds. {@link RaftHostBuilder#restore} does the same before the host starts.
      *
      * @param addresses the new {@code host:port} for each old one that changes
      * @param options their source is the name of the hosts' {@linkplain RaftHostBuilder#cluster

@@ -93,6 +93,31 @@ class EnsureGroupTest extends HostTestBase {
     }
 
     @Test
+    void restoresNothingOnAHostThatHadNoGroups() throws IOException {
+        Path backup = root.resolve("backup");
+        start(c);
+        start(d);
+        host(d).ensureGroup(7, List.of(d)).join();
+        host(d).backup(backup, GroupProgress.NONE).join();
+        host(c).backup(backup, GroupProgress.NONE).join();
+
+        host(c).restore(backup, Map.of(), RestoreOptions.DEFAULT, GroupProgress.NONE).join();
+        assertThat(host(c).groups()).isEmpty();
+
+        Map<String, String> addresses = Map.of(c, a);
+        builder(a).restore(backup, addresses, RestoreOptions.DEFAULT, GroupProgress.NONE);
+        start(a);
+        assertThat(host(a).groups()).isEmpty();
+
+        assertFails(
+                host(a).restore(backup, Map.of(), RestoreOptions.DEFAULT, GroupProgress.NONE),
+                "belongs on this host");
+        assertFails(
+                host(c).restore(backup, addresses, RestoreOptions.DEFAULT, GroupProgress.NONE),
+                "belongs on this host");
+    }
+
+    @Test
     void findsTheGroupsThatWereRestoredBeforeTheStart() throws IOException {
         Path backup = root.resolve("backup");
         start(d);

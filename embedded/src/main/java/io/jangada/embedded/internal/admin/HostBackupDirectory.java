@@ -52,13 +52,19 @@ public record HostBackupDirectory(Path path) {
 
     /** Records which groups the backup of {@code host} should have, before it saves any. */
     public BackupManifest begin(String host, Collection<Long> groups) throws IOException {
-        BackupManifest manifest =
-                new BackupManifest(
-                        path.resolve(
-                                host.replaceAll("[^A-Za-z0-9.-]", "_") + BackupManifest.SUFFIX),
-                        groups);
+        BackupManifest manifest = new BackupManifest(manifestOf(host), groups);
         manifest.write();
         return manifest;
+    }
+
+    private Path manifestOf(String host) {
+        return path.resolve(host.replaceAll("[^A-Za-z0-9.-]", "_") + BackupManifest.SUFFIX);
+    }
+
+    /** Returns whether {@code host} was backed up here while it had no groups. */
+    public boolean hasEmptyManifest(String host) throws IOException {
+        Path file = manifestOf(host);
+        return Files.exists(file) && BackupManifest.read(file).isEmpty();
     }
 
     /**

@@ -145,12 +145,21 @@ public record HostBackup<R>(
                 own.put(group.getKey(), settings.founders(hosts));
             }
         }
+        Map<String, String> newAddresses = new TreeMap<>(addresses);
+        newAddresses.putIfAbsent(settings.address(), settings.address());
+        boolean hadNoGroups = false;
+        for (Map.Entry<String, String> host : newAddresses.entrySet()) {
+            if (directory.hasEmptyManifest(host.getKey())) {
+                unused.remove(host.getKey());
+                hadNoGroups |= host.getValue().equals(settings.address());
+            }
+        }
         if (!unused.isEmpty()) {
             throw new IOException(
                     "no group in %s was on the hosts %s; check the old addresses"
                             .formatted(directory.path(), unused));
         }
-        if (own.isEmpty()) {
+        if (own.isEmpty() && !hadNoGroups) {
             throw new IOException(
                     "no group in %s belongs on this host; if its address is new, name the old one that it replaces"
                             .formatted(directory.path()));
