@@ -22,6 +22,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Callable;
 
@@ -90,7 +91,9 @@ class RocksTable
     }
 
     static void write(RocksIterator rows, DataOutputStream out) throws IOException {
-        for (rows.seek(ROWS_START); rows.isValid(); rows.next()) {
+        for (rows.seek(ROWS_START);
+                rows.isValid() && Arrays.compareUnsigned(rows.key(), ROWS_END) < 0;
+                rows.next()) {
             for (byte[] field : new byte[][] {rows.key(), rows.value()}) {
                 out.writeInt(field.length);
                 out.write(field);

@@ -120,6 +120,19 @@ final class RocksTableTest {
     }
 
     @Test
+    void snapshotHasOnlyTheRows(@TempDir Path directory) {
+        try (RocksTable table = new RocksTable(directory)) {
+            table.open();
+            table.apply(2, Bytes.utf8("k=v"));
+            table.commit(new Position(2, 1));
+            RocksTable.run(() -> table.db.put(RocksTable.ROWS_END, new byte[] {1}));
+            try (var snapshot = table.snapshot()) {
+                assertThat(snapshot.next()).isEqualTo(Bytes.utf8("\0\0\0\2rk\0\0\0\1v"));
+            }
+        }
+    }
+
+    @Test
     void manualShowsThisCode() throws IOException {
         Path here = Path.of("src/test/java/io/jangada/server/library");
         String source =
