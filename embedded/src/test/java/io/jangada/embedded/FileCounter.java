@@ -19,6 +19,9 @@ final class FileCounter implements DurableStateMachine<Long>, TypedStateMachine<
     static final RaftCodec<Long> COMMANDS =
             RaftCodec.ofText("decimal", String::valueOf, Long::valueOf);
 
+    /** Emits each amount but 0. */
+    final RaftEmitter<String> emitter = SubscriptionTest.WORDS.newEmitter();
+
     volatile boolean diskFull;
 
     private final Path file;
@@ -61,6 +64,9 @@ final class FileCounter implements DurableStateMachine<Long>, TypedStateMachine<
     @Override
     public Long apply(long index, Long amount) {
         commands = commands() + 1;
+        if (amount != 0) {
+            emitter.emit(index, amount.toString());
+        }
         return sum += amount;
     }
 

@@ -7,6 +7,10 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatNullPointerException;
 
 import io.jangada.embedded.internal.host.LogLimits;
+import io.jangada.embedded.internal.remote.ClientRequest;
+import io.jangada.embedded.internal.remote.ClientResponse;
+import io.jangada.embedded.internal.remote.PollRequests;
+import io.jangada.embedded.internal.remote.PollResponse;
 import io.jangada.node.RaftCodec;
 import io.jangada.node.StreamingStateMachine;
 import io.jangada.node.TypedStateMachine;
@@ -28,11 +32,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Flow;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 final class SubscriptionTest extends ClusterTestBase {
     static final RaftTopic<String> WORDS = RaftTopic.of("words", RaftCodec.ofString());
+
+    /** A command that emits nothing. */
+    private static final String QUIET = "00";
 
     /** Emits each word of a command, and counts all words. */
     private static final class Words
@@ -44,7 +52,9 @@ final class SubscriptionTest extends ClusterTestBase {
         @Override
         public Long apply(long index, String text) {
             for (String word : text.split(" ", -1)) {
-                emitter.emit(index, word);
+                if (!text.equals(QUIET)) {
+                    emitter.emit(index, word);
+                }
                 count++;
             }
             return count;
@@ -85,6 +95,24 @@ final class SubscriptionTest extends ClusterTestBase {
             Recorder recorder = new Recorder();
             publisher.subscribe(recorder);
             return recorder.request(demand);
+        }
+
+        /**
+         * Returns once the subscriber's thread has sent its first poll, and waits for the response.
+         */
+        static Recorder polling(Flow.Publisher<Positioned<String>> publisher) {
+            CompletableFuture<Thread> thread = new CompletableFuture<>();
+            Recorder recorder =
+                    new Recorder() {
+                        @Override
+                        public void onSubscribe(Flow.Subscription started) {
+                            started.request(ALL);
+                            thread.complete(Thread.currentThread());
+                        }
+                    };
+            publisher.subscribe(recorder);
+            Await.until(() -> thread.isDone() && thread.join().getState() == Thread.State.WAITING);
+            return recorder;
         }
 
         Recorder request(long count) {
@@ -177,6 +205,114 @@ final class SubscriptionTest extends ClusterTestBase {
             }
             subscriber.assertGets(numbers(0, 40));
         }
+    }
+
+    @Test
+    @Tag("long")
+    void aQuietTopicSurvivesARollingRestartFromSnapshots() throws IOException {
+        restartInTurn(_ -> publishing(new Words()), RaftCodec.ofString());
+    }
+
+    @Test
+    @Tag("long")
+    void aQuietTopicSurvivesARollingRestartOfDurableMachines() throws IOException {
+        restartInTurn(
+                id -> {
+                    FileCounter counter = new FileCounter(root.resolve("sum" + id));
+                    return RaftNode.builder(counter)
+                            .publish(counter.emitter, 1024)
+                            .requestTimeout(TestCluster.PATIENCE);
+                },
+                RaftCodec.ofText("decimal", text -> text, text -> text));
+    }
+
+    private void restartInTurn(
+            LongFunction<RaftNodeBuilder<Long>> builders, RaftCodec<String> commands)
+            throws IOException {
+        int size = 3;
+        for (long id = 1; id <= size; id++) {
+            start(builders.apply(id), id, size);
+        }
+        try (var client = WordCounts.client(port(1), port(2), port(3)).build()) {
+            Recorder subscriber = Recorder.of(client.subscribe(WORDS), ALL);
+            for (long id = 1; id <= size; id++) {
+                cluster.node(id).propose(commands, QUIET).join().orElseThrow();
+                cluster.node(id).snapshot().join();
+                cluster.stop(id);
+                start(builders.apply(id), id, size).awaitReady().join();
+            }
+            cluster.node(1).propose(commands, "7").join().orElseThrow();
+            subscriber.assertGets(List.of("7"));
+        }
+    }
+
+    @Test
+    void aHostThatClosesTellsItsSubscribersThePosition() throws IOException {
+        try (var client = WordCounts.client(port(1)).build()) {
+            Recorder subscriber;
+            try (var host = host(1)) {
+                host.createGroup(7, List.of(host.address())).join();
+                subscriber = Recorder.polling(client.subscribe(7, WORDS));
+                var changed = client.awaitChange(7, COUNT, "", 0L);
+                client.propose(7, QUIET).join().orElseThrow();
+                changed
+                        .join(); // The polls take turns, so the subscriber's has seen the command
+                                 // too.
+                host.group(7).snapshot().join();
+            }
+            try (var host = host(1)) {
+                host.group(7).propose(RaftCodec.ofString(), "a").join().orElseThrow();
+                subscriber.assertGets(List.of("a"));
+            }
+        }
+    }
+
+    @Test
+    void aMemberThatClosesTellsItsSubscribersThePosition() throws IOException {
+        RaftNode<Long> node = start(1, 1);
+        try (var client = WordCounts.client(port(1)).build()) {
+            Recorder subscriber = Recorder.polling(client.subscribe(WORDS));
+            var changed = client.awaitChange(COUNT, "", 0L);
+            propose(client, List.of(QUIET));
+            changed.join();
+            node.snapshot().join();
+            cluster.stop(1);
+            start(1, 1);
+            propose(client, List.of("a"));
+            subscriber.assertGets(List.of("a"));
+        }
+    }
+
+    @Test
+    void aPollEndsEarlyOnlyIfItsPositionHasAdvanced() throws IOException {
+        RaftNode<Long> node = start(1, 1);
+        try (var client = WordCounts.client(port(1)).build()) {
+            RaftPosition before = client.queryWithPosition(COUNT, "").join().position();
+            propose(client, List.of(QUIET));
+            RaftPosition after = client.queryWithPosition(COUNT, "").join().position();
+            var current = poll(node, after);
+            var behind = poll(node, before);
+
+            var response = PollResponse.decode(((ClientResponse.Success) behind.join()).payload());
+            assertThat(response).isEqualTo(new PollResponse(after, List.of()));
+            assertThat(current).isNotDone();
+        }
+    }
+
+    private static CompletableFuture<ClientResponse> poll(RaftNode<Long> node, RaftPosition after) {
+        return node.member
+                .clientPolls()
+                .pollTopic(
+                        new ClientRequest(
+                                ClientRequest.Kind.POLL_TOPIC,
+                                "test",
+                                ClientRequest.NO_GROUP,
+                                WORDS.name,
+                                "",
+                                WORDS.codec.name(),
+                                null,
+                                PollRequests.ofTopic(after),
+                                null));
     }
 
     @Test
@@ -368,12 +504,15 @@ final class SubscriptionTest extends ClusterTestBase {
 
             Recorder large = Recorder.of(client.subscribe(WORDS), ALL);
             propose(client, List.of("x".repeat(1 << 20)));
-            assertFails(large.ended, FailureReason.EVENTS_LOST, "has dropped one");
+            assertFails(
+                    large.ended,
+                    FailureReason.EVENTS_LOST,
+                    "it has 1048576 bytes, but the limit is 1048448");
 
             Recorder misled = Recorder.of(client.subscribe(WORDS), ALL);
             node.readLocal(() -> words.apply(1, "outside")).join();
             propose(client, List.of("a"));
-            assertFails(misled.ended, FailureReason.EVENTS_LOST, "has dropped one");
+            assertFails(misled.ended, FailureReason.EVENTS_LOST, "the entry being applied");
 
             Recorder cancelled = Recorder.of(client.subscribe(WORDS), ALL);
             cancelled.subscription.join().cancel();

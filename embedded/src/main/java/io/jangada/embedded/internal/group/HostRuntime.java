@@ -214,6 +214,7 @@ public final class HostRuntime<R> {
 
     public void close() {
         if (!closing.getAndSet(true)) {
+            replicas.nodes().values().forEach(replica -> replica.clientPolls().reportProgress());
             remote.close();
             staleReplicas.stop();
             healthExchange.stop();

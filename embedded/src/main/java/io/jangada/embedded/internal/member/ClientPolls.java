@@ -63,8 +63,17 @@ public final class ClientPolls {
         return awaitApplied(after.index())
                 .thenCompose(applied ->
                         scheduler.await(
-                                () -> buffer.read(after, node.restoredIndex(), node.lastApplied())))
+                                () -> buffer.read(after, node.restoredIndex(), node.lastApplied()),
+                                after))
                 .thenApply(this::success);
+    }
+
+    /**
+     * Tells the waiting subscribers the current position. Call it before the client port closes,
+     * because members that have restarted cannot serve an older one.
+     */
+    public void reportProgress() {
+        scheduler.reportProgress();
     }
 
     /** A position comes from a committed entry, so a linearizable read must reach it. */
@@ -86,8 +95,8 @@ public final class ClientPolls {
     public CompletableFuture<ClientResponse> pollQuery(ClientRequest request) {
         Supplier<Bytes> query = requests.prepare(request, PollRequests.argument(request.payload()));
         return NodeOutcomes.readBarrier(node)
-                .thenCompose(
-                        index -> scheduler.await(() -> compare(query.get(), request.payload())))
+                .thenCompose(index ->
+                        scheduler.await(() -> compare(query.get(), request.payload()), null))
                 .thenApply(this::success);
     }
 

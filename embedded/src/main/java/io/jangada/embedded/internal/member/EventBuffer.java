@@ -43,6 +43,7 @@ public final class EventBuffer<E> {
     private final String topic;
     private final RaftCodec<E> codec;
     private final long bytesMax;
+    private final String overflowCause;
     private final TreeMap<Key, Bytes> events = new TreeMap<>();
     private long bytes;
 
@@ -52,12 +53,16 @@ public final class EventBuffer<E> {
     /** The latest event that is gone. */
     private Key dropped = last;
 
+    /** Why it is gone, for the subscriber's error. */
+    private String dropCause = "";
+
     private boolean hasWarned;
 
     public EventBuffer(String topic, RaftCodec<E> codec, long bytesMax) {
         this.topic = topic;
         this.codec = codec;
         this.bytesMax = bytesMax;
+        this.overflowCause = "its buffer of " + bytesMax + " bytes has dropped one";
     }
 
     RaftCodec<E> codec() {
@@ -67,8 +72,10 @@ public final class EventBuffer<E> {
     public void add(long index, E event) {
         if (last.compareTo(Key.endOf(index)) >= 0) {
             // Subscribers may have passed that index, so the loss must lie ahead of them.
-            dropped = new Key(last.index + 1, -1);
-            warn(index, "the entry being applied has a higher index, or there is none");
+            reject(
+                    new Key(last.index + 1, -1),
+                    index,
+                    "the entry being applied has a higher index, or there is none");
             return;
         }
         last = new Key(index, index == last.index ? last.ordinal + 1 : 0);
@@ -83,13 +90,12 @@ public final class EventBuffer<E> {
             events.put(last, Bytes.owned(encoded.toArray()));
             bytes += OVERHEAD_BYTES + encoded.size();
         } catch (IllegalArgumentException unusable) {
-            dropped = max(dropped, last);
-            warn(index, String.valueOf(unusable.getMessage()));
+            reject(last, index, String.valueOf(unusable.getMessage()));
         }
         while (bytes > bytesMax) {
             var oldest = events.pollFirstEntry();
             bytes -= OVERHEAD_BYTES + oldest.getValue().size();
-            dropped = max(dropped, oldest.getKey());
+            drop(oldest.getKey(), overflowCause);
         }
     }
 
@@ -97,7 +103,18 @@ public final class EventBuffer<E> {
         return one.compareTo(other) >= 0 ? one : other;
     }
 
-    private void warn(long index, String cause) {
+    private void drop(Key event, String cause) {
+        if (event.compareTo(dropped) > 0) {
+            dropped = event;
+            dropCause = cause;
+        }
+    }
+
+    private void reject(Key event, long index, String cause) {
+        drop(
+                event,
+                "it has rejected one that was emitted with index %d: %.200s"
+                        .formatted(index, cause));
         LOG.log(
                 hasWarned ? Level.DEBUG : Level.WARNING,
                 "the subscribers of topic %s lose the event at index %d: %s"
@@ -117,17 +134,14 @@ public final class EventBuffer<E> {
         if (from.compareTo(complete) < 0) {
             throw RaftExceptions.of(
                     FailureReason.EVENTS_LOST,
-                    "the subscriber of topic %s is at index %d, but the member has all events only after index %d, %s"
+                    "the subscriber of topic %s is at index %d, but the member has all events only after index %d, where %s"
                             .formatted(
                                     topic,
                                     after.index(),
                                     complete.index,
                                     complete.equals(dropped)
-                                            ? "where its buffer of "
-                                                    + bytesMax
-                                                    + " bytes has dropped one"
-                                            : "where it has loaded a snapshot or its stored"
-                                                    + " state"));
+                                            ? dropCause
+                                            : "it has loaded a snapshot or its stored state"));
         }
         last = max(last, Key.endOf(appliedIndex));
         List<Positioned<Bytes>> found = new ArrayList<>();

@@ -1,6 +1,7 @@
 package io.jangada.embedded.internal.member;
 
 import io.jangada.embedded.FailureReason;
+import io.jangada.embedded.RaftPosition;
 import io.jangada.embedded.internal.host.HostEnvironment;
 import io.jangada.embedded.internal.remote.PollRequests;
 import io.jangada.embedded.internal.remote.PollResponse;
@@ -10,8 +11,10 @@ import io.jangada.node.internal.member.NodeRuntime;
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -26,14 +29,36 @@ final class PollScheduler {
     private static final int PAUSE_FACTOR = 4;
     private static final long PAUSE_MAX_NANOS = Duration.ofSeconds(1).toNanos();
 
+    /** How long a poll waits at least, if its response would only advance the position. */
+    private static final long PROGRESS_DELAY_NANOS = Duration.ofMillis(500).toNanos();
+
     private static final class Poll extends CompletableFuture<PollResponse> {
         final Supplier<PollResponse> evaluation;
+
+        /** The subscriber's position, or null for a query. */
+        final @Nullable RaftPosition after;
+
+        /** The next response that advances the position ends the wait. */
+        volatile boolean progressDue;
 
         /** The latest response without values, which is sent when the wait ends. */
         volatile @Nullable PollResponse unchanged;
 
-        Poll(Supplier<PollResponse> evaluation) {
+        Poll(Supplier<PollResponse> evaluation, @Nullable RaftPosition after) {
             this.evaluation = evaluation;
+            this.after = after;
+        }
+
+        void reportProgress() {
+            progressDue = true;
+            completeIfAdvanced();
+        }
+
+        void completeIfAdvanced() {
+            PollResponse latest = unchanged;
+            if (progressDue && after != null && latest != null && !latest.next().equals(after)) {
+                complete(latest);
+            }
         }
     }
 
@@ -41,6 +66,7 @@ final class PollScheduler {
     private final HostEnvironment environment;
 
     // Guarded by this, under which no future completes.
+    private final Set<Poll> pending = new HashSet<>();
     private final LinkedHashSet<Poll> due = new LinkedHashSet<>();
     private final LinkedHashSet<Poll> parked = new LinkedHashSet<>();
 
@@ -54,11 +80,22 @@ final class PollScheduler {
         this.environment = environment;
     }
 
-    /** Completes with the first response that has values, or after {@link PollRequests#WAIT}. */
-    CompletableFuture<PollResponse> await(Supplier<PollResponse> evaluation) {
-        Poll poll = new Poll(evaluation);
+    /**
+     * Completes with the first response that has values, or after {@link PollRequests#WAIT}.
+     *
+     * @param after a subscriber's position. After a short delay, a response that advances it
+     *     suffices
+     */
+    CompletableFuture<PollResponse> await(
+            Supplier<PollResponse> evaluation, @Nullable RaftPosition after) {
+        Poll poll = new Poll(evaluation, after);
         synchronized (this) {
+            pending.add(poll);
             due.add(poll);
+        }
+        var unused = poll.whenComplete((response, failure) -> remove(poll));
+        if (after != null) {
+            environment.scheduleUnlessDone(poll, PROGRESS_DELAY_NANOS, poll::reportProgress);
         }
         environment.scheduleUnlessDone(poll, PollRequests.WAIT.toNanos(), () -> expire(poll));
         startSlice();
@@ -78,10 +115,21 @@ final class PollScheduler {
         } else {
             poll.complete(unchanged);
         }
+    }
+
+    private synchronized void remove(Poll poll) {
+        pending.remove(poll);
+        due.remove(poll);
+        parked.remove(poll);
+    }
+
+    /** Completes each poll whose position has advanced, without the delay. */
+    void reportProgress() {
+        List<Poll> waiting;
         synchronized (this) {
-            due.remove(poll);
-            parked.remove(poll);
+            waiting = List.copyOf(pending);
         }
+        waiting.forEach(Poll::reportProgress);
     }
 
     private void startSlice() {
@@ -121,6 +169,7 @@ final class PollScheduler {
                 return;
             }
             poll.unchanged = response;
+            poll.completeIfAdvanced();
         } catch (Throwable thrown) { // As for any query, the state is still valid.
             poll.completeExceptionally(thrown);
         }

@@ -252,6 +252,7 @@ public final class RunningMember<R> {
         }
         boolean running = events.stopReason() == null;
         events.markStopped("member " + self.value() + " was closed");
+        clientPolls.reportProgress();
         closeRemoteAccess.run();
         CompletableFuture<Void> released =
                 node.whenClosed().whenComplete((none, failure) -> releaseDirectory());

@@ -136,6 +136,10 @@ public final class ClientSockets implements AutoCloseable {
         try {
             Server listening = server;
             if (listening != null) {
+                if (!listening.isShutdown()) {
+                    // The responses that are queued on the loop get written first.
+                    loop.submit(() -> {}).awaitUninterruptibly(nanos, TimeUnit.NANOSECONDS);
+                }
                 listening.shutdownNow().awaitTermination(nanos, TimeUnit.NANOSECONDS);
             }
             for (ManagedChannel channel : channels) {
