@@ -66,7 +66,7 @@ final class ClientRetryTest {
                 PeerUrls.parse("http://" + port),
                 null,
                 budgetBytes,
-                bytes -> {
+                (bytes, _) -> {
                     try {
                         ClientRequest request = ClientRequest.decode(bytes);
                         ClientResponse response =

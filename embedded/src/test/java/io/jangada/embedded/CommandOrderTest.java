@@ -10,6 +10,7 @@ import io.jangada.node.TypedStateMachine;
 import io.jangada.node.session.RequestId;
 import io.jangada.raft.Bytes;
 import io.jangada.testing.Await;
+import io.jangada.transport.internal.rpc.PartialResponses;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,13 +23,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The order of the commands that a client or a session sends to real members without waiting. */
 final class CommandOrderTest extends ClusterTestBase {
-    /** Returns a command's position among all commands, or for "large" a result of 1 MiB. */
+    /** Returns a command's position among all commands, or for "large" a result of 4 MiB. */
     private static final class Journal implements TypedStateMachine<String, String> {
         private int count;
 
@@ -44,7 +46,7 @@ final class CommandOrderTest extends ClusterTestBase {
 
         @Override
         public String apply(long index, String command) {
-            return command.equals("large") ? "x".repeat(1 << 20) : Integer.toString(count++);
+            return command.equals("large") ? "x".repeat(4 << 20) : Integer.toString(count++);
         }
     }
 
@@ -150,9 +152,17 @@ final class CommandOrderTest extends ClusterTestBase {
                             "string",
                             early,
                             List.of(Bytes.utf8("a"), Bytes.utf8("b")));
+            var ignored =
+                    new PartialResponses() {
+                        @Override
+                        public void keepAliveWhile(BooleanSupplier condition) {}
+
+                        @Override
+                        public void send(Bytes message) {}
+                    };
             var response =
                     (ClientResponse.Batch)
-                            node.member.clientRequests().propose(batch, _ -> true).join();
+                            node.member.clientRequests().propose(batch, ignored).join();
 
             assertThat(response.responses())
                     .isNotEmpty()
@@ -165,18 +175,17 @@ final class CommandOrderTest extends ClusterTestBase {
     }
 
     @Test
-    void aBatchReturnsLargeResultsWhileTheyFitThePortsMemory() throws IOException {
+    void aBurstGetsEveryResultAlthoughTheyExceedThePortsMemory() throws IOException {
         try (var _ = member(1, 1).start();
                 var client = client(1)) {
-            var fitting =
-                    Stream.generate(() -> client.propose(Bytes.utf8("large"))).limit(8).toList();
-            assertThat(fitting)
-                    .allMatch(outcome -> outcome.join().orElseThrow().length() == 1 << 20);
+            var lengths =
+                    Stream.generate(() ->
+                                    client.propose(Bytes.utf8("large"))
+                                            .thenApply(outcome -> outcome.orElseThrow().length()))
+                            .limit(20)
+                            .toList();
 
-            var surplus =
-                    Stream.generate(() -> client.propose(Bytes.utf8("large"))).limit(30).toList();
-            assertThat(client.propose(Bytes.utf8("a")).join().orElseThrow()).isEqualTo("0");
-            assertThat(surplus).allMatch(outcome -> outcome.join() instanceof RaftOutcome.Applied);
+            assertThat(lengths).allMatch(length -> length.join() == 4 << 20);
         }
     }
 }

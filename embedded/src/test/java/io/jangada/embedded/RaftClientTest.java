@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -61,11 +62,14 @@ final class RaftClientTest extends ClusterTestBase {
     @Test
     void aRetryGetsTheResultOfTheAttemptThatTimedOut() throws IOException {
         WordCounts words = new WordCounts();
-        RaftNode<Long> node = cluster.start(cluster.withFounders(member(1, words), 1));
+        RaftNode<Long> node =
+                cluster.start(
+                        cluster.withFounders(member(1, words), 1)
+                                .requestTimeout(Duration.ofSeconds(2)));
         try (var client = WordCounts.client(port(1)).build()) {
-            client.propose("a").join().orElseThrow();
+            var first = (RaftOutcome.Applied<Long>) client.propose("a").join();
             var outcome = client.propose("wait");
-            Await.until("a second attempt", () -> node.node().stats().proposalsPending() >= 2);
+            Await.until("a second attempt", () -> node.status().commitIndex() >= first.index() + 2);
             words.released.complete(null);
             assertThat(outcome.join().orElseThrow()).isEqualTo(1);
             assertThat(client.query(COUNT, "wait").join()).isEqualTo(1);

@@ -20,7 +20,7 @@ final class AttemptPolicy {
 
     private @Nullable Long firstRefusedNanos;
 
-    /** Returns the timeout of the next attempt. */
+    /** Returns the timeout of the next attempt. For commands, only silence counts. */
     Duration timeout() {
         return timeout;
     }

@@ -11,13 +11,11 @@ import io.jangada.embedded.internal.remote.ClientResponse;
 import io.jangada.embedded.internal.remote.GroupShares;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Malformed;
-import io.jangada.transport.internal.rpc.ChunkedMessage;
 import io.jangada.transport.internal.rpc.ClientCallServer;
+import io.jangada.transport.internal.rpc.PartialResponses;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.IntPredicate;
 import java.util.function.IntSupplier;
 
 /** Passes each request of a client port to its group. The port's event loop calls it. */
@@ -47,7 +45,7 @@ public final class ClientService {
         this.reservedBytes = bytesForCalls / 8;
     }
 
-    public CompletableFuture<Bytes> handle(Bytes bytes) {
+    public CompletableFuture<Bytes> handle(Bytes bytes, PartialResponses partial) {
         ClientRequest request;
         try {
             request = ClientRequest.decode(bytes);
@@ -60,12 +58,13 @@ public final class ClientService {
                             .encode());
         }
         return CompletableFuture.completedFuture(request)
-                .thenCompose(this::route)
+                .thenCompose(decoded -> route(decoded, partial))
                 .exceptionally(thrown -> failure(request, RetryLoop.unwrap(thrown)))
                 .thenApply(ClientResponse::encode);
     }
 
-    private CompletableFuture<ClientResponse> route(ClientRequest request) {
+    private CompletableFuture<ClientResponse> route(
+            ClientRequest request, PartialResponses partial) {
         GroupLookup groups = null;
         RunningMember<?> member;
         try {
@@ -93,17 +92,17 @@ public final class ClientService {
                     "the pending requests fill this group's share of the client port");
         }
         return CompletableFuture.completedFuture(request)
-                .thenCompose(admitted -> execute(member, admitted))
+                .thenCompose(admitted -> execute(member, admitted, partial))
                 .whenComplete((response, failure) -> pool.release(request.group(), bytes));
     }
 
     private CompletableFuture<ClientResponse> execute(
-            RunningMember<?> member, ClientRequest request) {
+            RunningMember<?> member, ClientRequest request, PartialResponses partial) {
         return switch (request.kind()) {
             case LOCATE -> directory.locate(member);
             case OPEN_SESSION -> member.clientRequests().openSession();
             case CLOSE_SESSION -> member.clientRequests().closeSession(request);
-            case PROPOSE -> propose(member, request);
+            case PROPOSE -> member.clientRequests().propose(request, partial);
             case QUERY -> member.clientRequests().query(request);
             case POLL_TOPIC -> member.clientPolls().pollTopic(request).thenApply(this::requireRoom);
             case POLL_QUERY -> member.clientPolls().pollQuery(request).thenApply(this::requireRoom);
@@ -121,25 +120,6 @@ public final class ClientService {
                     FailureReason.BUSY, "the client port has no room for the response to a poll");
         }
         return response;
-    }
-
-    /** A result in a batch counts twice, because the response is a copy of it. */
-    private CompletableFuture<ClientResponse> propose(
-            RunningMember<?> member, ClientRequest request) {
-        AtomicLong heldBytes = new AtomicLong();
-        IntPredicate tryHold =
-                resultBytes -> {
-                    long bytes = 2L * resultBytes;
-                    boolean fits =
-                            heldBytes.get() + bytes <= ChunkedMessage.RESPONSE_BYTES_MAX
-                                    && shares.tryAcquire(request.group(), bytes);
-                    heldBytes.addAndGet(fits ? bytes : 0);
-                    return fits;
-                };
-        return member.clientRequests()
-                .propose(request, tryHold)
-                .whenComplete(
-                        (response, failure) -> shares.release(request.group(), heldBytes.get()));
     }
 
     private static ClientResponse failure(ClientRequest request, Throwable thrown) {

@@ -16,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 
 /** The client ports that a client knows, and its calls to them. The client's event loop owns it. */
 public final class RemoteCluster {
@@ -55,6 +56,16 @@ public final class RemoteCluster {
 
     /** Makes one call, whose every failure is a response too. */
     CompletableFuture<ClientResponse> call(String port, ClientRequest request, Duration timeout) {
+        return call(port, request, timeout, timeout, result -> {});
+    }
+
+    /** Makes a call that may get the results of a batch before its response. */
+    CompletableFuture<ClientResponse> call(
+            String port,
+            ClientRequest request,
+            Duration timeout,
+            Duration silenceMax,
+            Consumer<ClientResponse.Result> onResult) {
         if (closed) {
             return notSent(FailureReason.STOPPED, "the client was closed");
         }
@@ -75,7 +86,14 @@ public final class RemoteCluster {
         if (known.size() > PORTS_MAX) {
             known.pollFirstEntry();
         }
-        return channels.call(address, request.encode(), timeout)
+        Consumer<Bytes> onPartial =
+                bytes -> {
+                    if (!(decode(port, request, bytes) instanceof ClientResponse.Result result)) {
+                        throw new IllegalStateException("a partial response is malformed");
+                    }
+                    onResult.accept(result);
+                };
+        return channels.call(address, request.encode(), timeout, silenceMax, onPartial)
                 .thenApply(bytes -> decode(port, request, bytes))
                 .exceptionally(RemoteCluster::failure);
     }

@@ -11,10 +11,12 @@ import io.jangada.embedded.internal.remote.ClientResponse;
 import io.jangada.node.session.RequestId;
 import io.jangada.node.session.SessionId;
 import io.jangada.raft.Bytes;
+import io.jangada.transport.internal.rpc.ClientCallServer;
 
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -129,8 +131,18 @@ public final class RemoteCommands implements CommandPipeline.Link<Bytes> {
                 window.enqueue((int) SendWindow.costOf(commands.size(), request.payloadBytes()));
         String port = Objects.requireNonNull(group.current());
         Duration timeout = attempts.timeout();
+        Duration callTimeout =
+                Collections.min(List.of(settings.requestTimeout(), ClientCallServer.TIMEOUT_MAX));
         callsInFlight++;
-        return cluster.call(port, request, timeout)
+        return cluster.call(
+                        port,
+                        request,
+                        callTimeout,
+                        timeout,
+                        result ->
+                                pipeline.onApplied(
+                                        first.sequence() + result.position(),
+                                        applied(result.success())))
                 .thenApply(response -> outcomesOf(port, response))
                 .handle((outcomes, thrown) -> {
                     callsInFlight--;
@@ -165,7 +177,7 @@ public final class RemoteCommands implements CommandPipeline.Link<Bytes> {
                 : RaftExceptions.toOutcome(group.onFailure(port, response, true));
     }
 
-    private static RaftOutcome<Bytes> applied(ClientResponse.Success success) {
+    private static RaftOutcome.Applied<Bytes> applied(ClientResponse.Success success) {
         return success.summarized()
                 ? new RaftOutcome.Applied<>(
                         success.index(), null, success.payload(), success.repeated())

@@ -16,6 +16,7 @@ import io.jangada.node.session.RequestId;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
 import io.jangada.transport.internal.rpc.ChunkedMessage;
+import io.jangada.transport.internal.rpc.PartialResponses;
 
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +28,6 @@ import java.util.Objects;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 
 /**
@@ -98,9 +98,10 @@ public record ClientRequests<R>(
     }
 
     /**
-     * @param tryHold reserves memory for a result that waits for the rest of its batch
+     * @param partial takes each result of a batch at once, and may hold up the apply thread
      */
-    public CompletableFuture<ClientResponse> propose(ClientRequest request, IntPredicate tryHold) {
+    public CompletableFuture<ClientResponse> propose(
+            ClientRequest request, PartialResponses partial) {
         RaftCodec<R> results = requireResultCodec();
         requireCodec(
                 "commands",
@@ -111,23 +112,26 @@ public record ClientRequests<R>(
         List<Bytes> following = request.following();
         var attempt = proposals.attempt(first, request.payload(), /* inOrder= */ following != null);
         if (following == null) {
-            return attempt.thenApply(outcome -> respond(view(), outcome, results, bytes -> true));
+            return attempt.thenApply(outcome -> respond(view(), outcome, results));
         }
         List<CompletableFuture<ClientResponse>> responses = new ArrayList<>();
-        responses.add(attempt.thenApply(outcome -> respond(0, outcome, results, bytes -> true)));
+        // Without a leader, the silence sends the client to another member.
+        partial.keepAliveWhile(() -> node.status().leader() != null);
+        responses.add(
+                attempt.thenApply(outcome -> stream(0, respond(0, outcome, results), partial)));
         for (Bytes command : following) {
             if (responses.getLast().getNow(null) instanceof ClientResponse.Failure) {
                 break; // The commands behind a refused one would go through the log in vain.
             }
+            int position = responses.size();
             RequestId id =
                     new RequestId(
-                            first.session(),
-                            first.sequence() + responses.size(),
-                            first.firstIncomplete());
+                            first.session(), first.sequence() + position, first.firstIncomplete());
             responses.add(
                     proposals
                             .attempt(id, command, /* inOrder= */ true)
-                            .thenApply(outcome -> respond(0, outcome, results, tryHold)));
+                            .thenApply(outcome ->
+                                    stream(position, respond(0, outcome, results), partial)));
         }
         return CompletableFuture.allOf(responses.toArray(CompletableFuture<?>[]::new))
                 .thenApply(all ->
@@ -135,8 +139,20 @@ public record ClientRequests<R>(
                                 view(), responses.stream().map(CompletableFuture::join).toList()));
     }
 
-    private ClientResponse respond(
-            long view, RaftOutcome<R> outcome, RaftCodec<R> codec, IntPredicate tryHold) {
+    /**
+     * A failure stays for the batch's response, since the Raft thread reports it and must not wait.
+     */
+    private static ClientResponse stream(
+            int position, ClientResponse response, PartialResponses partial) {
+        if (!(response instanceof ClientResponse.Success success)) {
+            return response;
+        }
+        partial.send(new ClientResponse.Result(position, success).encode());
+        return new ClientResponse.Success(
+                0, success.index(), success.repeated(), true, Bytes.EMPTY);
+    }
+
+    private ClientResponse respond(long view, RaftOutcome<R> outcome, RaftCodec<R> codec) {
         return switch (outcome) {
             case RaftOutcome.Rejected<R>(var reason, var message) ->
                     new ClientResponse.Failure(reason, message, false);
@@ -145,17 +161,8 @@ public record ClientRequests<R>(
             case RaftOutcome.Applied<R> applied -> {
                 Bytes result = applied.hasResult() ? tryEncode(codec, applied.result()) : null;
                 Bytes payload = result == null ? applied.summary() : result;
-                yield tryHold.test(payload.size())
-                        ? new ClientResponse.Success(
-                                view,
-                                applied.index(),
-                                applied.isRepeated(),
-                                result == null,
-                                payload)
-                        : new ClientResponse.Failure(
-                                FailureReason.BUSY,
-                                "the client port has no memory for the result",
-                                true);
+                yield new ClientResponse.Success(
+                        view, applied.index(), applied.isRepeated(), result == null, payload);
             }
         };
     }

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -55,7 +56,11 @@ public final class CommandPipeline<T> {
 
     private final class Command {
         final Bytes bytes;
-        final CompletableFuture<RaftOutcome<T>> outcome = new CompletableFuture<>();
+
+        /**
+         * Null once the command has ended, so that a batch in flight does not retain its results.
+         */
+        @Nullable CompletableFuture<RaftOutcome<T>> outcome;
 
         /** Valid while the command is among the numbered ones. */
         long sequence;
@@ -63,8 +68,9 @@ public final class CommandPipeline<T> {
         boolean isInFlight;
         boolean mayBeApplied;
 
-        Command(Bytes bytes) {
+        Command(Bytes bytes, CompletableFuture<RaftOutcome<T>> outcome) {
             this.bytes = bytes;
+            this.outcome = outcome;
         }
     }
 
@@ -105,16 +111,16 @@ public final class CommandPipeline<T> {
 
     /** Queues a command behind all earlier ones, and retries it until {@code timeout}. */
     public CompletableFuture<RaftOutcome<T>> submit(Bytes bytes, Duration timeout) {
-        Command command = new Command(bytes);
+        CompletableFuture<RaftOutcome<T>> outcome = new CompletableFuture<>();
+        Command command = new Command(bytes, outcome);
         synchronized (this) {
             lastFailure = isEmpty() ? null : lastFailure;
             waiting.add(command);
         }
         gate.environment()
-                .scheduleUnlessDone(
-                        command.outcome, timeout.toNanos(), () -> onTimeout(command, timeout));
+                .scheduleUnlessDone(outcome, timeout.toNanos(), () -> onTimeout(command, timeout));
         flush();
-        return command.outcome;
+        return outcome;
     }
 
     public synchronized @Nullable SessionId session() {
@@ -123,6 +129,14 @@ public final class CommandPipeline<T> {
 
     public synchronized boolean isEmpty() {
         return waiting.isEmpty() && numbered.isEmpty();
+    }
+
+    /** Ends a command of an attempt that is still in flight, ahead of the attempt's outcomes. */
+    public synchronized void onApplied(long sequence, RaftOutcome.Applied<T> applied) {
+        Command command = numbered.get(sequence);
+        if (command != null && command.isInFlight) {
+            end(command, applied);
+        }
     }
 
     /** Ends all pending commands. */
@@ -156,7 +170,8 @@ public final class CommandPipeline<T> {
 
     private void end(Command command, RaftOutcome<T> outcome) {
         if (numbered.remove(command.sequence, command) || waiting.remove(command)) {
-            command.outcome.complete(outcome);
+            Objects.requireNonNull(command.outcome).complete(outcome);
+            command.outcome = null;
         }
     }
 

@@ -43,20 +43,19 @@ public sealed interface ClientResponse {
 
     /**
      * A success or a failure for the commands of a batch, from the first on. The member has not
-     * proposed the others.
+     * proposed the others. Each success is only a placeholder for the {@link Result} sent before.
      */
     record Batch(long view, List<ClientResponse> responses) implements ClientResponse {}
+
+    /** The partial response for an applied command of a batch, whose first has the position 0. */
+    record Result(int position, Success success) implements ClientResponse {}
 
     default Bytes encode() {
         ProtoWriter out = new ProtoWriter();
         switch (this) {
-            case Success success ->
-                    out.uint32(1, 1)
-                            .fixed64(2, success.view)
-                            .uint64(3, success.index)
-                            .bool(4, success.repeated)
-                            .bool(5, success.summarized)
-                            .message(6, success.payload);
+            case Success success -> write(out.uint32(1, 1), success);
+            case Result result ->
+                    write(out.uint32(1, 6).uint32(12, result.position), result.success);
             case Failure failure ->
                     out.uint32(1, 2)
                             .string(7, failure.reason.name())
@@ -77,6 +76,18 @@ public sealed interface ClientResponse {
         return out.toBytes();
     }
 
+    private static void write(ProtoWriter out, Success success) {
+        out.fixed64(2, success.view)
+                .uint64(3, success.index)
+                .bool(4, success.repeated)
+                .bool(5, success.summarized)
+                .message(6, success.payload);
+    }
+
+    private static Success readSuccess(ProtoReader in) throws Malformed {
+        return new Success(in.fixed64(2), in.uint64(3), in.bool(4), in.bool(5), in.bytes(6));
+    }
+
     static ClientResponse decode(Bytes bytes) throws Malformed {
         ProtoReader in = new ProtoReader(bytes);
         if (in.uint32(1) != 5) {
@@ -91,10 +102,11 @@ public sealed interface ClientResponse {
 
     private static ClientResponse decodeSingle(ProtoReader in) throws Malformed {
         return switch (in.uint32(1)) {
-            case 1 -> new Success(in.fixed64(2), in.uint64(3), in.bool(4), in.bool(5), in.bytes(6));
+            case 1 -> readSuccess(in);
             case 2 -> new Failure(readReason(in), in.string(8), in.bool(9));
             case 3 -> new Route(in.fixed64(2), in.repeatedString(10));
             case 4 -> new Elsewhere(readReason(in), in.string(8), in.repeatedString(10));
+            case 6 -> new Result(in.uint32(12), readSuccess(in));
             default -> throw new Malformed("its kind is unknown");
         };
     }

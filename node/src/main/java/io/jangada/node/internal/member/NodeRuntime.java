@@ -479,6 +479,10 @@ public final class NodeRuntime<R> extends Node<R> {
      * Like {@link #propose(RequestId, Bytes)}. From cluster version 4 on, the attempt fails with
      * {@link Reason#BUSY} unless the session's previous request has run, or this one is the first
      * incomplete. A retry must therefore carry the current {@link RequestId#firstIncomplete}.
+     *
+     * <p>The request timeout starts again while the member is applying proposals of its own,
+     * because a request that times out behind slow predecessors would still run, and lose its
+     * result.
      */
     public CompletableFuture<SessionOutcome<R>> proposeInOrder(RequestId id, Bytes command) {
         return commands.admit(command)

@@ -56,7 +56,10 @@ record SessionProposer<R>(Member<R> member, boolean hasCodec) {
     }
 
     private CompletableFuture<SessionOutcome<R>> submitInOrder(SessionCommand.Request request) {
-        return submit(supportsOrder() ? request.ordered() : request, request.command().size())
+        return submit(
+                        supportsOrder() ? request.ordered() : request,
+                        request.command().size(),
+                        member.context.config().requestTimeout())
                 .thenApply(SessionProposer::outcomeOf);
     }
 
@@ -89,15 +92,21 @@ record SessionProposer<R>(Member<R> member, boolean hasCodec) {
     }
 
     private CompletableFuture<ProposalReply<R>> submit(SessionCommand command, int commandBytes) {
+        return submit(command, commandBytes, 0);
+    }
+
+    private CompletableFuture<ProposalReply<R>> submit(
+            SessionCommand command, int commandBytes, long renewalNanos) {
         CompletableFuture<ProposalReply<R>> reply = new CompletableFuture<>();
-        member.submit(
-                List.of(
-                        new PendingProposal<R>(
-                                command.encode(),
-                                commandBytes,
-                                true,
-                                PhaseListeners.take(),
-                                reply::complete)));
+        var pending =
+                new PendingProposal<R>(
+                        command.encode(),
+                        commandBytes,
+                        true,
+                        PhaseListeners.take(),
+                        reply::complete);
+        pending.renewalNanos = renewalNanos;
+        member.submit(List.of(pending));
         return reply;
     }
 

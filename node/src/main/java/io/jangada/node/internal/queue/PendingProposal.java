@@ -43,6 +43,15 @@ public final class PendingProposal<R> {
 
     public long deadline;
 
+    /**
+     * If positive, a deadline that passes is extended by this much, provided that the member has
+     * applied a proposal of its own since the deadline was set.
+     */
+    public long renewalNanos;
+
+    /** The member's count of applied proposals when the deadline was set. */
+    long completedBefore;
+
     /** True if the command is split over several log entries. */
     public boolean fragmented;
 

@@ -128,6 +128,7 @@ public final class PendingProposals<R> {
             growSlots();
         }
         assignSequence(pending);
+        pending.completedBefore = completedCount;
         account.charge((long) size + OVERHEAD_BYTES);
         offered = true;
         if (pending.phases != null) {
@@ -365,6 +366,7 @@ public final class PendingProposals<R> {
      */
     public synchronized List<PendingProposal<R>> expire(long now) {
         List<PendingProposal<R>> expired = new ArrayList<>();
+        undelivered.forEach(pending -> tryRenew(pending, now));
         while (true) {
             PendingProposal<R> oldest = byAge.peek();
             if (oldest == null
@@ -374,12 +376,28 @@ public final class PendingProposals<R> {
                 return expired;
             }
             byAge.remove();
+            if (!oldest.done && !account.mustRelease() && tryRenew(oldest, now)) {
+                byAge.add(oldest);
+                continue;
+            }
             byAgeBytes -= oldest.command.size();
             if (!oldest.done) {
                 markDone(oldest);
                 expired.add(oldest);
             }
         }
+    }
+
+    private boolean tryRenew(PendingProposal<R> pending, long now) {
+        boolean renews =
+                pending.renewalNanos > 0
+                        && pending.deadline <= now
+                        && pending.completedBefore != completedCount;
+        if (renews) {
+            pending.deadline = now + pending.renewalNanos;
+            pending.completedBefore = completedCount;
+        }
+        return renews;
     }
 
     /** Removes and returns all pending proposals, and rejects new ones from now on. */

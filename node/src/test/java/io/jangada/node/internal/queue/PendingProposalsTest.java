@@ -41,6 +41,22 @@ class PendingProposalsTest {
     }
 
     @Test
+    void renewsADeadlineOnlyWhileProposalsAreApplied() {
+        PendingProposal<String> applied = offer(1, 10);
+        PendingProposal<String> renewed = offer(1, 10);
+        PendingProposal<String> ordinary = offer(1, 10);
+        applied.renewalNanos = 10;
+        renewed.renewalNanos = 10;
+        proposals.onApplied(applied.sequence);
+
+        assertThat(proposals.expire(10)).containsExactly(ordinary);
+        proposals.failUndelivered(10, Reason.TIMED_OUT);
+        assertThat(outcomes).isEmpty();
+        assertThat(proposals.expire(19)).isEmpty();
+        assertThat(proposals.expire(20)).containsExactly(renewed);
+    }
+
+    @Test
     void assignsSequencesInCallOrder() {
         PendingProposal<String> one = offer(1, 10);
         PendingProposal<String> two = offer(1, 10);

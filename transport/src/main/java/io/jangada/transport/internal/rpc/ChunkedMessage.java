@@ -19,10 +19,6 @@ public final class ChunkedMessage {
     /** The largest command, argument or result. */
     public static final int PAYLOAD_BYTES_MAX = 4 << 20;
 
-    /** The largest response, which may hold the results of many commands. */
-    public static final int RESPONSE_BYTES_MAX = 64 << 20;
-
-    /** The largest request. */
     static final int BYTES_MAX = PAYLOAD_BYTES_MAX + 1024;
 
     static final int CHUNK_BYTES = 8 << 10;
@@ -38,12 +34,10 @@ public final class ChunkedMessage {
             Metadata.Key.of("jangada-not-run", Metadata.ASCII_STRING_MARSHALLER);
 
     private final List<Bytes> chunks = new ArrayList<>();
-    private final int bytesMax;
+
     private int size;
 
-    ChunkedMessage(int bytesMax) {
-        this.bytesMax = bytesMax;
-    }
+    ChunkedMessage() {}
 
     static void split(Bytes message, Consumer<Bytes> sink) {
         for (int at = 0; at < message.size(); at += CHUNK_BYTES) {
@@ -53,12 +47,16 @@ public final class ChunkedMessage {
 
     /** Returns false if the message gets too large, or continues after a short chunk. */
     boolean add(Bytes chunk) {
-        if (size != chunks.size() * CHUNK_BYTES || chunk.size() > bytesMax - size) {
+        if (size != chunks.size() * CHUNK_BYTES || chunk.size() > BYTES_MAX - size) {
             return false;
         }
         chunks.add(chunk);
         size += chunk.size();
         return true;
+    }
+
+    boolean isEmpty() {
+        return size == 0;
     }
 
     /** Returns the whole message, and drops the chunks. */

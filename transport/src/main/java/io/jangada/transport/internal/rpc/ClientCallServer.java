@@ -15,11 +15,12 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 
 /**
  * A client port. A call holds its share of the budget until both the handler and the network are
@@ -35,8 +36,11 @@ public final class ClientCallServer implements AutoCloseable {
     private static final int CONNECTION_BYTES = 32 << 10;
 
     private final ClientSockets sockets = new ClientSockets();
-    private final Function<Bytes, CompletableFuture<Bytes>> handler;
+    private final BiFunction<Bytes, PartialResponses, CompletableFuture<Bytes>> handler;
     private final Semaphore freeBytes;
+
+    /** Apart from the budget, because pending requests must not keep their results from leaving. */
+    private final Semaphore partialBytes = new Semaphore(ResponseStream.PORT_BYTES, true);
 
     /**
      * Starts listening.
@@ -47,7 +51,7 @@ public final class ClientCallServer implements AutoCloseable {
             Address address,
             @Nullable PeerTls tls,
             int budgetBytes,
-            Function<Bytes, CompletableFuture<Bytes>> handler)
+            BiFunction<Bytes, PartialResponses, CompletableFuture<Bytes>> handler)
             throws IOException {
         this.handler = handler;
         this.freeBytes = new Semaphore(bytesForCalls(budgetBytes));
@@ -89,8 +93,9 @@ public final class ClientCallServer implements AutoCloseable {
     /** The lock orders gRPC's callbacks with the response. A member's thread never takes it. */
     private final class InboundCall extends ServerCall.Listener<Bytes> {
         private final ServerCall<Bytes, Bytes> call;
-        private final ChunkedMessage request = new ChunkedMessage(ChunkedMessage.BYTES_MAX);
+        private final ChunkedMessage request = new ChunkedMessage();
         private final AtomicInteger heldBytes = new AtomicInteger();
+        private @Nullable ResponseStream responses;
         private boolean handling;
         private boolean ended;
 
@@ -156,9 +161,27 @@ public final class ClientCallServer implements AutoCloseable {
                 // As a task of its own, it runs on the loop and outside this call's gRPC context.
                 var unused =
                         CompletableFuture.completedFuture(request.take())
-                                .thenComposeAsync(handler, sockets.loop())
+                                .thenComposeAsync(this::handle, sockets.loop())
                                 .thenApply(this::charge)
                                 .whenCompleteAsync(this::respond, sockets.loop());
+            }
+        }
+
+        private CompletableFuture<Bytes> handle(Bytes whole) {
+            ResponseStream stream = new ResponseStream(call, sockets.loop(), partialBytes);
+            synchronized (this) {
+                responses = stream;
+                if (ended) {
+                    stream.cancel();
+                }
+            }
+            return handler.apply(whole, stream);
+        }
+
+        @Override
+        public synchronized void onReady() {
+            if (responses != null && !ended) {
+                sockets.loop().execute(responses::flush);
             }
         }
 
@@ -175,11 +198,9 @@ public final class ClientCallServer implements AutoCloseable {
             if (ended) {
                 end();
             } else if (failure != null) {
-                call.close(Status.fromThrowable(failure), new Metadata());
+                Objects.requireNonNull(responses).close(Status.fromThrowable(failure));
             } else {
-                call.sendHeaders(new Metadata());
-                ChunkedMessage.split(response, call::sendMessage);
-                call.close(Status.OK, new Metadata());
+                Objects.requireNonNull(responses).finish(response);
             }
         }
 
@@ -196,6 +217,9 @@ public final class ClientCallServer implements AutoCloseable {
         private synchronized void end() {
             ended = true;
             request.clear();
+            if (responses != null) {
+                responses.cancel();
+            }
             if (!handling) {
                 freeBytes.release(heldBytes.getAndSet(0));
             }

@@ -17,6 +17,8 @@ import java.util.LinkedHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 
 /**
  * A client's connections to client ports. Its {@link #loop} owns the state and completes the calls.
@@ -39,6 +41,20 @@ public final class ClientChannels implements AutoCloseable {
 
     /** Sends a request. The future fails with a {@link CallFailure}. */
     public CompletableFuture<Bytes> call(Address address, Bytes request, Duration timeout) {
+        return call(address, request, timeout, timeout, partial -> {});
+    }
+
+    /**
+     * Sends a request that may get {@link PartialResponses}.
+     *
+     * @param silenceMax how long the port may send nothing, not even a heartbeat
+     */
+    public CompletableFuture<Bytes> call(
+            Address address,
+            Bytes request,
+            Duration timeout,
+            Duration silenceMax,
+            Consumer<Bytes> onPartial) {
         ReconnectingChannel port =
                 channels.computeIfAbsent(
                         address,
@@ -61,14 +77,19 @@ public final class ClientChannels implements AutoCloseable {
                                 .withMaxInboundMessageSize(ChunkedMessage.CHUNK_BYTES)
                                 .withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS));
         CompletableFuture<Bytes> result = new CompletableFuture<>();
+        AtomicLong heardNanos = new AtomicLong(System.nanoTime());
         call.start(
                 new ClientCall.Listener<>() {
-                    private final ChunkedMessage response =
-                            new ChunkedMessage(ChunkedMessage.RESPONSE_BYTES_MAX);
+                    private final ChunkedMessage response = new ChunkedMessage();
 
                     @Override
                     public void onMessage(Bytes chunk) {
-                        if (!response.add(chunk)) {
+                        heardNanos.set(System.nanoTime());
+                        if (chunk.size() == 0) {
+                            if (!response.isEmpty()) {
+                                onPartial.accept(response.take());
+                            }
+                        } else if (!response.add(chunk)) {
                             throw new IllegalStateException(
                                     "the response is malformed or too large");
                         }
@@ -91,6 +112,19 @@ public final class ClientChannels implements AutoCloseable {
         call.request(Integer.MAX_VALUE);
         ChunkedMessage.split(request, call::sendMessage);
         call.halfClose();
+        if (silenceMax.compareTo(timeout) < 0) {
+            long periodNanos = silenceMax.toNanos() / 8;
+            Runnable check =
+                    () -> {
+                        if (System.nanoTime() - heardNanos.get() > silenceMax.toNanos()) {
+                            call.cancel("no response in time", null);
+                        }
+                    };
+            var checks =
+                    loop().scheduleWithFixedDelay(
+                                    check, periodNanos, periodNanos, TimeUnit.NANOSECONDS);
+            var unused = result.whenComplete((response, failure) -> checks.cancel(false));
+        }
         return result.whenCompleteAsync(
                 (response, failure) -> port.onCallEnded(channel, failure), loop());
     }

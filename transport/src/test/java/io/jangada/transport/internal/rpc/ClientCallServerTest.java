@@ -17,10 +17,14 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 
 @Timeout(120)
 final class ClientCallServerTest {
@@ -53,14 +57,17 @@ final class ClientCallServerTest {
                         });
     }
 
+    private static CompletableFuture<Bytes> echo(Bytes request, PartialResponses partial) {
+        return CompletableFuture.completedFuture(request);
+    }
+
     private static Bytes zeros(int count) {
         return Bytes.owned(new byte[count]);
     }
 
     @Test
     void carriesMessagesUpToTheLimit() throws IOException {
-        try (var _ =
-                new ClientCallServer(address, null, 16 << 20, CompletableFuture::completedFuture)) {
+        try (var _ = new ClientCallServer(address, null, 16 << 20, ClientCallServerTest::echo)) {
             for (int size : List.of(0, 1, ChunkedMessage.CHUNK_BYTES, ChunkedMessage.BYTES_MAX)) {
                 byte[] message = new byte[size];
                 new Random(size).nextBytes(message);
@@ -69,6 +76,60 @@ final class ClientCallServerTest {
             }
             assertFails(ChunkedMessage.BYTES_MAX + 1, PATIENCE, Code.INVALID_ARGUMENT, false);
             assertFails(1, Duration.ofHours(1), Code.INVALID_ARGUMENT, false);
+        }
+    }
+
+    private CompletableFuture<Bytes> stream(Duration silenceMax, Consumer<Bytes> onPartial) {
+        return CompletableFuture.completedFuture(Bytes.EMPTY)
+                .thenComposeAsync(
+                        sent -> channels.call(address, sent, PATIENCE, silenceMax, onPartial),
+                        channels.loop());
+    }
+
+    @Test
+    void onlySilenceEndsACallBeforeItsDeadline() throws IOException {
+        AtomicInteger heartbeats = new AtomicInteger();
+        List<Bytes> received = new CopyOnWriteArrayList<>();
+        try (var _ =
+                new ClientCallServer(
+                        address,
+                        null,
+                        BUDGET,
+                        (_, partial) -> {
+                            partial.keepAliveWhile(() -> heartbeats.incrementAndGet() <= 4);
+                            partial.send(zeros(ChunkedMessage.CHUNK_BYTES));
+                            partial.send(zeros(1));
+                            return new CompletableFuture<>();
+                        })) {
+            assertThatThrownBy(stream(Duration.ofSeconds(3), received::add)::join)
+                    .cause()
+                    .isInstanceOfSatisfying(
+                            CallFailure.class,
+                            failure -> assertThat(failure.code()).isEqualTo(Code.CANCELLED));
+            // Without the heartbeats, the call would have ended after about six ticks.
+            assertThat(heartbeats).hasValueGreaterThan(7);
+            assertThat(received).containsExactly(zeros(ChunkedMessage.CHUNK_BYTES), zeros(1));
+        }
+    }
+
+    @Test
+    void aClientThatStopsReadingLosesItsCallAndFreesTheSender() throws IOException {
+        Bytes large = zeros(ChunkedMessage.PAYLOAD_BYTES_MAX);
+        CompletableFuture<Bytes> sent = new CompletableFuture<>();
+        try (var _ =
+                new ClientCallServer(
+                        address,
+                        null,
+                        BUDGET,
+                        (_, partial) -> {
+                            partial.keepAliveWhile(() -> true);
+                            return sent.completeAsync(() -> {
+                                Collections.nCopies(20, large).forEach(partial::send);
+                                return Bytes.EMPTY;
+                            });
+                        })) {
+            assertThatThrownBy(stream(PATIENCE, _ -> sent.join())::join)
+                    .hasMessageContaining("the client has read nothing for 5 s");
         }
     }
 
@@ -86,7 +147,7 @@ final class ClientCallServerTest {
                         address,
                         null,
                         BUDGET,
-                        request ->
+                        (request, _) ->
                                 received.complete(request)
                                         ? response
                                         : CompletableFuture.completedFuture(zeros(FREE + 1)))) {
@@ -110,9 +171,7 @@ final class ClientCallServerTest {
     @Test
     void closesConnectionsBeyondTheBudget() throws IOException {
         InetAddress loopback = InetAddress.getLoopbackAddress();
-        try (var _ =
-                        new ClientCallServer(
-                                address, null, BUDGET, CompletableFuture::completedFuture);
+        try (var _ = new ClientCallServer(address, null, BUDGET, ClientCallServerTest::echo);
                 Socket first = new Socket(loopback, port);
                 Socket second = new Socket(loopback, port);
                 Socket third = new Socket(loopback, port)) {

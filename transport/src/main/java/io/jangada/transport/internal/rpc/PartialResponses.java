@@ -1,0 +1,20 @@
+package io.jangada.transport.internal.rpc;
+
+import io.jangada.raft.Bytes;
+
+import java.util.function.BooleanSupplier;
+
+/** What a handler of a client port may send before its response. Thread-safe. */
+public interface PartialResponses {
+    /**
+     * Sends a heartbeat twice a second while the condition holds, so that the client keeps waiting.
+     * The handler calls this once, on the port's event loop, and before {@link #send}.
+     */
+    void keepAliveWhile(BooleanSupplier condition);
+
+    /**
+     * Queues a message of at most 4 MiB and 1 KiB. Any thread but the port's event loop waits while
+     * the port's memory for such messages is full. If the call has ended, the message is dropped.
+     */
+    void send(Bytes message);
+}
