@@ -255,9 +255,8 @@ final class SubscriptionTest extends ClusterTestBase {
                 subscriber = Recorder.polling(client.subscribe(7, WORDS));
                 var changed = client.awaitChange(7, COUNT, "", 0L);
                 client.propose(7, QUIET).join().orElseThrow();
-                changed
-                        .join(); // The polls take turns, so the subscriber's has seen the command
-                                 // too.
+                // The polls take turns, so the subscriber's has seen the command too.
+                changed.join();
                 host.group(7).snapshot().join();
             }
             try (var host = host(1)) {
