@@ -363,7 +363,7 @@ public final class RaftClient<C, R> implements AutoCloseable {
         }
     }
 
-    /** A group that is forgotten has no pending command. Its session expires. */
+    /** Evicts only a group without pending commands. Its session expires. */
     private RemoteGroup group(long id) {
         if (groups.size() >= GROUPS_MAX && !groups.containsKey(id)) {
             groups.values().stream()

@@ -121,7 +121,7 @@ public record ClientRequests<R>(
                 attempt.thenApply(outcome -> stream(0, respond(0, outcome, results), partial)));
         for (Bytes command : following) {
             if (responses.getLast().getNow(null) instanceof ClientResponse.Failure) {
-                break; // The commands behind a refused one would go through the log in vain.
+                break; // The commands behind a refused one would be refused too.
             }
             int position = responses.size();
             RequestId id =
