@@ -1,13 +1,13 @@
 package io.jangada.embedded.internal.remote;
 
 import io.jangada.embedded.RaftPosition;
+import io.jangada.embedded.internal.backup.Sha256;
 import io.jangada.raft.Bytes;
 
 import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 
 /** The payloads of the two long polls. Reading a truncated one throws a runtime exception. */
@@ -47,12 +47,8 @@ public final class PollRequests {
     }
 
     private static Bytes digest(Bytes answer) {
-        try {
-            MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            digest.update(answer.buffer());
-            return Bytes.owned(digest.digest());
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException(impossible);
-        }
+        MessageDigest digest = Sha256.newDigest();
+        digest.update(answer.buffer());
+        return Bytes.owned(digest.digest());
     }
 }
