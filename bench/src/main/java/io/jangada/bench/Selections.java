@@ -160,6 +160,18 @@ every acknowledged entry.\
                             .from(0),
                     JSON_FILE);
 
+    private static final Selection EMBEDDED =
+            new Selection(
+                    "embedded",
+"""
+Measures the interfaces that applications use, with their default settings.
+Three members and their clients run in one JVM, over loopback, with fsync. A
+lost command fails the run; a missed target is marked in the table.\
+""",
+                    List.of(Row.RAFT_NODE, Row.RAFT_CLIENT),
+                    SECONDS.seconds(3, "Duration of each measurement in seconds"),
+                    WARMUP.seconds(10, "Seconds of load on each JVM before the first measurement"));
+
     private static final Selection OVERLOAD =
             new Selection(
                     "overload",
@@ -349,8 +361,8 @@ StoreBench the key-value store.\
 
     static final List<Selection> SUBCOMMANDS =
             List.of(
-                    TARGETS, CALLS, COUNTS, LIBRARY, OVERLOAD, FAILOVER, HANDOVER, FAULTS, RESTART,
-                    JOIN, STORE, RANGES, STANDBY, GROUPS, CAPACITY, MICRO);
+                    TARGETS, CALLS, COUNTS, LIBRARY, EMBEDDED, OVERLOAD, FAILOVER, HANDOVER, FAULTS,
+                    RESTART, JOIN, STORE, RANGES, STANDBY, GROUPS, CAPACITY, MICRO);
 
     private Selections() {}
 

@@ -1,7 +1,6 @@
 package io.jangada.bench.library;
 
 import io.jangada.embedded.RaftNode;
-import io.jangada.embedded.RaftOutcome;
 import io.jangada.raft.Bytes;
 
 import org.jspecify.annotations.Nullable;
@@ -42,11 +41,7 @@ final class HostedLibraryCluster implements LibraryCluster {
                 leaders.leaderFor(command)
                         .propose(Bytes.owned(command))
                         .whenComplete((outcome, failed) ->
-                                done.accept(
-                                        outcome instanceof RaftOutcome.Applied
-                                                ? null
-                                                : String.valueOf(
-                                                        failed == null ? outcome : failed)));
+                                done.accept(EmbeddedCluster.failureOf(outcome, failed)));
     }
 
     @Override

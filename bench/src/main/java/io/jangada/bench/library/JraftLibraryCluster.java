@@ -11,7 +11,9 @@ import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.rpc.RaftRpcServerFactory;
+import com.alipay.sofa.jraft.rpc.RpcProcessor;
 import com.alipay.sofa.jraft.rpc.RpcServer;
+import com.alipay.sofa.jraft.util.Endpoint;
 
 import io.jangada.bench.cluster.LoopbackPorts;
 
@@ -103,6 +105,14 @@ final class JraftLibraryCluster implements LibraryCluster {
                 entries.next();
             }
         }
+    }
+
+    void register(RpcProcessor<?> processor) {
+        servers.forEach(server -> server.registerProcessor(processor));
+    }
+
+    Endpoint leaderFor(byte[] command) {
+        return leaders.leaderFor(command).node().getNodeId().getPeerId().getEndpoint();
     }
 
     @Override

@@ -13,14 +13,29 @@ import java.util.List;
  * Compares the Jangada library with jraft. Each runs three members in a JVM of its own, and they
  * are measured in the order A B B A. While one is measured, the other only sends heartbeats.
  */
-public record LibraryBench(double seconds, double warmUpSeconds) {
+public record LibraryBench(Api api, double seconds, double warmUpSeconds) {
+    /** The interface of Jangada that takes the commands, and its counterpart in jraft. */
+    public enum Api {
+        NODE(LibraryProduct.JANGADA, LibraryProduct.JRAFT),
+        RAFT_NODE(LibraryProduct.RAFT_NODE, LibraryProduct.JRAFT),
+        RAFT_CLIENT(LibraryProduct.RAFT_CLIENT, LibraryProduct.JRAFT_RPC);
+
+        private final LibraryProduct ours;
+        private final LibraryProduct theirs;
+
+        Api(LibraryProduct ours, LibraryProduct theirs) {
+            this.ours = ours;
+            this.theirs = theirs;
+        }
+    }
+
     static final List<Integer> IN_FLIGHT = List.of(1, 100, 1000);
 
     public List<LibraryReport.InFlightResult> run(Path directory)
             throws IOException, InterruptedException {
         BenchOutput.progress("starting three members of each library in " + directory);
-        try (LibraryProcess ours = LibraryProcess.start(LibraryProduct.JANGADA, directory);
-                LibraryProcess theirs = LibraryProcess.start(LibraryProduct.JRAFT, directory)) {
+        try (LibraryProcess ours = LibraryProcess.start(api.ours, directory);
+                LibraryProcess theirs = LibraryProcess.start(api.theirs, directory)) {
             BenchOutput.progress("warming up");
             ours.run(100, warmUpSeconds);
             theirs.run(100, warmUpSeconds);

@@ -17,10 +17,13 @@ import java.util.function.Consumer;
 interface LibraryCluster extends AutoCloseable {
     int MEMBERS = 3;
 
-    /** The libraries that are compared. */
+    /** The libraries that are compared, and their interfaces. All but two have only one group. */
     enum LibraryProduct {
         JANGADA,
-        JRAFT;
+        JRAFT,
+        RAFT_NODE,
+        RAFT_CLIENT,
+        JRAFT_RPC;
 
         final String label = name().toLowerCase(Locale.ROOT);
     }
@@ -44,6 +47,9 @@ interface LibraryCluster extends AutoCloseable {
                             ? new JangadaLibraryCluster(directory)
                             : new HostedLibraryCluster(groups, directory);
             case JRAFT -> new JraftLibraryCluster(groups, directory);
+            case RAFT_NODE -> new EmbeddedCluster<>(directory, ChecksumMachine::new, false);
+            case RAFT_CLIENT -> new EmbeddedCluster<>(directory, ChecksumMachine::new, true);
+            case JRAFT_RPC -> new JraftRpcCluster(directory);
         };
     }
 
@@ -73,6 +79,10 @@ interface LibraryCluster extends AutoCloseable {
             current =
                     new AppliedTotals(
                             before.count() + 1, before.sum() + command.getLong(command.position()));
+        }
+
+        void restore(AppliedTotals totals) {
+            current = totals;
         }
 
         AppliedTotals current() {

@@ -3,6 +3,7 @@ package io.jangada.bench.rows;
 import static io.jangada.bench.load.ClosedLoopLoad.OperationKind.GET;
 import static io.jangada.bench.load.ClosedLoopLoad.OperationKind.PUT;
 
+import io.jangada.bench.library.LibraryBench.Api;
 import io.jangada.bench.report.Figure;
 import io.jangada.bench.report.Paired;
 
@@ -52,6 +53,12 @@ public enum Row {
     COUNTS("bytes, system calls and engine records, in fixed batches", Scenarios::counts),
     WORKLOADS("puts, gets, leases and watches of 1 to 10,000 clients", Scenarios::workloads),
     LIBRARY_LOADS("the library's rate, latency and CPU time", Scenarios::libraryLoads),
+    RAFT_NODE(
+            "commands through RaftNode, beside jraft",
+            run -> Scenarios.embedded(run, Api.RAFT_NODE, "RaftNode")),
+    RAFT_CLIENT(
+            "commands through RaftClient, beside jraft's RPC",
+            run -> Scenarios.embedded(run, Api.RAFT_CLIENT, "RaftClient")),
     OVERLOAD("goodput at up to ten times the capacity", Scenarios::overload),
     KILLS("the pauses of many failovers", Scenarios::kills),
     HANDOVER("the pause when a leader hands over", Scenarios::handover),

@@ -22,6 +22,7 @@ import io.jangada.bench.library.GroupRateBench;
 import io.jangada.bench.library.HostBench;
 import io.jangada.bench.library.HostRestartBench;
 import io.jangada.bench.library.LibraryBench;
+import io.jangada.bench.library.LibraryBench.Api;
 import io.jangada.bench.library.LibraryReport;
 import io.jangada.bench.load.ClosedLoopLoad;
 import io.jangada.bench.load.RangeLoad;
@@ -120,7 +121,8 @@ final class Scenarios {
 
     static List<Figure> library(BenchRun run) throws IOException, InterruptedException {
         var bench =
-                new LibraryBench(run.settings.seconds(SECONDS), run.settings.seconds(WARMUP) / 3);
+                new LibraryBench(
+                        Api.NODE, run.settings.seconds(SECONDS), run.settings.seconds(WARMUP) / 3);
         return TargetFigures.library(run.folder.use(bench::run));
     }
 
@@ -186,10 +188,19 @@ final class Scenarios {
     }
 
     static List<Figure> libraryLoads(BenchRun run) throws IOException, InterruptedException {
-        var bench = new LibraryBench(run.settings.seconds(SECONDS), run.settings.seconds(WARMUP));
+        var bench =
+                new LibraryBench(
+                        Api.NODE, run.settings.seconds(SECONDS), run.settings.seconds(WARMUP));
         var results = run.folder.use(bench::run);
         writeJson(run, LibraryReport.json(results, bench.seconds()));
         return TargetFigures.libraryLoads(results);
+    }
+
+    static List<Figure> embedded(BenchRun run, Api api, String name)
+            throws IOException, InterruptedException {
+        var bench =
+                new LibraryBench(api, run.settings.seconds(SECONDS), run.settings.seconds(WARMUP));
+        return TargetFigures.embedded(name, run.folder.use(bench::run));
     }
 
     private static void writeJson(BenchRun run, String json) throws IOException {

@@ -175,6 +175,21 @@ final class TargetFigures {
         return library.figures;
     }
 
+    static List<Figure> embedded(String api, List<InFlightResult> results) {
+        List<Figure> figures = new ArrayList<>();
+        for (InFlightResult result : results) {
+            String workload = BenchOutput.format("%s, %,d in flight", api, result.inFlight());
+            Target target = result.inFlight() == 1 ? null : AT_LEAST.ratio(2);
+            figures.addAll(
+                    new TargetFigures(workload, "jraft")
+                            .rate("commands/s", result.pairs(), target)
+                            .p99("p99", result.pairs(), null)
+                            .cpu("command", result.pairs(), null)
+                            .figures);
+        }
+        return figures;
+    }
+
     static List<Figure> kubernetes(Paired<KubernetesMeasurement> load) {
         Paired<LoadMeasurement> updates = load.map(KubernetesMeasurement::updates);
         return new TargetFigures("Kubernetes-shaped, over TLS", ETCD)

@@ -1,0 +1,90 @@
+package io.jangada.bench.library;
+
+import io.jangada.bench.cluster.LoopbackPorts;
+import io.jangada.embedded.ClientPort;
+import io.jangada.embedded.RaftClient;
+import io.jangada.embedded.RaftNode;
+import io.jangada.embedded.RaftNodeBuilder;
+import io.jangada.embedded.RaftOutcome;
+import io.jangada.node.RaftCodec;
+import io.jangada.raft.Bytes;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** Three {@link RaftNode}s in this JVM, with the default settings. */
+final class EmbeddedCluster<M extends ChecksumMachine> implements LibraryCluster {
+    private static final String CLUSTER = "bench";
+
+    private final List<String> addresses;
+    private final List<M> machines = new ArrayList<>();
+    private final List<RaftNode<Long>> nodes = new ArrayList<>();
+    private final GroupLeaders<RaftNode<Long>> leaders;
+    private final @Nullable RaftClient<Bytes, Long> client;
+
+    /** With {@code remote}, one {@link RaftClient} proposes the commands, and else the leader. */
+    EmbeddedCluster(Path directory, Supplier<M> newMachine, boolean remote) throws IOException {
+        addresses = LoopbackPorts.free(2 * MEMBERS).stream().map(p -> "127.0.0.1:" + p).toList();
+        for (int i = 0; i < MEMBERS; i++) {
+            machines.add(newMachine.get());
+            RaftNodeBuilder<Long> builder =
+                    RaftNode.builder(machines.getLast())
+                            .cluster(CLUSTER)
+                            .directory(directory.resolve("member" + i))
+                            .self(i + 1)
+                            .serveClients(ClientPort.at(addresses.get(MEMBERS + i)));
+            for (int peer = 0; peer < MEMBERS; peer++) {
+                builder.member(peer + 1, addresses.get(peer));
+            }
+            nodes.add(builder.start());
+        }
+        nodes.forEach(node -> node.awaitReady().join());
+        leaders = new GroupLeaders<>(List.of(nodes), node -> node.status().isLeader());
+        client = remote ? newClient() : null;
+    }
+
+    RaftClient<Bytes, Long> newClient() throws IOException {
+        return RaftClient.builder(RaftCodec.ofBytes(), RaftCodec.ofLong())
+                .cluster(CLUSTER)
+                .seeds(addresses.subList(MEMBERS, 2 * MEMBERS).toArray(String[]::new))
+                .build();
+    }
+
+    @Override
+    public void propose(byte[] command, Consumer<@Nullable String> done) {
+        Bytes bytes = Bytes.owned(command);
+        var proposal =
+                client != null ? client.propose(bytes) : leaders.leaderFor(command).propose(bytes);
+        var _ = proposal.whenComplete((outcome, failed) -> done.accept(failureOf(outcome, failed)));
+    }
+
+    static @Nullable String failureOf(RaftOutcome<?> outcome, @Nullable Throwable failed) {
+        return outcome instanceof RaftOutcome.Applied
+                ? null
+                : String.valueOf(failed == null ? outcome : failed);
+    }
+
+    @Override
+    public boolean locateLeaders() {
+        return leaders.refresh();
+    }
+
+    @Override
+    public AppliedTotals applied(int member) {
+        return machines.get(member).sum.current();
+    }
+
+    @Override
+    public void close() {
+        if (client != null) {
+            client.close();
+        }
+        nodes.forEach(RaftNode::close);
+    }
+}
