@@ -21,7 +21,8 @@ module io.jangada.node {
             io.jangada.embedded,
             io.jangada.transport;
     exports io.jangada.node.internal.disk to
-            io.jangada.embedded;
+            io.jangada.embedded,
+            io.jangada.transport;
     exports io.jangada.node.internal.handshake to
             io.jangada.transport;
     exports io.jangada.node.internal.log to

@@ -484,6 +484,7 @@ public final class RaftNodeBuilder<R> {
         RemoteAccess remote =
                 new RemoteAccess(
                         settings.cluster(),
+                        settings.directory(),
                         settings.urls(),
                         settings.tls(),
                         clientPort,

@@ -16,8 +16,10 @@ import io.jangada.transport.internal.rpc.ClientCallServer;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Iterator;
@@ -41,6 +43,7 @@ final class ClientRetryTest {
 
     private final String first = "127.0.0.1:" + FreePorts.free();
     private final AtomicLong sessions = new AtomicLong();
+    @TempDir private Path directory;
     private int budgetBytes = 32 << 20;
     private volatile ClientResponse.Route route = new ClientResponse.Route(1, List.of(first));
 
@@ -66,6 +69,7 @@ final class ClientRetryTest {
                 PeerUrls.parse("http://" + port),
                 null,
                 budgetBytes,
+                directory,
                 (bytes, _) -> {
                     try {
                         ClientRequest request = ClientRequest.decode(bytes);
@@ -149,6 +153,7 @@ final class ClientRetryTest {
                                     batches.add(1 + following.size());
                                     return new ClientResponse.Batch(
                                             route.view(),
+                                            0,
                                             Collections.nCopies(batches.getLast(), result(1)));
                                 });
                 var client = WordCounts.client(first).build()) {

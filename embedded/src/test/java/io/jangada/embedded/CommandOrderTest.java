@@ -164,12 +164,9 @@ final class CommandOrderTest extends ClusterTestBase {
                     (ClientResponse.Batch)
                             node.member.clientRequests().propose(batch, ignored).join();
 
-            assertThat(response.responses())
-                    .isNotEmpty()
-                    .hasOnlyElementsOfType(
-                            version == 4
-                                    ? ClientResponse.Failure.class
-                                    : ClientResponse.Success.class);
+            assertThat(response.applied()).isEqualTo(version == 4 ? 0 : 2);
+            assertThat(response.responses().isEmpty()).isEqualTo(version != 4);
+            assertThat(response.responses()).allMatch(ClientResponse.Failure.class::isInstance);
             assertThat(positions(burst(200, client::propose))).hasSize(198).doesNotHaveDuplicates();
         }
     }

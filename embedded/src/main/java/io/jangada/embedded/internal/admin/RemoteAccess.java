@@ -13,6 +13,7 @@ import io.jangada.transport.internal.rpc.ClientCallServer;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 
 /**
@@ -26,6 +27,7 @@ public final class RemoteAccess implements AutoCloseable {
 
     public RemoteAccess(
             String cluster,
+            Path directory,
             PeerUrls urls,
             @Nullable PeerTls tls,
             @Nullable ClientPortSettings port,
@@ -43,6 +45,7 @@ public final class RemoteAccess implements AutoCloseable {
                                 PeerUrls.parse(urls.toUrl("the client port", port.listen())),
                                 port.loadTls(tls),
                                 port.budgetBytes(),
+                                directory,
                                 new ClientService(served, port, this::freeClientBytes)::handle);
     }
 

@@ -88,10 +88,12 @@ public final class RemoteCluster {
         }
         Consumer<Bytes> onPartial =
                 bytes -> {
-                    if (!(decode(port, request, bytes) instanceof ClientResponse.Result result)) {
-                        throw new IllegalStateException("a partial response is malformed");
+                    try {
+                        ClientResponse.Result.decodeAll(bytes).forEach(onResult);
+                    } catch (Malformed malformed) {
+                        throw new IllegalStateException(
+                                "a partial response is malformed: " + malformed.what(), malformed);
                     }
-                    onResult.accept(result);
                 };
         return channels.call(address, request.encode(), timeout, silenceMax, onPartial)
                 .thenApply(bytes -> decode(port, request, bytes))

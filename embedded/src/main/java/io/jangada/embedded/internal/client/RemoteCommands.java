@@ -16,6 +16,7 @@ import io.jangada.transport.internal.rpc.ClientCallServer;
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -161,10 +162,14 @@ public final class RemoteCommands implements CommandPipeline.Link<Bytes> {
     }
 
     private List<RaftOutcome<Bytes>> outcomesOf(String port, ClientResponse response) {
-        if (response instanceof ClientResponse.Batch(long view, var responses)) {
+        if (response instanceof ClientResponse.Batch(long view, int applied, var responses)) {
             sendsBatches = true;
             group.onSuccess(view);
-            return responses.stream().map(each -> outcomeOf(port, each)).toList();
+            List<RaftOutcome<Bytes>> outcomes =
+                    new ArrayList<>(
+                            Collections.nCopies(applied, applied(ClientResponse.PLACEHOLDER)));
+            responses.forEach(each -> outcomes.add(outcomeOf(port, each)));
+            return outcomes;
         }
         RaftOutcome<Bytes> only = applied(group.successOrThrow(port, response, true));
         sendsBatches = false;

@@ -115,6 +115,7 @@ public final class HostRuntime<R> {
         remote =
                 new RemoteAccess(
                         settings.cluster(),
+                        settings.directory(),
                         settings.urls(),
                         settings.tls(),
                         settings.clientPort(),

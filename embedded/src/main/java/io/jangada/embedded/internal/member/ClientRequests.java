@@ -98,7 +98,7 @@ public record ClientRequests<R>(
     }
 
     /**
-     * @param partial takes each result of a batch at once, and may hold up the apply thread
+     * @param partial takes each result of a batch at once
      */
     public CompletableFuture<ClientResponse> propose(
             ClientRequest request, PartialResponses partial) {
@@ -134,22 +134,26 @@ public record ClientRequests<R>(
                                     stream(position, respond(0, outcome, results), partial)));
         }
         return CompletableFuture.allOf(responses.toArray(CompletableFuture<?>[]::new))
-                .thenApply(all ->
-                        new ClientResponse.Batch(
-                                view(), responses.stream().map(CompletableFuture::join).toList()));
+                .thenApply(all -> summarize(responses));
     }
 
-    /**
-     * A failure stays for the batch's response, since the Raft thread reports it and must not wait.
-     */
+    private ClientResponse summarize(List<CompletableFuture<ClientResponse>> responses) {
+        List<ClientResponse> rest =
+                responses.stream()
+                        .map(CompletableFuture::join)
+                        .dropWhile(ClientResponse.Success.class::isInstance)
+                        .toList();
+        return new ClientResponse.Batch(view(), responses.size() - rest.size(), rest);
+    }
+
+    /** A failure stays for the batch's response, since the Raft thread must not write a file. */
     private static ClientResponse stream(
             int position, ClientResponse response, PartialResponses partial) {
         if (!(response instanceof ClientResponse.Success success)) {
             return response;
         }
         partial.send(new ClientResponse.Result(position, success).encode());
-        return new ClientResponse.Success(
-                0, success.index(), success.repeated(), true, Bytes.EMPTY);
+        return ClientResponse.PLACEHOLDER;
     }
 
     private ClientResponse respond(long view, RaftOutcome<R> outcome, RaftCodec<R> codec) {

@@ -12,6 +12,9 @@ import java.util.List;
 
 /** A client port's response. Field 1 says which case it is. */
 public sealed interface ClientResponse {
+    /** Stands for a {@link Result} that was sent before. */
+    Success PLACEHOLDER = new Success(0, 0, false, true, Bytes.EMPTY);
+
     /**
      * A command's result, a query's answer or a session's id.
      *
@@ -42,20 +45,38 @@ public sealed interface ClientResponse {
             implements ClientResponse {}
 
     /**
-     * A success or a failure for the commands of a batch, from the first on. The member has not
-     * proposed the others. Each success is only a placeholder for the {@link Result} sent before.
+     * What has become of the commands of a batch, from the first on. The member has not proposed
+     * the others.
+     *
+     * @param applied how many commands at the start were applied, and sent as a {@link Result}
+     * @param responses for each later command, a failure or a placeholder for its result
      */
-    record Batch(long view, List<ClientResponse> responses) implements ClientResponse {}
+    record Batch(long view, int applied, List<ClientResponse> responses)
+            implements ClientResponse {}
 
     /** The partial response for an applied command of a batch, whose first has the position 0. */
-    record Result(int position, Success success) implements ClientResponse {}
+    record Result(int position, Success success) {
+        /** The encodings of several results can be joined, as a repeated field. */
+        public Bytes encode() {
+            ProtoWriter out = new ProtoWriter().uint32(12, position);
+            write(out, success);
+            return new ProtoWriter().message(1, out.toBytes()).toBytes();
+        }
+
+        public static List<Result> decodeAll(Bytes joined) throws Malformed {
+            List<Result> results = new ArrayList<>();
+            for (Bytes each : new ProtoReader(joined).repeatedBytes(1, SessionLimits.WINDOW)) {
+                ProtoReader in = new ProtoReader(each);
+                results.add(new Result(in.uint32(12), readSuccess(in)));
+            }
+            return results;
+        }
+    }
 
     default Bytes encode() {
         ProtoWriter out = new ProtoWriter();
         switch (this) {
             case Success success -> write(out.uint32(1, 1), success);
-            case Result result ->
-                    write(out.uint32(1, 6).uint32(12, result.position), result.success);
             case Failure failure ->
                     out.uint32(1, 2)
                             .string(7, failure.reason.name())
@@ -69,7 +90,7 @@ public sealed interface ClientResponse {
                             .string(8, other.message)
                             .repeatedString(10, other.addresses);
             case Batch batch -> {
-                out.uint32(1, 5).fixed64(2, batch.view);
+                out.uint32(1, 5).fixed64(2, batch.view).uint32(12, batch.applied);
                 batch.responses.forEach(response -> out.message(11, response.encode()));
             }
         }
@@ -93,11 +114,15 @@ public sealed interface ClientResponse {
         if (in.uint32(1) != 5) {
             return decodeSingle(in);
         }
+        long applied = in.uint64(12);
+        if (applied < 0 || applied > SessionLimits.WINDOW) {
+            throw new Malformed("its batch is too large");
+        }
         List<ClientResponse> responses = new ArrayList<>();
         for (Bytes each : in.repeatedBytes(11, SessionLimits.WINDOW)) {
             responses.add(decodeSingle(new ProtoReader(each)));
         }
-        return new Batch(in.fixed64(2), responses);
+        return new Batch(in.fixed64(2), (int) applied, responses);
     }
 
     private static ClientResponse decodeSingle(ProtoReader in) throws Malformed {
@@ -106,7 +131,6 @@ public sealed interface ClientResponse {
             case 2 -> new Failure(readReason(in), in.string(8), in.bool(9));
             case 3 -> new Route(in.fixed64(2), in.repeatedString(10));
             case 4 -> new Elsewhere(readReason(in), in.string(8), in.repeatedString(10));
-            case 6 -> new Result(in.uint32(12), readSuccess(in));
             default -> throw new Malformed("its kind is unknown");
         };
     }

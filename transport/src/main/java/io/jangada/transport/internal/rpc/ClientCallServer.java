@@ -14,6 +14,7 @@ import io.jangada.transport.internal.socket.ClientSockets;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -38,22 +39,23 @@ public final class ClientCallServer implements AutoCloseable {
     private final ClientSockets sockets = new ClientSockets();
     private final BiFunction<Bytes, PartialResponses, CompletableFuture<Bytes>> handler;
     private final Semaphore freeBytes;
-
-    /** Apart from the budget, because pending requests must not keep their results from leaving. */
-    private final Semaphore partialBytes = new Semaphore(ResponseStream.PORT_BYTES, true);
+    private final ResponseSpace responseSpace;
 
     /**
      * Starts listening.
      *
+     * @param spillDirectory takes the partial responses that clients read too slowly
      * @param handler runs on the port's event loop, and must not block
      */
     public ClientCallServer(
             Address address,
             @Nullable PeerTls tls,
             int budgetBytes,
+            Path spillDirectory,
             BiFunction<Bytes, PartialResponses, CompletableFuture<Bytes>> handler)
             throws IOException {
         this.handler = handler;
+        this.responseSpace = new ResponseSpace(spillDirectory);
         this.freeBytes = new Semaphore(bytesForCalls(budgetBytes));
         int connectionsMax = (budgetBytes - bytesForCalls(budgetBytes)) / CONNECTION_BYTES;
         try {
@@ -168,7 +170,7 @@ public final class ClientCallServer implements AutoCloseable {
         }
 
         private CompletableFuture<Bytes> handle(Bytes whole) {
-            ResponseStream stream = new ResponseStream(call, sockets.loop(), partialBytes);
+            ResponseStream stream = new ResponseStream(call, sockets.loop(), responseSpace);
             synchronized (this) {
                 responses = stream;
                 if (ended) {

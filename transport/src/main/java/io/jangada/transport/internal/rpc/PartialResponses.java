@@ -13,8 +13,8 @@ public interface PartialResponses {
     void keepAliveWhile(BooleanSupplier condition);
 
     /**
-     * Queues a message of at most 4 MiB and 1 KiB. Any thread but the port's event loop waits while
-     * the port's memory for such messages is full. If the call has ended, the message is dropped.
+     * Queues a message of at most 4 MiB and 1 KiB, and never waits for the client. Small messages
+     * may reach the client joined into one. If the call has ended, the message is dropped.
      */
     void send(Bytes message);
 }

@@ -7,12 +7,10 @@ import io.jangada.raft.Bytes;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.ArrayDeque;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
@@ -23,93 +21,58 @@ import java.util.function.BooleanSupplier;
  * creates it and calls all methods but {@link #send} and {@link #cancel}.
  */
 final class ResponseStream implements PartialResponses {
-    /** The memory of a port for partial responses: one is written while the next is made. */
-    static final int PORT_BYTES = 2 * ChunkedMessage.BYTES_MAX;
-
-    private static final long TICK_MILLIS = 500;
-
-    /** A client that reads nothing for 5 s loses its call, since it may hold up a sender. */
-    private static final int STALLED_TICKS_MAX = 10;
-
-    private record Part(Bytes message, Runnable release) {}
+    private static final System.Logger LOG = System.getLogger(ResponseStream.class.getName());
+    private static final long HEARTBEAT_MILLIS = 500;
 
     private final ServerCall<Bytes, Bytes> call;
     private final ScheduledExecutorService loop;
-    private final Thread loopThread = Thread.currentThread();
-    private final Semaphore portBytes;
-
-    /** Small messages use the call's own share, and so do not wait for other clients. */
-    private final Semaphore ownBytes = new Semaphore(ClientCallServer.CALL_BYTES);
-
-    private final Queue<Part> queued = new ConcurrentLinkedQueue<>();
+    private final ResponseQueue queue;
     private final AtomicBoolean isFlushScheduled = new AtomicBoolean();
     private volatile boolean ended;
 
+    /** Set when a message could not be kept. The call ends after the earlier ones. */
+    private volatile @Nullable IOException overflow;
+
     // The event loop owns these.
-    private final Queue<Bytes> chunks = new ArrayDeque<>();
-    private @Nullable Part writing;
     private @Nullable Bytes response;
-    private @Nullable Future<?> ticks;
-    private int stalledTicks;
+    private @Nullable Future<?> heartbeats;
     private boolean hasSentHeaders;
 
     ResponseStream(
-            ServerCall<Bytes, Bytes> call, ScheduledExecutorService loop, Semaphore portBytes) {
+            ServerCall<Bytes, Bytes> call, ScheduledExecutorService loop, ResponseSpace space) {
         this.call = call;
         this.loop = loop;
-        this.portBytes = portBytes;
+        this.queue = new ResponseQueue(space);
     }
 
     @Override
     public void keepAliveWhile(BooleanSupplier condition) {
+        Runnable heartbeat =
+                () -> {
+                    if (queue.isEmpty() && call.isReady() && condition.getAsBoolean()) {
+                        write(Bytes.EMPTY);
+                    }
+                };
         if (!ended) {
-            ticks =
+            heartbeats =
                     loop.scheduleWithFixedDelay(
-                            () -> tick(condition), TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
-        }
-    }
-
-    private void tick(BooleanSupplier isAlive) {
-        if (writing == null) {
-            if (call.isReady() && isAlive.getAsBoolean()) {
-                write(Bytes.EMPTY);
-            }
-        } else if (++stalledTicks > STALLED_TICKS_MAX) {
-            close(Status.RESOURCE_EXHAUSTED.withDescription("the client has read nothing for 5 s"));
+                            heartbeat, HEARTBEAT_MILLIS, HEARTBEAT_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 
     @Override
     public void send(Bytes message) {
-        int bytes = message.size();
-        if (ownBytes.tryAcquire(bytes)) {
-            queued.add(new Part(message, () -> ownBytes.release(bytes)));
-        } else if (Thread.currentThread().equals(loopThread)) {
-            // Only this thread frees memory. It sends a message that was ready before it asked.
-            queued.add(new Part(message, () -> {}));
-        } else if (awaitRoom(bytes)) {
-            queued.add(new Part(message, () -> portBytes.release(bytes)));
+        if (ended || overflow != null) {
+            return;
         }
-        if (ended) {
-            dropQueued();
-        } else if (!isFlushScheduled.getAndSet(true)) {
+        try {
+            queue.add(message);
+        } catch (IOException failure) {
+            overflow = failure;
+        }
+        if (!ended && !isFlushScheduled.getAndSet(true)) {
             loop.execute(this::flush);
         }
-    }
-
-    /** Returns false if the call ends first, at the latest at its deadline. */
-    private boolean awaitRoom(int bytes) {
-        try {
-            while (!ended && !loop.isShutdown()) {
-                if (portBytes.tryAcquire(bytes, TICK_MILLIS, TimeUnit.MILLISECONDS)) {
-                    return true;
-                }
-            }
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            cancel(); // The response must not follow a dropped message.
-        }
-        return false;
     }
 
     /** Sends the response after the partial ones, and ends the call. */
@@ -120,28 +83,33 @@ final class ResponseStream implements PartialResponses {
 
     void flush() {
         isFlushScheduled.set(false);
-        while (!ended) {
-            if (writing == null) {
-                writing = queued.poll();
-                if (writing == null) {
-                    if (response != null) {
-                        ChunkedMessage.split(response, this::write);
-                        close(Status.OK);
-                    }
-                    return;
+        IOException failure = overflow;
+        try {
+            while (!ended && call.isReady()) {
+                Bytes chunk = queue.poll();
+                if (chunk == null) {
+                    break;
                 }
-                ChunkedMessage.split(writing.message(), chunks::add);
-                chunks.add(Bytes.EMPTY);
+                write(chunk);
             }
-            if (!call.isReady()) {
-                return;
-            }
-            stalledTicks = 0;
-            write(chunks.remove());
-            if (chunks.isEmpty()) {
-                releaseWriting();
-            }
+        } catch (IOException unreadable) {
+            fail(unreadable);
         }
+        if (ended || !queue.isEmpty()) {
+            return;
+        }
+        if (failure != null) {
+            fail(failure);
+        } else if (response != null) {
+            ChunkedMessage.split(response, this::write);
+            close(Status.OK);
+        }
+    }
+
+    private void fail(IOException cause) {
+        String message = "cannot keep the results that a client has not read yet";
+        LOG.log(Level.WARNING, "{0}, so its call ends: {1}", message, cause.toString());
+        close(Status.RESOURCE_EXHAUSTED.withDescription("the member " + message));
     }
 
     private void write(Bytes chunk) {
@@ -161,33 +129,22 @@ final class ResponseStream implements PartialResponses {
 
     /** Drops what is unsent. Any thread may call this. */
     void cancel() {
-        ended = true;
-        if (!loop.isShutdown()) {
-            loop.execute(this::stop);
+        if (!ended) {
+            ended = true;
+            if (loop.isShutdown()) {
+                queue.close();
+            } else {
+                loop.execute(this::stop);
+            }
         }
     }
 
     private void stop() {
         ended = true;
-        if (ticks != null) {
-            ticks.cancel(false);
+        if (heartbeats != null) {
+            heartbeats.cancel(false);
         }
-        chunks.clear();
         response = null;
-        releaseWriting();
-        dropQueued();
-    }
-
-    private void releaseWriting() {
-        if (writing != null) {
-            writing.release().run();
-            writing = null;
-        }
-    }
-
-    private void dropQueued() {
-        for (Part part = queued.poll(); part != null; part = queued.poll()) {
-            part.release().run();
-        }
+        queue.close();
     }
 }

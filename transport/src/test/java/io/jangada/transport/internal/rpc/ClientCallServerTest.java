@@ -12,12 +12,16 @@ import io.jangada.transport.Address;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Collections;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
@@ -35,6 +39,8 @@ final class ClientCallServerTest {
     private final int port = FreePorts.free();
     private final Address address = Objects.requireNonNull(Address.of("http://127.0.0.1:" + port));
     private final ClientChannels channels = new ClientChannels(null);
+
+    @TempDir private Path directory;
 
     @AfterEach
     void closeChannels() {
@@ -67,7 +73,9 @@ final class ClientCallServerTest {
 
     @Test
     void carriesMessagesUpToTheLimit() throws IOException {
-        try (var _ = new ClientCallServer(address, null, 16 << 20, ClientCallServerTest::echo)) {
+        try (var _ =
+                new ClientCallServer(
+                        address, null, 16 << 20, directory, ClientCallServerTest::echo)) {
             for (int size : List.of(0, 1, ChunkedMessage.CHUNK_BYTES, ChunkedMessage.BYTES_MAX)) {
                 byte[] message = new byte[size];
                 new Random(size).nextBytes(message);
@@ -95,6 +103,7 @@ final class ClientCallServerTest {
                         address,
                         null,
                         BUDGET,
+                        directory,
                         (_, partial) -> {
                             partial.keepAliveWhile(() -> heartbeats.incrementAndGet() <= 4);
                             partial.send(zeros(ChunkedMessage.CHUNK_BYTES));
@@ -112,25 +121,76 @@ final class ClientCallServerTest {
         }
     }
 
-    @Test
-    void aClientThatStopsReadingLosesItsCallAndFreesTheSender() throws IOException {
-        Bytes large = zeros(ChunkedMessage.PAYLOAD_BYTES_MAX);
+    /** Returns what a client gets that reads nothing until all messages have been sent. */
+    private CompletableFuture<Bytes> readLate(
+            List<Bytes> messages, Path spillDirectory, ByteArrayOutputStream received)
+            throws IOException {
         CompletableFuture<Bytes> sent = new CompletableFuture<>();
         try (var _ =
                 new ClientCallServer(
                         address,
                         null,
                         BUDGET,
-                        (_, partial) -> {
-                            partial.keepAliveWhile(() -> true);
-                            return sent.completeAsync(() -> {
-                                Collections.nCopies(20, large).forEach(partial::send);
-                                return Bytes.EMPTY;
+                        spillDirectory,
+                        (_, partial) ->
+                                sent.completeAsync(() -> {
+                                    messages.forEach(partial::send);
+                                    return zeros(3);
+                                }))) {
+            var response =
+                    stream(
+                            PATIENCE,
+                            message -> {
+                                sent.join();
+                                received.writeBytes(message.toArray());
                             });
-                        })) {
-            assertThatThrownBy(stream(PATIENCE, _ -> sent.join())::join)
-                    .hasMessageContaining("the client has read nothing for 5 s");
+            response.exceptionally(_ -> Bytes.EMPTY).join();
+            return response;
         }
+    }
+
+    private static List<Bytes> randomMessages() {
+        Random random = new Random(1);
+        int chunk = ChunkedMessage.CHUNK_BYTES;
+        List<Bytes> messages = new ArrayList<>();
+        for (int round = 0; round < 10; round++) {
+            for (int size : List.of(1, 50, chunk - 51, chunk, chunk + 1, 4 << 20, 2 * chunk, 7)) {
+                byte[] message = new byte[size];
+                random.nextBytes(message);
+                messages.add(Bytes.owned(message));
+            }
+        }
+        return messages;
+    }
+
+    private static byte[] join(List<Bytes> messages) {
+        var joined = new ByteArrayOutputStream();
+        messages.forEach(message -> joined.writeBytes(message.toArray()));
+        return joined.toByteArray();
+    }
+
+    @Test
+    void aClientThatStopsReadingHoldsUpNoSenderAndLosesNothing() throws IOException {
+        List<Bytes> messages = randomMessages();
+        var received = new ByteArrayOutputStream();
+
+        assertThat(readLate(messages, directory, received)).isCompletedWithValue(zeros(3));
+
+        assertThat(Arrays.mismatch(received.toByteArray(), join(messages))).isEqualTo(-1);
+        assertThat(directory).isEmptyDirectory();
+    }
+
+    @Test
+    void withoutDiskSpaceACallEndsAfterTheMessagesThatFit() throws IOException {
+        List<Bytes> messages = randomMessages();
+        var received = new ByteArrayOutputStream();
+
+        assertThatThrownBy(readLate(messages, directory.resolve("absent"), received)::join)
+                .hasMessageContaining("cannot keep the results that a client has not read yet");
+
+        assertThat(Arrays.mismatch(received.toByteArray(), join(messages)))
+                .isEqualTo(received.size())
+                .isGreaterThan(4 << 20);
     }
 
     @Test
@@ -147,6 +207,7 @@ final class ClientCallServerTest {
                         address,
                         null,
                         BUDGET,
+                        directory,
                         (request, _) ->
                                 received.complete(request)
                                         ? response
@@ -171,7 +232,9 @@ final class ClientCallServerTest {
     @Test
     void closesConnectionsBeyondTheBudget() throws IOException {
         InetAddress loopback = InetAddress.getLoopbackAddress();
-        try (var _ = new ClientCallServer(address, null, BUDGET, ClientCallServerTest::echo);
+        try (var _ =
+                        new ClientCallServer(
+                                address, null, BUDGET, directory, ClientCallServerTest::echo);
                 Socket first = new Socket(loopback, port);
                 Socket second = new Socket(loopback, port);
                 Socket third = new Socket(loopback, port)) {
