@@ -40,14 +40,14 @@ public final class CallbackExecutor implements Executor {
      */
     public CallbackExecutor(String threadName, @Nullable Executor application) {
         ForkJoinPool own = newPool(threadName);
-        this.pool = own;
+        this.pool = new BatchingExecutor(task -> start(own, task));
         this.shutdown = own::shutdown;
         this.application = application;
     }
 
     /**
-     * Uses a pool that grows to {@link #THREADS_MAX} threads if its tasks block, and that its owner
-     * shuts down.
+     * Uses a pool that grows to {@link #THREADS_MAX} threads if its tasks block, that rejects no
+     * task, and that its owner shuts down.
      */
     public CallbackExecutor(Executor pool, @Nullable Executor application) {
         this.pool = pool;
@@ -78,11 +78,15 @@ public final class CallbackExecutor implements Executor {
     @Override
     public void execute(Runnable task) {
         Runnable submission = application == null ? task : () -> submit(application, task);
+        pool.execute(() -> runOrHandOff(submission));
+    }
+
+    private static void start(ForkJoinPool pool, Runnable task) {
         try {
-            pool.execute(() -> runOrHandOff(submission));
+            pool.execute(task);
         } catch (RejectedExecutionException shutDown) {
             // A timer or a connection has ended a request after the member was closed.
-            Thread.startVirtualThread(submission);
+            Thread.startVirtualThread(task);
         }
     }
 
