@@ -15,7 +15,7 @@ import java.util.List;
  *
  * <p>The wait has a limit, which is 0 unless the state machine asks for batches through {@link
  * StateMachine#linger}, or the drivers of a host wait for their turns. A slow network or disk is
- * thus still pipelined.
+ * thus still pipelined. Apart from that, a {@link BurstDelay} may hold any member's proposals.
  *
  * <p>The commit or the end of the wait wakes the driver, so proposals that arrive meanwhile do not.
  */
@@ -26,6 +26,7 @@ public final class ProposalBatcher {
     static final int FULL_BATCH_BYTES = 1 << 16;
 
     private final List<DriverInbox.FrameReceived> forwards = new ArrayList<>();
+    private final BurstDelay burst = new BurstDelay();
     private int forwardedCommands;
     private long forwardedBytes;
 
@@ -71,18 +72,29 @@ public final class ProposalBatcher {
         return true;
     }
 
-    /** Returns whether the held Forward messages and this member's own commands should leave. */
-    boolean checkDue(long now, int ownCommands) {
+    /**
+     * Returns whether the held Forward messages and this member's own commands should leave.
+     *
+     * @param completedCount see {@link BurstDelay#update}
+     */
+    boolean checkDue(long now, int ownCommands, long completedCount) {
         heldCommands = ownCommands + forwardedCommands;
+        burst.update(now, heldCommands, completedCount);
         return heldCommands > 0
-                && (remainingNanos(now) <= 0
-                        || heldCommands >= FULL_BATCH_COMMANDS
-                        || forwardedBytes >= FULL_BATCH_BYTES);
+                && (heldCommands >= awaitedCommands(now) || forwardedBytes >= FULL_BATCH_BYTES);
+    }
+
+    /** The size at which a batch leaves now. */
+    private int awaitedCommands(long now) {
+        return Math.max(
+                lingerNanos(now) > 0 ? FULL_BATCH_COMMANDS : 0,
+                burst.remainingNanos(now) > 0 ? burst.expectedCommands() : 0);
     }
 
     /** Releases the batch that is due, and returns its Forward messages in arrival order. */
     List<DriverInbox.FrameReceived> release(long now) {
         lastBatchNanos = now;
+        burst.onBatchReleased();
         heldCommands = 0;
         List<DriverInbox.FrameReceived> held =
                 forwards.isEmpty() ? List.of() : List.copyOf(forwards);
@@ -98,7 +110,7 @@ public final class ProposalBatcher {
      */
     int armTimer(long now) {
         waiting = remainingNanos(now) > 0;
-        return waiting ? FULL_BATCH_COMMANDS - 1 - heldCommands : 0;
+        return waiting ? awaitedCommands(now) - 1 - heldCommands : 0;
     }
 
     /** Returns the time until the wait ends, or {@link Long#MAX_VALUE} if there is none. */
@@ -107,6 +119,14 @@ public final class ProposalBatcher {
     }
 
     private long remainingNanos(long now) {
+        long lingerNanos = lingerNanos(now);
+        long burstNanos = burst.remainingNanos(now);
+        return burstNanos > 0 && (lingerNanos <= 0 || burstNanos < lingerNanos)
+                ? burstNanos
+                : lingerNanos;
+    }
+
+    private long lingerNanos(long now) {
         return inFlight && waitNanosMax > 0 ? waitNanosMax - (now - lastBatchNanos) : 0;
     }
 }

@@ -106,7 +106,7 @@ public final class ProposalCoordinator<R> {
         }
         forwarder.collect();
         updateBatcher();
-        boolean due = batcher.checkDue(now, forwarder.unsentCount());
+        boolean due = batcher.checkDue(now, forwarder.unsentCount(), proposals.completedSingles());
         boolean proposed = time.poll(due);
         proposed |= due && !time.holdsCommands() && propose(now);
         if (proposed) {

@@ -66,6 +66,9 @@ public final class PendingProposal<R> {
     public boolean expired;
     boolean done;
 
+    /** True if the proposal was not submitted in a batch with others. */
+    boolean isSingle;
+
     /** Null once it is claimed, so that a completed proposal holds nothing of its caller. */
     @SuppressWarnings("UnusedVariable") // It is read through its handle.
     private @Nullable ProposalCompletion<R> completion;

@@ -76,6 +76,8 @@ public final class PendingProposals<R> {
     /** The number of this member's proposals that were applied since the start. */
     private long completedCount;
 
+    private long completedSingles;
+
     /** The bytes of all commands in {@code byAge}, including completed ones. */
     private long byAgeBytes;
 
@@ -101,6 +103,7 @@ public final class PendingProposals<R> {
         boolean wakesDriver;
         synchronized (this) {
             for (PendingProposal<R> pending : batch) {
+                pending.isSingle = batch.size() == 1;
                 if (!tryAdd(pending)) {
                     rejected.add(pending);
                 }
@@ -280,6 +283,7 @@ public final class PendingProposals<R> {
         PendingProposal<R> pending = remove(sequence);
         if (pending != null) {
             completedCount++;
+            completedSingles += pending.isSingle ? 1 : 0;
             undelivered.add(pending);
         }
         appliedSequence = Math.max(appliedSequence, sequence);
@@ -419,6 +423,11 @@ public final class PendingProposals<R> {
     /** Whether a limit is reached, so that even the smallest proposal would be rejected. */
     public synchronized boolean isBusy() {
         return count >= limit || bytes >= bytesMax || !account.hasRoomFor(OVERHEAD_BYTES);
+    }
+
+    /** The number of applied proposals that were submitted one by one. */
+    public synchronized long completedSingles() {
+        return completedSingles;
     }
 
     public synchronized int pending() {

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 
 import java.util.LongSummaryStatistics;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /** Proposals are batched if the state machine asks for it, and only behind one in flight. */
 final class ProposalBatcherTest {
@@ -74,6 +75,34 @@ final class ProposalBatcherTest {
                 assertThat(world.now() - startNanos).isLessThanOrEqualTo(ROUND_TRIP);
             }
         }
+    }
+
+    @Test
+    void callersOfOneBatchShareTheNext() {
+        long before = completeBurst(20);
+        for (int i = 1; i <= 20; i++) {
+            assertThat(lastIndex()).isEqualTo(before);
+            var _ = leader.add(1);
+            leader.member.driver().turn();
+        }
+        assertThat(lastIndex()).isEqualTo(before + 20);
+    }
+
+    @Test
+    void burstDelayEndsWithoutTheOtherCallers() {
+        long before = completeBurst(20);
+        var _ = leader.add(1);
+        world.run(2 * MILLISECOND);
+        assertThat(lastIndex()).isEqualTo(before + 1);
+        var _ = leader.add(1);
+        leader.member.driver().turn();
+        assertThat(lastIndex()).as("only the first batch waits").isEqualTo(before + 2);
+    }
+
+    private long completeBurst(int commands) {
+        linger(0);
+        Stream.generate(() -> leader.add(1)).limit(commands).toList().forEach(world::await);
+        return lastIndex();
     }
 
     @Test
