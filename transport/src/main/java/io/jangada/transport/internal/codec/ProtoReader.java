@@ -6,8 +6,6 @@ import io.jangada.raft.Malformed;
 import org.jspecify.annotations.Nullable;
 
 import java.io.ByteArrayOutputStream;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -61,7 +59,7 @@ public final class ProtoReader {
             if (cursor.tag == tag(field, FIXED64)) {
                 values.add(cursor.number);
             } else if (cursor.tag == tag(field, LENGTH_DELIMITED)) {
-                for (Cursor packed = new Cursor(cursor.content()); packed.in.hasRemaining(); ) {
+                for (Cursor packed = new Cursor(cursor.content()); packed.hasRemaining(); ) {
                     values.add(packed.readFixed64());
                 }
             }
@@ -136,7 +134,7 @@ public final class ProtoReader {
     /** Walks over the fields of a message. */
     private static final class Cursor {
         private final Bytes bytes;
-        private final ByteBuffer in;
+        private int position;
         private long tag;
 
         /** The value of the current field, or its length if it is length-delimited. */
@@ -144,7 +142,10 @@ public final class ProtoReader {
 
         Cursor(Bytes bytes) {
             this.bytes = bytes;
-            this.in = bytes.buffer().slice().order(ByteOrder.LITTLE_ENDIAN);
+        }
+
+        boolean hasRemaining() {
+            return position < bytes.size();
         }
 
         /** Advances to the next field with this tag, and returns false if there is none. */
@@ -158,13 +159,13 @@ public final class ProtoReader {
         }
 
         void skipToEnd() throws Malformed {
-            while (in.hasRemaining()) {
+            while (hasRemaining()) {
                 nextField();
             }
         }
 
         boolean nextField() throws Malformed {
-            if (!in.hasRemaining()) {
+            if (!hasRemaining()) {
                 return false;
             }
             tag = readVarint();
@@ -188,14 +189,14 @@ public final class ProtoReader {
 
         /** The bytes of the current field, which must be length-delimited. */
         Bytes content() {
-            return bytes.slice(in.position() - (int) number, in.position());
+            return bytes.slice(position - (int) number, position);
         }
 
         private long readVarint() throws Malformed {
             long value = 0;
             for (int shift = 0; shift < Long.SIZE; shift += 7) {
                 require(1);
-                byte next = in.get();
+                byte next = bytes.at(position++);
                 value |= (long) (next & 0x7f) << shift;
                 if (next >= 0) {
                     return value;
@@ -205,17 +206,17 @@ public final class ProtoReader {
         }
 
         long readFixed64() throws Malformed {
-            require(Long.BYTES);
-            return in.getLong();
+            skip(Long.BYTES);
+            return Long.reverseBytes(bytes.longAt(position - Long.BYTES));
         }
 
         private void skip(long count) throws Malformed {
             require(count);
-            in.position(in.position() + (int) count);
+            position += (int) count;
         }
 
         private void require(long count) throws Malformed {
-            if (count < 0 || count > in.remaining()) {
+            if (count < 0 || count > bytes.size() - position) {
                 throw new Malformed("a protobuf field extends past the end of its message");
             }
         }

@@ -2,7 +2,7 @@ package io.jangada.transport.internal.codec;
 
 import io.jangada.raft.Bytes;
 
-import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
@@ -11,7 +11,7 @@ import java.util.List;
  * singular field with its default value is left out.
  */
 public final class ProtoWriter {
-    private final ByteArrayOutputStream out = new ByteArrayOutputStream();
+    private ByteBuffer out = ByteBuffer.allocate(64);
 
     public ProtoWriter uint64(int field, long value) {
         if (value != 0) {
@@ -60,12 +60,20 @@ public final class ProtoWriter {
     public ProtoWriter message(int field, Bytes value) {
         writeTag(field, ProtoReader.LENGTH_DELIMITED);
         writeVarint(value.size());
-        out.writeBytes(value.toArray());
+        value.writeTo(reserve(value.size()));
         return this;
     }
 
     public Bytes toBytes() {
-        return Bytes.owned(out.toByteArray());
+        return Bytes.owned(out.array(), out.position());
+    }
+
+    private ByteBuffer reserve(int bytes) {
+        if (out.remaining() < bytes) {
+            int capacity = Math.max(2 * out.capacity(), out.position() + bytes + 64);
+            out = ByteBuffer.allocate(capacity).put(out.flip());
+        }
+        return out;
     }
 
     private void writeTag(int field, int wireType) {
@@ -73,17 +81,16 @@ public final class ProtoWriter {
     }
 
     private void writeVarint(long value) {
+        ByteBuffer to = reserve(10);
         long rest = value;
         while ((rest & ~0x7fL) != 0) {
-            out.write((int) (rest & 0x7f) | 0x80);
+            to.put((byte) (rest | 0x80));
             rest >>>= 7;
         }
-        out.write((int) rest);
+        to.put((byte) rest);
     }
 
     private void writeFixed64(long value) {
-        for (int shift = 0; shift < Long.SIZE; shift += Byte.SIZE) {
-            out.write((int) (value >>> shift));
-        }
+        reserve(Long.BYTES).putLong(Long.reverseBytes(value));
     }
 }
