@@ -159,7 +159,7 @@ public final class RaftNode<R> implements AutoCloseable {
     public CompletableFuture<RaftOutcome<R>> propose(RequestId id, Bytes command) {
         Arguments.requireNonNull("id", id);
         Arguments.requireNonNull("command", command);
-        return gate.submitProposal(() -> proposals.attempt(id, command, /* inOrder= */ false));
+        return gate.submitProposal(() -> proposals.attempt(id, command));
     }
 
     /** Like {@link #openSession(Duration)}, with an idle timeout of one hour. */

@@ -137,9 +137,7 @@ public final class RaftSession<R> implements AutoCloseable {
 
         @Override
         public CompletableFuture<List<RaftOutcome<R>>> send(RequestId first, List<Bytes> commands) {
-            return proposals
-                    .attempt(first, commands.getFirst(), /* inOrder= */ true)
-                    .thenApply(List::of);
+            return proposals.attemptInOrder(first, commands, (position, outcome) -> outcome);
         }
     }
 }

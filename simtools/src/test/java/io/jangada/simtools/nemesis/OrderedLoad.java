@@ -8,6 +8,7 @@ import io.jangada.embedded.internal.member.NodeOutcomes;
 import io.jangada.embedded.internal.member.RaftExceptions;
 import io.jangada.embedded.internal.member.RequestGate;
 import io.jangada.node.RaftCodec;
+import io.jangada.node.SessionOutcome;
 import io.jangada.node.StateMachine;
 import io.jangada.node.StreamingStateMachine;
 import io.jangada.node.TypedStateMachine;
@@ -220,10 +221,20 @@ final class OrderedLoad implements Workload<Long> {
                                 first.sequence() + attempts.size(),
                                 first.firstIncomplete());
                 attempts.add(
-                        call(target -> target.proposeInOrder(id, command))
-                                .thenApply(NodeOutcomes::appliedOrThrow)
-                                .whenComplete((_, failure) -> changeMemberIf(failure != null))
-                                .exceptionally(NodeOutcomes::toOutcome));
+                        call(
+                                        target -> {
+                                            var outcome =
+                                                    new CompletableFuture<SessionOutcome<Long>>();
+                                            target.proposeInOrder(
+                                                    id,
+                                                    List.of(command),
+                                                    (_, result) -> outcome.complete(result));
+                                            return outcome;
+                                        })
+                                .thenApply(NodeOutcomes::ofRequest)
+                                .exceptionally(NodeOutcomes::toOutcome)
+                                .whenComplete((outcome, _) ->
+                                        changeMemberIf(!(outcome instanceof RaftOutcome.Applied))));
             }
             return CompletableFuture.allOf(attempts.toArray(CompletableFuture<?>[]::new))
                     .thenApply(_ -> {

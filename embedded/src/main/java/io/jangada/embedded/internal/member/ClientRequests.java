@@ -110,39 +110,27 @@ public record ClientRequests<R>(
         requireCodec("results", results, request.resultCodec());
         RequestId first = Objects.requireNonNull(request.id());
         List<Bytes> following = request.following();
-        var attempt = proposals.attempt(first, request.payload(), /* inOrder= */ following != null);
         if (following == null) {
-            return attempt.thenApply(outcome -> respond(view(), outcome, results));
+            return proposals
+                    .attempt(first, request.payload())
+                    .thenApply(outcome -> respond(view(), outcome, results));
         }
-        List<CompletableFuture<ClientResponse>> responses = new ArrayList<>();
         // Without a leader, the silence sends the client to another member.
         partial.keepAliveWhile(() -> node.status().leader() != null);
-        responses.add(
-                attempt.thenApply(outcome -> stream(0, respond(0, outcome, results), partial)));
-        for (Bytes command : following) {
-            if (responses.getLast().getNow(null) instanceof ClientResponse.Failure) {
-                break; // The commands behind a refused one would be refused too.
-            }
-            int position = responses.size();
-            RequestId id =
-                    new RequestId(
-                            first.session(), first.sequence() + position, first.firstIncomplete());
-            responses.add(
-                    proposals
-                            .attempt(id, command, /* inOrder= */ true)
-                            .thenApply(outcome ->
-                                    stream(position, respond(0, outcome, results), partial)));
-        }
-        return CompletableFuture.allOf(responses.toArray(CompletableFuture<?>[]::new))
-                .thenApply(all -> summarize(responses));
+        List<Bytes> commands = new ArrayList<>(following);
+        commands.addFirst(request.payload());
+        return proposals
+                .attemptInOrder(
+                        first,
+                        commands,
+                        (position, outcome) ->
+                                stream(position, respond(0, outcome, results), partial))
+                .thenApply(this::summarize);
     }
 
-    private ClientResponse summarize(List<CompletableFuture<ClientResponse>> responses) {
+    private ClientResponse summarize(List<ClientResponse> responses) {
         List<ClientResponse> rest =
-                responses.stream()
-                        .map(CompletableFuture::join)
-                        .dropWhile(ClientResponse.Success.class::isInstance)
-                        .toList();
+                responses.stream().dropWhile(ClientResponse.Success.class::isInstance).toList();
         return new ClientResponse.Batch(view(), responses.size() - rest.size(), rest);
     }
 

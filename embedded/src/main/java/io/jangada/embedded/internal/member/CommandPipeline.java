@@ -16,9 +16,9 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
@@ -56,6 +56,8 @@ public final class CommandPipeline<T> {
 
     private final class Command {
         final Bytes bytes;
+        final Duration timeout;
+        final long deadlineNanos;
 
         /**
          * Null once the command has ended, so that a batch in flight does not retain its results.
@@ -68,11 +70,16 @@ public final class CommandPipeline<T> {
         boolean isInFlight;
         boolean mayBeApplied;
 
-        Command(Bytes bytes, CompletableFuture<RaftOutcome<T>> outcome) {
+        Command(Bytes bytes, Duration timeout, CompletableFuture<RaftOutcome<T>> outcome) {
             this.bytes = bytes;
+            this.timeout = timeout;
+            this.deadlineNanos = now() + timeout.toNanos();
             this.outcome = outcome;
         }
     }
+
+    /** Commands that time out one after another share a scan of the pending ones. */
+    private static final long TIMEOUT_SCAN_NANOS_MIN = 10_000_000;
 
     private final Link<T> link;
     private final RequestGate gate;
@@ -87,6 +94,11 @@ public final class CommandPipeline<T> {
     private long nextSequence = 1;
     private long nextToSend = 1;
     private int attemptsInFlight;
+
+    /** Fires at or before the earliest deadline of the pending commands, if there are any. */
+    private @Nullable Future<?> timer;
+
+    private long timerNanos;
 
     /** True from a failure until the pause after the last attempt in flight is over. */
     private boolean isGoingBack;
@@ -112,13 +124,14 @@ public final class CommandPipeline<T> {
     /** Queues a command behind all earlier ones, and retries it until {@code timeout}. */
     public CompletableFuture<RaftOutcome<T>> submit(Bytes bytes, Duration timeout) {
         CompletableFuture<RaftOutcome<T>> outcome = new CompletableFuture<>();
-        Command command = new Command(bytes, outcome);
+        Command command = new Command(bytes, timeout, outcome);
         synchronized (this) {
             lastFailure = isEmpty() ? null : lastFailure;
             waiting.add(command);
+            if (timer == null || command.deadlineNanos - timerNanos < 0) {
+                setTimer(timeout.toNanos());
+            }
         }
-        gate.environment()
-                .scheduleUnlessDone(outcome, timeout.toNanos(), () -> onTimeout(command, timeout));
         flush();
         return outcome;
     }
@@ -150,13 +163,45 @@ public final class CommandPipeline<T> {
     }
 
     private synchronized void failIf(Predicate<Command> condition, RaftException failure) {
-        List<Command> pending = new ArrayList<>(numbered.values());
-        pending.addAll(waiting);
-        pending.stream().filter(condition).forEach(command -> fail(command, failure));
+        pending().stream().filter(condition).forEach(command -> fail(command, failure));
     }
 
-    private synchronized void onTimeout(Command command, Duration timeout) {
-        fail(command, lastFailure == null ? gate.noResponse(timeout) : lastFailure);
+    private List<Command> pending() {
+        List<Command> pending = new ArrayList<>(numbered.values());
+        pending.addAll(waiting);
+        return pending;
+    }
+
+    private long now() {
+        return gate.environment().clock().now();
+    }
+
+    private void setTimer(long delayNanos) {
+        cancelTimer();
+        timerNanos = now() + delayNanos;
+        timer = gate.environment().timer().schedule(this::expire, delayNanos, TimeUnit.NANOSECONDS);
+    }
+
+    private void cancelTimer() {
+        if (timer != null) {
+            timer.cancel(false);
+            timer = null;
+        }
+    }
+
+    private synchronized void expire() {
+        long now = now();
+        long nextNanos = Long.MAX_VALUE;
+        for (Command command : pending()) {
+            if (command.deadlineNanos - now > 0) {
+                nextNanos = Math.min(nextNanos, command.deadlineNanos - now);
+            } else {
+                fail(command, lastFailure == null ? gate.noResponse(command.timeout) : lastFailure);
+            }
+        }
+        if (nextNanos != Long.MAX_VALUE) {
+            setTimer(Math.max(nextNanos, TIMEOUT_SCAN_NANOS_MIN));
+        }
     }
 
     private void fail(Command command, RaftException failure) {
@@ -169,10 +214,18 @@ public final class CommandPipeline<T> {
     }
 
     private void end(Command command, RaftOutcome<T> outcome) {
-        if (numbered.remove(command.sequence, command) || waiting.remove(command)) {
-            Objects.requireNonNull(command.outcome).complete(outcome);
-            command.outcome = null;
+        CompletableFuture<RaftOutcome<T>> future = command.outcome;
+        if (future == null) {
+            return;
         }
+        command.outcome = null;
+        if (!numbered.remove(command.sequence, command)) {
+            waiting.remove(command);
+        }
+        if (isEmpty()) {
+            cancelTimer();
+        }
+        future.complete(outcome);
     }
 
     private void flush() {

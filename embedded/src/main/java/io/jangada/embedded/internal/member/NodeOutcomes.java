@@ -36,15 +36,17 @@ public final class NodeOutcomes {
         };
     }
 
-    public static <R> RaftOutcome<R> appliedOrThrow(SessionOutcome<R> outcome) {
+    public static <R> RaftOutcome<R> ofRequest(SessionOutcome<R> outcome) {
         return switch (outcome) {
             case SessionOutcome.Applied<R> applied ->
                     new RaftOutcome.Applied<>(
                             applied.index(), applied.result(), null, applied.repeated());
             case SessionOutcome.ResponseUnavailable<R> applied ->
                     new RaftOutcome.Applied<>(applied.index(), null, applied.summary(), true);
-            case SessionOutcome.Rejected<R> rejected -> throw failureOf(rejected.error());
-            case SessionOutcome.Failed<R> failed -> throw RaftExceptions.ofWrite(failed.reason());
+            case SessionOutcome.Rejected<R> rejected ->
+                    RaftExceptions.toOutcome(failureOf(rejected.error()));
+            case SessionOutcome.Failed<R> failed ->
+                    RaftExceptions.toOutcome(RaftExceptions.ofWrite(failed.reason()));
         };
     }
 

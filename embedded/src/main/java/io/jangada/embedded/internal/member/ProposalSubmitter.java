@@ -6,6 +6,7 @@ import io.jangada.embedded.RaftOutcome;
 import io.jangada.embedded.RaftProposer;
 import io.jangada.embedded.internal.Arguments;
 import io.jangada.node.RaftCodec;
+import io.jangada.node.Reason;
 import io.jangada.node.StateMachine;
 import io.jangada.node.TypedStateMachine;
 import io.jangada.node.internal.member.NodeRuntime;
@@ -14,7 +15,13 @@ import io.jangada.raft.Bytes;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /** Passes commands to the node, and rejects those that do not fit its codec. Thread-safe. */
@@ -40,14 +47,72 @@ public final class ProposalSubmitter<R> {
         }
     }
 
-    /** Makes one attempt in a session; see {@link NodeRuntime#proposeInOrder}. */
-    public CompletableFuture<RaftOutcome<R>> attempt(RequestId id, Bytes command, boolean inOrder) {
+    /** Makes one attempt in a session. */
+    public CompletableFuture<RaftOutcome<R>> attempt(RequestId id, Bytes command) {
         try {
-            return (inOrder ? node.proposeInOrder(id, command) : node.propose(id, command))
-                    .thenApply(NodeOutcomes::appliedOrThrow)
-                    .exceptionally(NodeOutcomes::toOutcome);
+            return node.propose(id, command).thenApply(NodeOutcomes::ofRequest);
         } catch (IllegalArgumentException undecodable) {
             return rejected(undecodable.getMessage());
+        }
+    }
+
+    /**
+     * Makes one attempt of commands with consecutive numbers; see {@link
+     * NodeRuntime#proposeInOrder}. The result ends at the first command that the codec refuses,
+     * because those behind it would be refused for being early.
+     *
+     * @param convert gets each command's position and outcome at once, on a thread of the member
+     */
+    public <T> CompletableFuture<List<T>> attemptInOrder(
+            RequestId first, List<Bytes> commands, BiFunction<Integer, RaftOutcome<R>, T> convert) {
+        int admitted = 0;
+        RaftException refusal = null;
+        while (admitted < commands.size()
+                && (refusal = findRefusal(commands.get(admitted))) == null) {
+            admitted++;
+        }
+        var outcomes = new OutcomeCollector<>(refusal == null ? admitted : admitted + 1, convert);
+        if (refusal != null) {
+            outcomes.add(admitted, RaftExceptions.toOutcome(refusal));
+        }
+        node.proposeInOrder(
+                first,
+                commands.subList(0, admitted),
+                (position, outcome) -> outcomes.add(position, NodeOutcomes.ofRequest(outcome)));
+        return outcomes.all;
+    }
+
+    private @Nullable RaftException findRefusal(Bytes command) {
+        try {
+            return node.admits(command) ? null : RaftExceptions.ofWrite(Reason.NO_LEADER);
+        } catch (IllegalArgumentException undecodable) {
+            return invalid(undecodable.getMessage());
+        }
+    }
+
+    /** Each position is written once, and the counter orders the writes before the completion. */
+    private static final class OutcomeCollector<R, T> {
+        final CompletableFuture<List<T>> all = new CompletableFuture<>();
+        private final BiFunction<Integer, RaftOutcome<R>, T> convert;
+        private final List<@Nullable T> converted;
+        private final AtomicInteger missing;
+
+        OutcomeCollector(int count, BiFunction<Integer, RaftOutcome<R>, T> convert) {
+            this.convert = convert;
+            this.converted = new ArrayList<>(Collections.<@Nullable T>nCopies(count, null));
+            this.missing = new AtomicInteger(count);
+        }
+
+        void add(int position, RaftOutcome<R> outcome) {
+            try {
+                converted.set(position, convert.apply(position, outcome));
+                if (missing.decrementAndGet() == 0) {
+                    all.complete(converted.stream().map(Objects::requireNonNull).toList());
+                }
+            } catch (RuntimeException | Error failure) {
+                // It may come from the application's codec, and must not stop the member.
+                all.completeExceptionally(failure);
+            }
         }
     }
 

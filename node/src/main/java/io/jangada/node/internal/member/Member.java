@@ -343,8 +343,8 @@ public final class Member<R> {
     }
 
     /** See {@link NodeRuntime#proposeInOrder}. */
-    public CompletableFuture<SessionOutcome<R>> proposeInOrder(RequestId id, Bytes command) {
-        return sessions.proposeInOrder(id, command);
+    public void proposeInOrder(RequestId first, List<Bytes> commands, OrderedListener<R> listener) {
+        sessions.proposeInOrder(first, commands, listener);
     }
 
     /** See {@link Node#closeSession}. */

@@ -476,18 +476,23 @@ public final class NodeRuntime<R> extends Node<R> {
     }
 
     /**
-     * Like {@link #propose(RequestId, Bytes)}. From cluster version 4 on, the attempt fails with
-     * {@link Reason#BUSY} unless the session's previous request has run, or this one is the first
-     * incomplete. A retry must therefore carry the current {@link RequestId#firstIncomplete}.
+     * Like {@link #propose(RequestId, Bytes)}, for commands with consecutive numbers that have
+     * passed {@link #admits}. From cluster version 4 on, each fails with {@link Reason#BUSY} unless
+     * the session's previous request has run, or it is the first incomplete. A retry must therefore
+     * carry the current {@link RequestId#firstIncomplete}.
      *
      * <p>The request timeout starts again while the member is applying proposals of its own,
      * because a request that times out behind slow predecessors would still run, and lose its
      * result.
      */
-    public CompletableFuture<SessionOutcome<R>> proposeInOrder(RequestId id, Bytes command) {
-        return commands.admit(command)
-                ? watchdog.cover(member.proposeInOrder(id, command))
-                : CompletableFuture.completedFuture(new SessionOutcome.Failed<>(Reason.NO_LEADER));
+    public void proposeInOrder(RequestId first, List<Bytes> batch, OrderedListener<R> listener) {
+        member.proposeInOrder(first, batch, listener);
+        watchdog.alert();
+    }
+
+    /** See {@link CommandValidator#admit}. */
+    public boolean admits(Bytes command) {
+        return commands.admit(command);
     }
 
     @Override

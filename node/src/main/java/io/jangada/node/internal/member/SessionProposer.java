@@ -17,6 +17,7 @@ import io.jangada.node.session.SessionId;
 import io.jangada.raft.Bytes;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -42,25 +43,48 @@ record SessionProposer<R>(Member<R> member, boolean hasCodec) {
     }
 
     /** A member that is still applying its log learns the cluster version from a read. */
-    CompletableFuture<SessionOutcome<R>> proposeInOrder(RequestId id, Bytes command) {
-        var request = SessionCommand.Request.of(id, command, command);
+    void proposeInOrder(RequestId first, List<Bytes> commands, OrderedListener<R> listener) {
         if (supportsOrder() || (isVersionRaised() && member.hasCaughtUp())) {
-            return submitInOrder(request);
+            submitInOrder(first, commands, listener);
+            return;
         }
-        return member.read(ReadMode.READ_INDEX)
-                .thenCompose(read ->
-                        read instanceof ReadOutcome.Refused(var why)
-                                ? CompletableFuture.completedFuture(
-                                        new SessionOutcome.Failed<>(withoutEffect(why)))
-                                : submitInOrder(request));
+        var unused =
+                member.read(ReadMode.READ_INDEX)
+                        .thenAccept(read -> {
+                            if (read instanceof ReadOutcome.Refused(var why)) {
+                                for (int i = 0; i < commands.size(); i++) {
+                                    listener.onOutcome(
+                                            i, new SessionOutcome.Failed<>(withoutEffect(why)));
+                                }
+                            } else {
+                                submitInOrder(first, commands, listener);
+                            }
+                        });
     }
 
-    private CompletableFuture<SessionOutcome<R>> submitInOrder(SessionCommand.Request request) {
-        return submit(
-                        supportsOrder() ? request.ordered() : request,
-                        request.command().size(),
-                        member.context.config().requestTimeout())
-                .thenApply(SessionProposer::outcomeOf);
+    private void submitInOrder(RequestId first, List<Bytes> commands, OrderedListener<R> listener) {
+        boolean isOrdered = supportsOrder();
+        List<PendingProposal<R>> batch = new ArrayList<>(commands.size());
+        for (Bytes command : commands) {
+            int position = batch.size();
+            var id =
+                    new RequestId(
+                            first.session(), first.sequence() + position, first.firstIncomplete());
+            var request = SessionCommand.Request.of(id, command, command);
+            var pending =
+                    new PendingProposal<R>(
+                            (isOrdered ? request.ordered() : request).encode(),
+                            command.size(),
+                            true,
+                            PhaseListeners.take(),
+                            reply -> {
+                                listener.onOutcome(position, outcomeOf(reply));
+                                return true;
+                            });
+            pending.renewalNanos = member.context.config().requestTimeout();
+            batch.add(pending);
+        }
+        member.submit(batch);
     }
 
     private boolean supportsOrder() {
@@ -92,11 +116,6 @@ record SessionProposer<R>(Member<R> member, boolean hasCodec) {
     }
 
     private CompletableFuture<ProposalReply<R>> submit(SessionCommand command, int commandBytes) {
-        return submit(command, commandBytes, 0);
-    }
-
-    private CompletableFuture<ProposalReply<R>> submit(
-            SessionCommand command, int commandBytes, long renewalNanos) {
         CompletableFuture<ProposalReply<R>> reply = new CompletableFuture<>();
         var pending =
                 new PendingProposal<R>(
@@ -105,7 +124,6 @@ record SessionProposer<R>(Member<R> member, boolean hasCodec) {
                         true,
                         PhaseListeners.take(),
                         reply::complete);
-        pending.renewalNanos = renewalNanos;
         member.submit(List.of(pending));
         return reply;
     }

@@ -8,6 +8,7 @@ import io.jangada.raft.Bytes;
 import org.jspecify.annotations.Nullable;
 
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -29,8 +30,8 @@ public final class SessionTable {
     private final ConcurrentSkipListMap<Long, Session> byLastUsedIndex =
             new ConcurrentSkipListMap<>();
 
-    /** The requests that have a response, by log index. */
-    private final TreeMap<Long, AppliedRequest> cached = new TreeMap<>();
+    /** The requests that have a response, by log index and in its order. */
+    private final LinkedHashMap<Long, AppliedRequest> cached = new LinkedHashMap<>();
 
     private volatile int sessionCount;
     private volatile int requestCount;
@@ -155,6 +156,7 @@ public final class SessionTable {
     public void restore(ByteQueue bytes) {
         List.copyOf(sessions()).forEach(this::remove);
         SessionSnapshot.decode(bytes).forEach(this::add);
+        new TreeMap<>(cached).forEach(cached::putLast);
         restoreCount = restoreCount() + 1;
     }
 

@@ -13,8 +13,8 @@ import java.util.Queue;
 
 /**
  * The partial responses of one call that its client has not read yet. Those that find no memory go
- * to a {@link SpillFile}, so that a sender never waits for a client. Any thread may add; the port's
- * event loop polls and closes.
+ * to a {@link ResponseFile}, so that a sender never waits for a client. Any thread may add; the
+ * port's event loop polls and closes.
  */
 final class ResponseQueue {
     /** What a message in memory counts besides its size. */
@@ -34,7 +34,7 @@ final class ResponseQueue {
     private record Spilled(long position, int size) implements Message {}
 
     private final ResponseSpace space;
-    private final SpillFile spill;
+    private final ResponseFile spill;
 
     // Guarded by this.
     private final Queue<Message> messages = new ArrayDeque<>();
@@ -47,7 +47,7 @@ final class ResponseQueue {
 
     ResponseQueue(ResponseSpace space) {
         this.space = space;
-        this.spill = new SpillFile(space);
+        this.spill = new ResponseFile(space);
     }
 
     /** A closed queue drops the message. */

@@ -10,8 +10,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * Thread-safe.
  *
  * @param memory the free bytes of memory
- * @param directory holds the spill files
- * @param spilledBytes the size of all spill files
+ * @param directory holds the temporary files
+ * @param spilledBytes the size of all temporary files
  */
 record ResponseSpace(Semaphore memory, Path directory, AtomicLong spilledBytes) {
     /** One of the largest messages is written while the next is made. */

@@ -19,8 +19,8 @@ import java.util.UUID;
  * A temporary file for the responses of one call, which the first append creates. On POSIX systems
  * it loses its name at once, so a crash leaves nothing behind. Thread-safe.
  */
-final class SpillFile {
-    private static final System.Logger LOG = System.getLogger(SpillFile.class.getName());
+final class ResponseFile {
+    private static final System.Logger LOG = System.getLogger(ResponseFile.class.getName());
 
     private static final Set<StandardOpenOption> OPTIONS =
             Set.of(
@@ -36,7 +36,7 @@ final class SpillFile {
     private long size;
     private boolean closed;
 
-    SpillFile(ResponseSpace space) {
+    ResponseFile(ResponseSpace space) {
         this.space = space;
     }
 
@@ -74,7 +74,7 @@ final class SpillFile {
     Bytes read(long position, int bytes) throws IOException {
         ByteBuffer target = ByteBuffer.allocate(bytes);
         if (open().readFully(position, target) < bytes) {
-            throw new EOFException("the spill file ends before position " + (position + bytes));
+            throw new EOFException("the temporary file ends before position " + (position + bytes));
         }
         return Bytes.owned(target.array());
     }
@@ -85,7 +85,7 @@ final class SpillFile {
             try {
                 file.close();
             } catch (IOException failure) {
-                LOG.log(Level.WARNING, "cannot close a spill file of the client port", failure);
+                LOG.log(Level.WARNING, "cannot close a temporary file of the client port", failure);
             }
         }
         closed = true;
