@@ -183,12 +183,14 @@ public final class VirtualCluster {
 
         @Override
         public long now() {
-            return readClock(id);
+            return readClock(id) + clockLeads.getOrDefault(id, Duration.ZERO).toNanos();
         }
 
         @Override
         public long wallMillis() {
-            return trueMillis() + wallErrors.getOrDefault(id, Duration.ZERO).toMillis();
+            return trueMillis()
+                    + wallErrors.getOrDefault(id, Duration.ZERO).toMillis()
+                    + clockLeads.getOrDefault(id, Duration.ZERO).toMillis();
         }
     }
 
@@ -380,6 +382,9 @@ public final class VirtualCluster {
 
     /** How far the members' wall clocks are ahead. */
     public final TreeMap<ServerId, Duration> wallErrors = new TreeMap<>();
+
+    /** How far the members' wall clocks and monotonic clocks have run ahead together. */
+    public final TreeMap<ServerId, Duration> clockLeads = new TreeMap<>();
 
     /** Wraps the state machines of members that start from now on. */
     public BiFunction<VirtualMember, StateMachine<Long>, StateMachine<Long>> decorator =

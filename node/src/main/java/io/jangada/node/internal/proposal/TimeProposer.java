@@ -106,6 +106,7 @@ public final class TimeProposer {
     private boolean readTime(long now) {
         long wallMillis = member.clock().wallMillis();
         Members members = runner.protocol().core().members();
+        millis = clock.read(members, now, wallMillis, table.nextDeadlineMillis());
         boolean requested = clock.tryRequest(now, wallMillis);
         if (requested) {
             long term = runner.protocol().core().durableTerm();
@@ -115,7 +116,6 @@ public final class TimeProposer {
                 }
             }
         }
-        millis = clock.read(members, now, wallMillis);
         readNanos = now;
         waiting = millis == TimerTable.NO_TIME;
         millis = waiting ? millis : Math.max(millis, table.millis());
@@ -141,7 +141,9 @@ public final class TimeProposer {
             return Long.MAX_VALUE;
         }
         // A replay may have taken the log's time beyond the last reading.
-        if (millis < table.millis() || clock.isOutdated(now, member.clock().wallMillis())) {
+        if (millis < table.millis()
+                || clock.awaitsDeadline()
+                || clock.isOutdated(now, member.clock().wallMillis())) {
             return 0;
         }
         long sleepMillis = Math.min(table.nextDeadlineMillis() - millis, SLEEP_MILLIS_MAX);
@@ -201,15 +203,13 @@ public final class TimeProposer {
     }
 
     public void onClockRequest(ServerId from, PeerMessage.ClockRequest request) {
-        long wallMillis = member.clock().wallMillis();
+        long own = clock.ownMillis(member.clock().now(), member.clock().wallMillis());
         member.sender()
-                .send(
-                        from,
-                        new PeerMessage.ClockResponse(request.term(), request.round(), wallMillis));
+                .send(from, new PeerMessage.ClockResponse(request.term(), request.round(), own));
     }
 
     public void onClockResponse(ServerId from, PeerMessage.ClockResponse response) {
-        clock.onResponse(from, response.round(), response.wallMillis(), member.clock().now());
+        clock.onResponse(from, response.round(), response.millis(), member.clock().now());
     }
 
     void onLeaderChanged() {

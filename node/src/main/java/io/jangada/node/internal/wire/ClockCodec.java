@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** Carries the messages about wall clocks like a progress report: as a chunk for index 0. */
+/** Carries the messages about clocks like a progress report: as a chunk for index 0. */
 final class ClockCodec {
     // These share their range with the types of the repair, progress and quiescence messages.
     static final byte REQUEST = 36;
@@ -21,8 +21,8 @@ final class ClockCodec {
 
     private ClockCodec() {}
 
-    static Frame encode(long group, byte type, long term, long round, long wallMillis) {
-        byte[] body = ByteBuffer.allocate(BYTES).put(type).putLong(wallMillis).array();
+    static Frame encode(long group, byte type, long term, long round, long millis) {
+        byte[] body = ByteBuffer.allocate(BYTES).put(type).putLong(millis).array();
         return new Frame(
                 group,
                 new Message.SnapshotChunk(

@@ -39,8 +39,8 @@ public final class PeerCodec {
                     QuiescenceCodec.encode(group, QuiescenceCodec.WAKE, term, 0);
             case PeerMessage.ClockRequest(long term, long round) ->
                     ClockCodec.encode(group, ClockCodec.REQUEST, term, round, 0);
-            case PeerMessage.ClockResponse(long term, long round, long wallMillis) ->
-                    ClockCodec.encode(group, ClockCodec.RESPONSE, term, round, wallMillis);
+            case PeerMessage.ClockResponse(long term, long round, long millis) ->
+                    ClockCodec.encode(group, ClockCodec.RESPONSE, term, round, millis);
             case PeerMessage.Unknown unknown ->
                     throw new IllegalArgumentException("cannot send " + unknown);
         };

@@ -64,11 +64,11 @@ public sealed interface PeerMessage {
     /** The sender is awake and gets no heartbeats. {@code term} is its durable one. */
     record Wake(long term) implements PeerMessage {}
 
-    /** The leader asks for the receiver's wall clock. */
+    /** The leader asks for the receiver's time. */
     record ClockRequest(long term, long round) implements PeerMessage {}
 
     /** Repeats the request's term and round, and adds the milliseconds since 1970. */
-    record ClockResponse(long term, long round, long wallMillis) implements PeerMessage {}
+    record ClockResponse(long term, long round, long millis) implements PeerMessage {}
 
     /** A malformed message, or one of a later release. The receiver ignores it. */
     record Unknown(long term) implements PeerMessage {}

@@ -26,6 +26,7 @@ import io.jangada.raft.ServerId;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.lang.reflect.InvocationHandler;
@@ -251,6 +252,28 @@ class TimersTest {
         assertIsNow(send(leader, 0));
         cluster.until(() -> !firings.isEmpty());
         assertIsNow(set + 5000);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, false", "true, false", "false, true", "true, true"})
+    void fastLeaderFiresNoTimerEarly(boolean memberIsDown, boolean logIsAhead) {
+        VirtualMember leader = start();
+        if (logIsAhead) {
+            cluster.all().forEach(each -> cluster.wallErrors.put(each.id, YEAR));
+            send(leader, 0);
+            cluster.run(1500 * MS);
+            cluster.wallErrors.clear();
+        }
+        long sent = cluster.trueMillis();
+        send(leader, 8000);
+        if (memberIsDown) {
+            isolate(cluster.follower());
+        }
+        while (firings.isEmpty() && cluster.trueMillis() - sent < 9000) {
+            cluster.clockLeads.merge(leader.id, Duration.ofMillis(20), Duration::plus);
+            send(leader, 0);
+        }
+        assertThat(cluster.trueMillis() - sent).isBetween(8000L, 8100L);
     }
 
     @Test

@@ -126,8 +126,7 @@ public final class TimerWorkload implements Workload<Result>, HealingGoal {
             return;
         }
         long step = random.spread(1, ERROR_MILLIS_MAX) * (random.happens(0.5) ? 1 : -1);
-        // With a member down, a leader whose two clocks are both ahead can move the time.
-        if (hasMinority && (step < 0 || !drifts) && random.happens(0.8)) {
+        if (hasMinority && random.happens(0.8)) {
             cluster().stepWallClock(0, step - errorMillis);
             errorMillis = step;
             cluster().count("one wall clock stepped");
