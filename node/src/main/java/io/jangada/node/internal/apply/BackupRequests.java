@@ -4,8 +4,8 @@ import io.jangada.node.Image;
 import io.jangada.node.ImageOutcome;
 import io.jangada.node.Reason;
 import io.jangada.node.StateMachine;
-import io.jangada.node.internal.queue.DeadlineQueue;
 import io.jangada.node.internal.queue.DriverInbox.SnapshotFailed.Step;
+import io.jangada.node.internal.queue.RequestQueue;
 import io.jangada.node.internal.runtime.Clock;
 import io.jangada.node.internal.timer.TimerBackup;
 import io.jangada.node.internal.timer.TimerTable;
@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
 public final class BackupRequests {
     private static final int REQUESTS_MAX = 16;
 
-    private static final class Request extends DeadlineQueue.Request<ImageOutcome> {
+    private static final class Request extends RequestQueue.Request<ImageOutcome> {
         final long captureNanosMax;
 
         Request(long deadline, long captureNanosMax) {
@@ -28,8 +28,8 @@ public final class BackupRequests {
         }
     }
 
-    private final DeadlineQueue<Request> queue =
-            new DeadlineQueue<>(new ArrayDeque<>(), REQUESTS_MAX);
+    private final RequestQueue<Request> queue =
+            new RequestQueue<>(new ArrayDeque<>(), REQUESTS_MAX);
     private final StateMachine<?> machine;
     private final TimerTable timers;
     private final SnapshotGuard guard;
@@ -92,7 +92,7 @@ public final class BackupRequests {
     }
 
     /** The pending requests, which the driver expires and stops. */
-    public DeadlineQueue<?> queue() {
+    public RequestQueue<?> queue() {
         return queue;
     }
 }

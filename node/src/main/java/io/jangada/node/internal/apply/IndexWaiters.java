@@ -1,7 +1,7 @@
 package io.jangada.node.internal.apply;
 
 import io.jangada.node.ReadOutcome;
-import io.jangada.node.internal.queue.DeadlineQueue;
+import io.jangada.node.internal.queue.RequestQueue;
 
 import java.util.Comparator;
 import java.util.PriorityQueue;
@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** The callers that wait until this member has applied a log index. */
 public final class IndexWaiters {
-    private static final class Waiter extends DeadlineQueue.Request<ReadOutcome> {
+    private static final class Waiter extends RequestQueue.Request<ReadOutcome> {
         final long index;
 
         Waiter(long index, long deadline) {
@@ -19,12 +19,12 @@ public final class IndexWaiters {
     }
 
     private final Applier<?> applier;
-    private final DeadlineQueue<Waiter> queue;
+    private final RequestQueue<Waiter> queue;
 
     public IndexWaiters(Applier<?> applier, int countMax) {
         this.applier = applier;
         this.queue =
-                new DeadlineQueue<>(
+                new RequestQueue<>(
                         new PriorityQueue<>(Comparator.comparingLong(waiter -> waiter.index)),
                         countMax);
     }
@@ -55,7 +55,7 @@ public final class IndexWaiters {
     }
 
     /** The waiters, which the driver expires and stops. */
-    public DeadlineQueue<?> queue() {
+    public RequestQueue<?> queue() {
         return queue;
     }
 }

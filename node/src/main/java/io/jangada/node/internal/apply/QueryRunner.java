@@ -1,7 +1,7 @@
 package io.jangada.node.internal.apply;
 
 import io.jangada.node.QueryOutcome;
-import io.jangada.node.internal.queue.DeadlineQueue;
+import io.jangada.node.internal.queue.RequestQueue;
 import io.jangada.node.internal.runtime.Clock;
 
 import org.jspecify.annotations.Nullable;
@@ -16,7 +16,7 @@ public final class QueryRunner {
     private static final int QUERIES_PER_TURN_MAX = 1024;
 
     private static final class Query<T extends @Nullable Object>
-            extends DeadlineQueue.Request<QueryOutcome<T>> {
+            extends RequestQueue.Request<QueryOutcome<T>> {
         private final Supplier<T> supplier;
 
         Query(Supplier<T> supplier, long deadline) {
@@ -42,13 +42,13 @@ public final class QueryRunner {
     private final Applier<?> applier;
     private final Clock clock;
     private final long turnNanosMax;
-    private final DeadlineQueue<Query<?>> queue;
+    private final RequestQueue<Query<?>> queue;
 
     public QueryRunner(Applier<?> applier, int countMax, Clock clock, long turnNanosMax) {
         this.clock = clock;
         this.turnNanosMax = turnNanosMax;
         this.applier = applier;
-        this.queue = new DeadlineQueue<>(new ArrayDeque<>(), countMax);
+        this.queue = new RequestQueue<>(new ArrayDeque<>(), countMax);
     }
 
     /** Queues a query. Any thread. */
@@ -87,7 +87,7 @@ public final class QueryRunner {
     }
 
     /** The pending queries, which the driver expires and stops. */
-    public DeadlineQueue<?> queue() {
+    public RequestQueue<?> queue() {
         return queue;
     }
 }

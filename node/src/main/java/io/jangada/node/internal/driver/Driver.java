@@ -27,9 +27,9 @@ import io.jangada.node.internal.protocol.ProtocolOutput;
 import io.jangada.node.internal.protocol.ProtocolSettings;
 import io.jangada.node.internal.protocol.admission.Admission;
 import io.jangada.node.internal.protocol.admission.Divergence;
-import io.jangada.node.internal.queue.DeadlineQueue;
 import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.internal.queue.MessageSender;
+import io.jangada.node.internal.queue.RequestQueue;
 import io.jangada.node.internal.read.ReadDispatcher;
 import io.jangada.node.internal.recorder.FlightRecorder;
 import io.jangada.node.internal.repair.RepairCoordinator;
@@ -93,7 +93,7 @@ public final class Driver<R> implements Part, ProtocolRunner {
     private final RepairCoordinator repairs;
     private final TickPacer pacer;
     private final QuiescenceCoordinator quiescence;
-    private final List<DeadlineQueue<?>> requestQueues;
+    private final List<RequestQueue<?>> requestQueues;
 
     // Read once in each turn, after the arrival of all its events.
     private long turnNanos;
@@ -115,7 +115,7 @@ public final class Driver<R> implements Part, ProtocolRunner {
             Chance chance,
             Member.Instruments instruments,
             LatencyReporter latencies,
-            List<DeadlineQueue<?>> applyRequests) {
+            List<RequestQueue<?>> applyRequests) {
         Config config = member.config();
         Journal journal = member.journal();
         BootGuard guard = member.inbox().bootGuard();
@@ -716,7 +716,7 @@ public final class Driver<R> implements Part, ProtocolRunner {
         membership.stop();
         snapshots.saver().discardDeferred();
         DriverInbox.failRequests(member.inbox().drain());
-        requestQueues.forEach(DeadlineQueue::stop);
+        requestQueues.forEach(RequestQueue::stop);
         member.budget().close();
         published.listeners().stop();
     }
@@ -765,7 +765,7 @@ public final class Driver<R> implements Part, ProtocolRunner {
         quiescence.onApplierTurnEnded();
     }
 
-    public List<DeadlineQueue<?>> requestQueues() {
+    public List<RequestQueue<?>> requestQueues() {
         return requestQueues;
     }
 

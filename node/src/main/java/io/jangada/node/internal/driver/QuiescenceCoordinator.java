@@ -3,7 +3,7 @@ package io.jangada.node.internal.driver;
 import io.jangada.node.internal.context.MemberContext;
 import io.jangada.node.internal.context.ProtocolRunner;
 import io.jangada.node.internal.protocol.ProtocolInput;
-import io.jangada.node.internal.queue.DeadlineQueue;
+import io.jangada.node.internal.queue.RequestQueue;
 import io.jangada.raft.ServerId;
 
 import java.util.ArrayList;
@@ -18,7 +18,7 @@ import java.util.function.BooleanSupplier;
 final class QuiescenceCoordinator {
     private final MemberContext<?> member;
     private final ProtocolRunner runner;
-    private final List<DeadlineQueue<?>> requestQueues;
+    private final List<RequestQueue<?>> requestQueues;
     private final BooleanSupplier busy;
     private final boolean enabled;
 
@@ -32,7 +32,7 @@ final class QuiescenceCoordinator {
     QuiescenceCoordinator(
             MemberContext<?> member,
             ProtocolRunner runner,
-            List<DeadlineQueue<?>> requestQueues,
+            List<RequestQueue<?>> requestQueues,
             BooleanSupplier busy) {
         this.member = member;
         this.runner = runner;

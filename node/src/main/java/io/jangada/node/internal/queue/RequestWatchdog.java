@@ -24,7 +24,7 @@ public final class RequestWatchdog implements Part {
     private final long requestTimeoutNanos;
     private final PendingProposals<?> proposals;
     private final PendingReads reads;
-    private final List<DeadlineQueue<?>> queues;
+    private final List<RequestQueue<?>> queues;
     private final Set<Consumer<Reason>> tracked = ConcurrentHashMap.newKeySet();
     private final Runnable wake;
     private volatile boolean alerted;
@@ -42,7 +42,7 @@ public final class RequestWatchdog implements Part {
             long requestTimeoutNanos,
             PendingProposals<?> proposals,
             PendingReads reads,
-            List<DeadlineQueue<?>> queues,
+            List<RequestQueue<?>> queues,
             Runnable wake) {
         this.wake = wake;
         this.clock = clock;
@@ -116,7 +116,7 @@ public final class RequestWatchdog implements Part {
             reads.abandon(driverSeenAtNanos - PERIOD_NANOS, Reason.TIMED_OUT);
             driverSeenAtNanos = now;
         } else if (closing) {
-            queues.forEach(DeadlineQueue::stop);
+            queues.forEach(RequestQueue::stop);
             abandon(Long.MAX_VALUE, Reason.STOPPED);
         } else if (driverResting && !hadRequests) {
             driverSeenAtNanos = now; // It has had no reason for a turn.

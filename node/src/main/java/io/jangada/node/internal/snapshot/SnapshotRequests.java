@@ -2,7 +2,7 @@ package io.jangada.node.internal.snapshot;
 
 import io.jangada.node.Reason;
 import io.jangada.node.SaveSnapshotOutcome;
-import io.jangada.node.internal.queue.DeadlineQueue;
+import io.jangada.node.internal.queue.RequestQueue;
 
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
@@ -18,7 +18,7 @@ public final class SnapshotRequests {
     /** The pause before another capture, if the last one was discarded. Captures are expensive. */
     private static final long RETRY_NANOS = 1_000_000_000L;
 
-    private static final class Request extends DeadlineQueue.Request<SaveSnapshotOutcome> {
+    private static final class Request extends RequestQueue.Request<SaveSnapshotOutcome> {
         final long index;
         final long diskFullWritesBefore;
         final long failuresBefore;
@@ -34,8 +34,8 @@ public final class SnapshotRequests {
         }
     }
 
-    private final DeadlineQueue<Request> queue =
-            new DeadlineQueue<>(new ArrayDeque<>(), REQUESTS_MAX);
+    private final RequestQueue<Request> queue =
+            new RequestQueue<>(new ArrayDeque<>(), REQUESTS_MAX);
     private final SnapshotWorker worker;
     private final Runnable wakeDriver;
     private long reviews;
@@ -61,7 +61,7 @@ public final class SnapshotRequests {
         return request.future;
     }
 
-    public DeadlineQueue<?> queue() {
+    public RequestQueue<?> queue() {
         return queue;
     }
 

@@ -18,7 +18,7 @@ import java.util.function.Predicate;
  *
  * @param <T> the type of the requests
  */
-public final class DeadlineQueue<T extends DeadlineQueue.Request<?>> {
+public final class RequestQueue<T extends RequestQueue.Request<?>> {
     /**
      * A request with a deadline on the member's clock.
      *
@@ -52,7 +52,7 @@ public final class DeadlineQueue<T extends DeadlineQueue.Request<?>> {
     private volatile int size;
 
     /** {@code requests} is empty, and decides the order of service. */
-    public DeadlineQueue(Queue<T> requests, int countMax) {
+    public RequestQueue(Queue<T> requests, int countMax) {
         this.requests = requests;
         this.countMax = countMax;
     }
