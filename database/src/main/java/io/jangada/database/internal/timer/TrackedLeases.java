@@ -1,5 +1,7 @@
 package io.jangada.database.internal.timer;
 
+import io.jangada.node.internal.runtime.DeadlineQueue;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
@@ -7,7 +9,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
@@ -21,15 +22,12 @@ final class TrackedLeases {
     /** The fewest, except in the first page. */
     private static final int PAGE_LEASES_MIN = PAGE_LEASES_MAX / 2;
 
-    private static final class Page {
-        final long fromId;
+    /** Its id is the lowest that it may hold, and none of its leases is due before its deadline. */
+    private static final class Page extends DeadlineQueue.Entry {
         final ArrayList<TrackedLease> leases = new ArrayList<>();
 
-        /** No lease of the page is due earlier. */
-        long dueNanos;
-
         Page(long fromId) {
-            this.fromId = fromId;
+            super(fromId, 0);
         }
 
         /** Returns the index of {@code id}, or the complement of the index that it would get. */
@@ -49,18 +47,12 @@ final class TrackedLeases {
             }
             return ~low;
         }
-
-        int compareDue(Page other) {
-            return dueNanos == other.dueNanos
-                    ? Long.compare(fromId, other.fromId)
-                    : Long.signum(dueNanos - other.dueNanos);
-        }
     }
 
     private final TreeMap<Long, Page> byId = new TreeMap<>();
 
     /** The pages that have leases. */
-    private final TreeSet<Page> byDueTime = new TreeSet<>(Page::compareDue);
+    private final DeadlineQueue<Page> byDueTime = new DeadlineQueue<>();
 
     private List<TrackedLease> dropped = new ArrayList<>();
     private int size;
@@ -131,10 +123,10 @@ final class TrackedLeases {
             return;
         }
         size--;
-        if (page.leases.size() < PAGE_LEASES_MIN && page.fromId != Long.MIN_VALUE) {
-            byId.remove(page.fromId);
+        if (page.leases.size() < PAGE_LEASES_MIN && page.id != Long.MIN_VALUE) {
+            byId.remove(page.id);
             byDueTime.remove(page);
-            Page previous = pageOf(page.fromId);
+            Page previous = pageOf(page.id);
             previous.leases.addAll(page.leases);
             splitAndSchedule(previous);
         } else if (page.leases.isEmpty()) {
@@ -150,7 +142,7 @@ final class TrackedLeases {
             next.leases.addAll(upper);
             upper.clear();
             page.leases.trimToSize();
-            byId.put(next.fromId, next);
+            byId.put(next.id, next);
             schedule(next);
         }
         schedule(page);
@@ -164,33 +156,21 @@ final class TrackedLeases {
         for (TrackedLease lease : page.leases) {
             earliest += Math.min(0, lease.dueNanos() - earliest);
         }
-        move(page, earliest);
-    }
-
-    private void move(Page page, long dueNanos) {
-        byDueTime.remove(page);
-        page.dueNanos = dueNanos;
-        byDueTime.add(page);
+        byDueTime.move(page, earliest);
     }
 
     /** Call this after any change that may lower {@link TrackedLease#dueNanos}. */
     void onDueEarlier(TrackedLease lease) {
         Page page = pageOf(lease.id);
-        if (!page.leases.isEmpty() && lease.dueNanos() - page.dueNanos < 0) {
-            move(page, lease.dueNanos());
+        if (!page.leases.isEmpty() && lease.dueNanos() - page.deadline() < 0) {
+            byDueTime.move(page, lease.dueNanos());
         }
     }
 
     /** Visits the leases that are due and some of their neighbours, in the order of their ids. */
     void forEachNearDue(long now, Consumer<TrackedLease> visitor) {
-        List<Page> due = new ArrayList<>();
-        for (Page page : byDueTime) {
-            if (now - page.dueNanos < 0) {
-                break;
-            }
-            due.add(page);
-        }
-        due.sort(Comparator.comparingLong(page -> page.fromId));
+        List<Page> due = byDueTime.due(now, Integer.MAX_VALUE, page -> false);
+        due.sort(Comparator.comparingLong(page -> page.id));
         for (Page page : due) {
             for (int i = 0; i < page.leases.size(); i++) {
                 visitor.accept(page.leases.get(i));

@@ -1,6 +1,9 @@
 package io.jangada.node.internal.session;
 
+import io.jangada.node.internal.runtime.DeadlineQueue;
 import io.jangada.node.session.SessionId;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.TreeMap;
 
@@ -19,7 +22,7 @@ final class Session {
     final TreeMap<Long, AppliedRequest> requests = new TreeMap<>();
 
     /** Not replicated, and owned by the Raft thread. */
-    final SessionExpirer.IdleTimer timer = new SessionExpirer.IdleTimer();
+    DeadlineQueue.@Nullable Entry timer;
 
     Session(SessionId id, int idleTimeoutMillis, long lastUsedIndex) {
         this.id = id;

@@ -1,14 +1,12 @@
 package io.jangada.node.internal.session;
 
+import io.jangada.node.internal.runtime.DeadlineQueue;
+import io.jangada.node.internal.runtime.DeadlineQueue.Entry;
 import io.jangada.node.internal.wire.NodeCommand;
 import io.jangada.node.internal.wire.SessionCommand;
 
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
@@ -26,25 +24,16 @@ public final class SessionExpirer {
     /** Ended sessions may stay in the queue up to this fraction of the open ones. */
     private static final int ENDED_DIVISOR = 16;
 
-    /** Since when the expirer has seen a session unused. */
-    static final class IdleTimer {
-        private long epoch;
-        private long lastUsedIndex;
-        private long sinceNanos;
-        private boolean proposed;
-    }
-
     private final SessionTable table;
     private final int sessionsPerCommand;
 
-    /** Timers of an earlier epoch start again. */
-    private long epoch = 1;
+    /** Whether a scan has run since the timers were restarted. */
+    private boolean scanned;
 
-    private long scannedEpoch;
     private long scannedAtNanos;
 
-    /** The sessions whose timers run, up to {@link #queuedIndex}. */
-    private final TreeSet<Session> byDeadline = new TreeSet<>(SessionExpirer::compareDeadlines);
+    /** The uses up to {@link #queuedIndex} whose expiry is not yet proposed, by their log index. */
+    private final DeadlineQueue<Entry> byDeadline = new DeadlineQueue<>();
 
     private long queuedIndex = -1;
     private long restoreCount;
@@ -61,7 +50,7 @@ public final class SessionExpirer {
 
     /** Gives every session its whole timeout again, from the next scan on. */
     public void restartTimers() {
-        epoch++;
+        scanned = false;
         clearQueue();
     }
 
@@ -85,16 +74,16 @@ public final class SessionExpirer {
             clearQueue();
             return;
         }
-        if (scannedEpoch == epoch && now - scannedAtNanos < SCAN_INTERVAL_NANOS) {
+        if (scanned && now - scannedAtNanos < SCAN_INTERVAL_NANOS) {
             return;
         }
-        scannedEpoch = epoch;
+        scanned = true;
         scannedAtNanos = now;
         queueUsedSessions(now);
-        List<IdleTimer> due = findDue(now);
+        List<Entry> due = byDeadline.due(now, sessionsPerCommand, this::isObsolete);
         // An appended command is lost only with the leadership, which restarts the timers.
         if (!due.isEmpty() && propose.test(commandFor(due))) {
-            due.forEach(timer -> timer.proposed = true);
+            due.forEach(byDeadline::remove);
         }
     }
 
@@ -103,69 +92,39 @@ public final class SessionExpirer {
         if (!table.usedAfter(queuedIndex).isEmpty()) {
             return 0;
         }
-        return byDeadline.isEmpty() ? Long.MAX_VALUE : deadlineNanos(byDeadline.first()) - now;
+        return byDeadline.isEmpty() ? Long.MAX_VALUE : byDeadline.first().deadline() - now;
     }
 
     private void queueUsedSessions(long now) {
         long restores = table.restoreCount();
-        int open = table.sessionCount();
-        if (restores != restoreCount || byDeadline.size() - open > open / ENDED_DIVISOR) {
+        if (restores != restoreCount) {
             restoreCount = restores;
             clearQueue();
         }
         for (Map.Entry<Long, Session> used : table.usedAfter(queuedIndex).entrySet()) {
             visits++;
             Session session = used.getValue();
-            byDeadline.remove(session);
-            advanceTimer(session, now);
-            byDeadline.add(session);
+            long deadlineNanos = now + TimeUnit.MILLISECONDS.toNanos(session.idleTimeoutMillis);
+            if (session.timer != null) {
+                byDeadline.remove(session.timer);
+            }
             queuedIndex = used.getKey();
+            session.timer = new Entry(queuedIndex, deadlineNanos);
+            byDeadline.add(session.timer);
+        }
+        int open = table.sessionCount();
+        if (byDeadline.size() - open > open / ENDED_DIVISOR) {
+            byDeadline.removeIf(this::isObsolete);
         }
     }
 
-    /** Returns one command's worth of the timers that ran out first, in the sessions' order. */
-    private List<IdleTimer> findDue(long now) {
-        List<Session> due = new ArrayList<>();
-        Iterator<Session> queued = byDeadline.iterator();
-        while (queued.hasNext() && due.size() < sessionsPerCommand) {
-            visits++;
-            Session session = queued.next();
-            if (now - deadlineNanos(session) < 0) {
-                break;
-            }
-            if (session.timer.proposed || table.find(session.id) == null) {
-                queued.remove();
-            } else {
-                due.add(session);
-            }
-        }
-        due.sort(Comparator.comparingLong(session -> session.id.index()));
-        return due.stream().map(session -> session.timer).toList();
+    private boolean isObsolete(Entry timer) {
+        visits++;
+        return !table.isLastUse(timer.id);
     }
 
-    private static long deadlineNanos(Session session) {
-        return session.timer.sinceNanos + TimeUnit.MILLISECONDS.toNanos(session.idleTimeoutMillis);
-    }
-
-    private static int compareDeadlines(Session one, Session other) {
-        int order = Long.signum(deadlineNanos(one) - deadlineNanos(other));
-        return order != 0 ? order : Long.compare(one.id.index(), other.id.index());
-    }
-
-    private void advanceTimer(Session session, long now) {
-        IdleTimer timer = session.timer;
-        long lastUsedIndex = session.lastUsedIndex;
-        if (timer.epoch != epoch || timer.lastUsedIndex != lastUsedIndex) {
-            timer.epoch = epoch;
-            timer.lastUsedIndex = lastUsedIndex;
-            timer.sinceNanos = now;
-            timer.proposed = false;
-        }
-    }
-
-    private static NodeCommand.ExpireSessions commandFor(List<IdleTimer> due) {
+    private static NodeCommand.ExpireSessions commandFor(List<Entry> due) {
         return new NodeCommand.ExpireSessions(
-                SessionCommand.CLUSTER_VERSION,
-                due.stream().map(timer -> timer.lastUsedIndex).toList());
+                SessionCommand.CLUSTER_VERSION, due.stream().map(timer -> timer.id).toList());
     }
 }

@@ -189,6 +189,11 @@ public final class SessionTable {
                 : byLastUsedIndex.subMap(index, false, last.getKey(), true);
     }
 
+    /** Whether an open session was opened or last used at {@code index}. */
+    boolean isLastUse(long index) {
+        return byLastUsedIndex.containsKey(index);
+    }
+
     /** Only a restore adds sessions out of the order of {@link #usedAfter}. */
     long restoreCount() {
         return restoreCount;

@@ -2,6 +2,8 @@ package io.jangada.node.internal.timer;
 
 import io.jangada.node.Image;
 import io.jangada.node.Timers;
+import io.jangada.node.internal.runtime.DeadlineQueue;
+import io.jangada.node.internal.runtime.DeadlineQueue.Entry;
 import io.jangada.raft.Bytes;
 
 import org.jspecify.annotations.Nullable;
@@ -13,7 +15,6 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeSet;
 
 /**
  * The replicated time and the pending timers. Times are milliseconds since 1970. The apply thread
@@ -34,19 +35,11 @@ public final class TimerTable implements Timers {
 
     private static final int TIMER_BYTES = 2 * Long.BYTES;
 
-    private record Timer(long id, long deadlineMillis) implements Comparable<Timer> {
-        @Override
-        public int compareTo(Timer other) {
-            int order = Long.compare(deadlineMillis, other.deadlineMillis);
-            return order != 0 ? order : Long.compare(id, other.id);
-        }
-    }
-
-    private final Map<Long, Timer> byId = new HashMap<>();
-    private final TreeSet<Timer> byDeadline = new TreeSet<>();
+    private final Map<Long, Entry> byId = new HashMap<>();
+    private final DeadlineQueue<Entry> byDeadline = new DeadlineQueue<>();
 
     /** What the current entry has changed; null between entries. */
-    private @Nullable List<Timer> changes;
+    private @Nullable List<Entry> changes;
 
     private volatile long millis = NO_TIME;
     private volatile long nextDeadlineMillis = Long.MAX_VALUE;
@@ -66,20 +59,20 @@ public final class TimerTable implements Timers {
     }
 
     public void scheduleAtMillis(long id, long deadlineMillis) {
-        List<Timer> changed = requireEntry();
+        List<Entry> changed = requireEntry();
         requireTime();
         if (size() >= SIZE_MAX && !byId.containsKey(id)) {
             throw new IllegalStateException(
                     "cannot schedule timer %d: %d are pending, which is Timers.SIZE_MAX"
                             .formatted(id, size()));
         }
-        changed.add(put(new Timer(id, Math.max(deadlineMillis, 0))));
+        changed.add(put(new Entry(id, Math.max(deadlineMillis, 0))));
     }
 
     @Override
     public boolean cancel(long id) {
-        List<Timer> changed = requireEntry();
-        return byId.containsKey(id) && changed.add(put(new Timer(id, REMOVED)));
+        List<Entry> changed = requireEntry();
+        return byId.containsKey(id) && changed.add(put(new Entry(id, REMOVED)));
     }
 
     @Override
@@ -87,7 +80,7 @@ public final class TimerTable implements Timers {
         return byId.size();
     }
 
-    private List<Timer> requireEntry() {
+    private List<Entry> requireEntry() {
         if (changes == null) {
             throw new IllegalStateException(
                     "only apply and onTimer may change timers, when a member calls them on the"
@@ -104,17 +97,16 @@ public final class TimerTable implements Timers {
         }
     }
 
-    private Timer put(Timer timer) {
-        boolean pending = timer.deadlineMillis != REMOVED;
-        Timer old = pending ? byId.put(timer.id, timer) : byId.remove(timer.id);
+    private Entry put(Entry timer) {
+        boolean pending = timer.deadline() != REMOVED;
+        Entry old = pending ? byId.put(timer.id, timer) : byId.remove(timer.id);
         if (old != null) {
             byDeadline.remove(old);
         }
         if (pending) {
             byDeadline.add(timer);
         }
-        nextDeadlineMillis =
-                byDeadline.isEmpty() ? Long.MAX_VALUE : byDeadline.first().deadlineMillis;
+        nextDeadlineMillis = byDeadline.isEmpty() ? Long.MAX_VALUE : byDeadline.first().deadline();
         return timer;
     }
 
@@ -171,10 +163,10 @@ public final class TimerTable implements Timers {
         return parts;
     }
 
-    private Bytes encode(Collection<Timer> timers) {
+    private Bytes encode(Collection<Entry> timers) {
         ByteBuffer to = ByteBuffer.allocate(Long.BYTES + TIMER_BYTES * timers.size());
         to.putLong(millis);
-        timers.forEach(timer -> to.putLong(timer.id).putLong(timer.deadlineMillis));
+        timers.forEach(timer -> to.putLong(timer.id).putLong(timer.deadline()));
         return Bytes.owned(to.array());
     }
 
@@ -203,7 +195,7 @@ public final class TimerTable implements Timers {
         ByteBuffer from = encoded.buffer();
         advanceTo(from.getLong());
         while (from.hasRemaining()) {
-            put(new Timer(from.getLong(), from.getLong()));
+            put(new Entry(from.getLong(), from.getLong()));
         }
     }
 }
