@@ -25,6 +25,13 @@ record PageTable(String name, String arguments, List<Row> rows) {
                     of("leases", "--row lease --seconds 10", Row.WORKLOADS),
                     of("faults", "faults", Row.FAULTS),
                     of("ranges", "ranges", Row.RANGES),
+                    of(
+                            "embedded",
+                            "embedded",
+                            Row.RAFT_NODE,
+                            Row.RAFT_CLIENT,
+                            Row.TIMERS,
+                            Row.SUBSCRIBERS),
                     of("groups", "groups", Row.RATE, Row.HOSTS, Row.HOST_RESTART),
                     of("standby", "standby", Row.STANDBY, Row.PAUSE, Row.CATCH_UP),
                     of("store", "store --times 1", Row.STORE),

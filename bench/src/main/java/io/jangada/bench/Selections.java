@@ -166,9 +166,11 @@ every acknowledged entry.\
 """
 Measures the interfaces that applications use, with their default settings.
 Three members and their clients run in one JVM, over loopback, with fsync. A
-lost command fails the run; a missed target is marked in the table.\
+lost command or event fails the run; a missed target is marked in the table.\
 """,
-                    List.of(Row.RAFT_NODE, Row.RAFT_CLIENT),
+                    List.of(Row.RAFT_NODE, Row.RAFT_CLIENT, Row.TIMERS, Row.SUBSCRIBERS),
+                    TIMES.count(10, "Repeat with N times the timers and subscribers, unless N is 1")
+                            .upTo(19),
                     SECONDS.seconds(3, "Duration of each measurement in seconds"),
                     WARMUP.seconds(10, "Seconds of load on each JVM before the first measurement"));
 

@@ -2,6 +2,8 @@ package io.jangada.bench.library;
 
 import io.jangada.bench.library.LibraryCluster.AppliedTotals;
 import io.jangada.bench.library.LibraryCluster.CommandChecksum;
+import io.jangada.embedded.RaftNode;
+import io.jangada.embedded.RaftNodeBuilder;
 import io.jangada.node.RaftCodec;
 import io.jangada.node.StreamingStateMachine;
 import io.jangada.node.TypedStateMachine;
@@ -16,6 +18,10 @@ import java.io.OutputStream;
 /** Keeps a checksum of its commands, with the codecs and snapshots that an application has. */
 class ChecksumMachine implements TypedStateMachine<Bytes, Long>, StreamingStateMachine<Long> {
     final CommandChecksum sum = new CommandChecksum();
+
+    RaftNodeBuilder<Long> newBuilder() {
+        return RaftNode.builder(this);
+    }
 
     @Override
     public Long apply(long index, Bytes command) {

@@ -1,6 +1,7 @@
 package io.jangada.bench.library;
 
 import io.jangada.bench.cluster.LoopbackPorts;
+import io.jangada.bench.cluster.Polling;
 import io.jangada.embedded.ClientPort;
 import io.jangada.embedded.RaftClient;
 import io.jangada.embedded.RaftNode;
@@ -12,9 +13,11 @@ import io.jangada.raft.Bytes;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -34,7 +37,8 @@ final class EmbeddedCluster<M extends ChecksumMachine> implements LibraryCluster
         for (int i = 0; i < MEMBERS; i++) {
             machines.add(newMachine.get());
             RaftNodeBuilder<Long> builder =
-                    RaftNode.builder(machines.getLast())
+                    machines.getLast()
+                            .newBuilder()
                             .cluster(CLUSTER)
                             .directory(directory.resolve("member" + i))
                             .self(i + 1)
@@ -54,6 +58,21 @@ final class EmbeddedCluster<M extends ChecksumMachine> implements LibraryCluster
                 .cluster(CLUSTER)
                 .seeds(addresses.subList(MEMBERS, 2 * MEMBERS).toArray(String[]::new))
                 .build();
+    }
+
+    List<M> machines() {
+        return machines;
+    }
+
+    RaftNode<Long> leader() {
+        return Polling.until(
+                "no leader was elected",
+                () -> nodes.stream().filter(node -> node.status().isLeader()).findFirst());
+    }
+
+    /** Proposes the buffer's array at the leader. The future fails unless it is applied. */
+    CompletableFuture<Long> submit(ByteBuffer command) {
+        return leader().propose(Bytes.owned(command.array())).thenApply(RaftOutcome::orElseThrow);
     }
 
     @Override

@@ -59,6 +59,8 @@ public enum Row {
     RAFT_CLIENT(
             "commands through RaftClient, beside jraft's RPC",
             run -> Scenarios.embedded(run, Api.RAFT_CLIENT, "RaftClient")),
+    TIMERS("100,000 pending timers: commands, heap and firing", Scenarios::timers),
+    SUBSCRIBERS("1,000 subscribers: commands, latency and deliveries", Scenarios::subscribers),
     OVERLOAD("goodput at up to ten times the capacity", Scenarios::overload),
     KILLS("the pauses of many failovers", Scenarios::kills),
     HANDOVER("the pause when a leader hands over", Scenarios::handover),

@@ -24,6 +24,7 @@ import io.jangada.bench.library.HostRestartBench;
 import io.jangada.bench.library.LibraryBench;
 import io.jangada.bench.library.LibraryBench.Api;
 import io.jangada.bench.library.LibraryReport;
+import io.jangada.bench.library.ScaleProcess;
 import io.jangada.bench.load.ClosedLoopLoad;
 import io.jangada.bench.load.RangeLoad;
 import io.jangada.bench.micro.JournalBench;
@@ -201,6 +202,19 @@ final class Scenarios {
         var bench =
                 new LibraryBench(api, run.settings.seconds(SECONDS), run.settings.seconds(WARMUP));
         return TargetFigures.embedded(name, run.folder.use(bench::run));
+    }
+
+    static List<Figure> timers(BenchRun run) throws IOException, InterruptedException {
+        return TargetFigures.timers(run.folder.use(scale(run.settings)::timers));
+    }
+
+    static List<Figure> subscribers(BenchRun run) throws IOException, InterruptedException {
+        return TargetFigures.subscribers(run.folder.use(scale(run.settings)::subscribers));
+    }
+
+    private static ScaleProcess scale(Settings settings) {
+        return new ScaleProcess(
+                settings.count(TIMES), settings.seconds(SECONDS), settings.seconds(WARMUP));
     }
 
     private static void writeJson(BenchRun run, String json) throws IOException {

@@ -7,6 +7,8 @@ import static io.jangada.bench.report.Target.Bound.BELOW;
 
 import io.jangada.bench.cluster.ThreadUsage.Stage;
 import io.jangada.bench.library.LibraryReport.InFlightResult;
+import io.jangada.bench.library.SubscriberBench.SubscriberCost;
+import io.jangada.bench.library.TimerBench.TimerCost;
 import io.jangada.bench.load.ClosedLoopLoad.OperationKind;
 import io.jangada.bench.load.KubernetesLoad.KubernetesMeasurement;
 import io.jangada.bench.load.SteadyWriter.SteadyMeasurement;
@@ -39,6 +41,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
@@ -187,6 +190,45 @@ final class TargetFigures {
                             .cpu("command", result.pairs(), null)
                             .figures);
         }
+        return figures;
+    }
+
+    static List<Figure> timers(SortedMap<Integer, TimerCost> bySize) {
+        List<Figure> figures = new ArrayList<>();
+        bySize.forEach((size, cost) ->
+                figures.addAll(
+                        new TargetFigures(BenchOutput.format("%,d pending timers", size), "none")
+                                .rate("commands/s", cost.commands(), null)
+                                .p99("command p99", cost.commands(), null)
+                                .alone(Metric.cost("heap per timer", "bytes"), cost.heapBytes())
+                                .alone(
+                                        Metric.cost("lateness of one timer", "ms"),
+                                        cost.latenessMillis())
+                                .alone(Metric.cost("snapshot", "s"), cost.snapshotSeconds())
+                                .alone(Metric.cost("all fire at once", "s"), cost.fireSeconds())
+                                .figures));
+        return figures;
+    }
+
+    static List<Figure> subscribers(SortedMap<Integer, SubscriberCost> bySize) {
+        List<Figure> figures = new ArrayList<>();
+        bySize.forEach((size, cost) ->
+                figures.addAll(
+                        new TargetFigures(BenchOutput.format("%,d subscribers", size), "none")
+                                .rate("commands/s", cost.commands(), null)
+                                .alone(
+                                        Metric.cost("event p99 under that load", "ms"),
+                                        cost.loaded().p99Millis())
+                                .alone(
+                                        Metric.cost("event p50 without it", "ms"),
+                                        cost.steady().p50Millis())
+                                .alone(
+                                        Metric.cost("event p99 without it", "ms"),
+                                        cost.steady().p99Millis())
+                                .alone(
+                                        new Metric("a burst", "deliveries/s", true),
+                                        cost.burstRate())
+                                .figures));
         return figures;
     }
 
@@ -562,6 +604,11 @@ final class TargetFigures {
                 Metric.cost("CPU per " + operation, "µs"),
                 load.map(LoadMeasurement::cpuMicrosPerOperation),
                 target);
+    }
+
+    private TargetFigures alone(Metric metric, double value) {
+        figures.add(Figure.alone(workload, metric, value, null));
+        return this;
     }
 
     private TargetFigures add(Metric metric, Paired<Double> values, @Nullable Target target) {
