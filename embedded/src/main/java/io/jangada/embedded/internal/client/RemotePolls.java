@@ -38,9 +38,10 @@ public final class RemotePolls {
     private final Set<Runnable> stopChecks = ConcurrentHashMap.newKeySet();
     private final Semaphore freeBytes = new Semaphore(WAITERS_BYTES_MAX);
 
-    // Written by the client's event loop.
     private final Map<ClientRequest, CompletableFuture<PollResponse>> inFlight =
             new ConcurrentHashMap<>();
+
+    // Owned by the client's event loop.
     private final Map<String, Integer> callsByPort = new HashMap<>();
 
     /**
@@ -120,30 +121,39 @@ public final class RemotePolls {
      *     command that the caller has seen acknowledged
      */
     CompletableFuture<PollResponse> poll(ClientRequest request, boolean linearizable) {
-        CompletableFuture<PollResponse> joined = linearizable ? null : inFlight.get(request);
-        if (joined != null) {
-            return joined; // A task for each subscriber would queue ahead of the client's commands.
+        CompletableFuture<PollResponse> joined = inFlight.get(request);
+        if (joined == null) {
+            return share(request);
         }
-        return CompletableFuture.completedFuture(request)
-                .thenComposeAsync(
-                        queued ->
-                                linearizable && inFlight.containsKey(request)
-                                        ? share(request)
-                                                .thenCompose(earlier -> poll(request, false))
-                                        : share(request),
-                        cluster.channels.loop());
+        return linearizable ? joined.thenCompose(earlier -> poll(request, false)) : joined;
     }
 
+    /**
+     * Only the first caller gives the loop a task, since one for each subscriber would queue ahead
+     * of the client's commands. A call is registered before it starts, so that a linearizable poll
+     * which has not seen it may take its result.
+     */
     private CompletableFuture<PollResponse> share(ClientRequest request) {
-        CompletableFuture<PollResponse> shared = inFlight.get(request);
-        if (shared == null) {
-            shared =
-                    RetryLoop.<PollResponse>run(timeout, policy, loop -> attempt(request))
-                            .whenCompleteAsync(
-                                    (response, failure) -> inFlight.remove(request),
-                                    cluster.channels.loop());
-            inFlight.put(request, shared);
+        var shared = new CompletableFuture<PollResponse>();
+        CompletableFuture<PollResponse> other = inFlight.putIfAbsent(request, shared);
+        if (other != null) {
+            return other;
         }
+        var unused =
+                CompletableFuture.completedFuture(request)
+                        .thenComposeAsync(
+                                queued ->
+                                        RetryLoop.<PollResponse>run(
+                                                timeout, policy, loop -> attempt(request)),
+                                cluster.channels.loop())
+                        .whenComplete((response, failure) -> {
+                            inFlight.remove(request);
+                            if (failure == null) {
+                                shared.complete(response);
+                            } else {
+                                shared.completeExceptionally(failure);
+                            }
+                        });
         return shared;
     }
 
