@@ -170,7 +170,7 @@ lost command or event fails the run; a missed target is marked in the table.\
 """,
                     List.of(Row.RAFT_NODE, Row.RAFT_CLIENT, Row.TIMERS, Row.SUBSCRIBERS),
                     TIMES.count(10, "Repeat with N times the timers and subscribers, unless N is 1")
-                            .upTo(19),
+                            .upTo(10),
                     SECONDS.seconds(3, "Duration of each measurement in seconds"),
                     WARMUP.seconds(10, "Seconds of load on each JVM before the first measurement"));
 
