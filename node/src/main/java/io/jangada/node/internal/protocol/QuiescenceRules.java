@@ -84,7 +84,9 @@ final class QuiescenceRules {
     private void onWakeCall(ServerId from, long term) {
         if (state.isLeader()) {
             // The follower's host may be less busy, and expect heartbeats sooner.
-            if (!isQuiet() && !awaited.contains(from)) {
+            // A heartbeat from before the follower's first call may have found no connection.
+            boolean isFirst = calls.takeNewCaller(from);
+            if (!isQuiet() && (isFirst || !awaited.contains(from))) {
                 state.step(new Input.HeartbeatDue());
             }
         } else if (from.equals(raft.status().leader()) && term >= raft.status().currentTerm()) {
@@ -203,7 +205,13 @@ final class QuiescenceRules {
     void review(ProtocolInput.IdlenessReviewed review, boolean rulesBusy) {
         boolean idle = !review.busy() && !rulesBusy && isSettled();
         boolean connectionsChanged = !review.unreachable().equals(unreachable);
+        List<ServerId> before = unreachable;
         unreachable = review.unreachable();
+        for (ServerId peer : before) {
+            if (!unreachable.contains(peer)) {
+                onReachable(peer);
+            }
+        }
         if (!state.isLeader()) {
             reviewAsFollower(idle);
         } else if (!idle || connectionsChanged || (isQuiet() && !mayLeaderBeQuiet())) {
@@ -213,6 +221,18 @@ final class QuiescenceRules {
             if (isIdleAndAnswered() && mayLeaderBeQuiet()) {
                 quiesceGroup();
             }
+        }
+    }
+
+    /**
+     * What was sent to {@code peer} before is lost. On a busy host, the timers would repeat it only
+     * after seconds, in which the whole group stays awake.
+     */
+    private void onReachable(ServerId peer) {
+        if (raft.status().leader() == null) {
+            calls.send(peer);
+        } else if (state.isLeader() && slowdown > 1 && !isQuiet() && awaited.contains(peer)) {
+            state.step(new Input.HeartbeatDue());
         }
     }
 

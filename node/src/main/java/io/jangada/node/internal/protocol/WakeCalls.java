@@ -53,6 +53,17 @@ final class WakeCalls {
         state.timers.expire(RuleTimer.WAKE_CALL);
     }
 
+    /**
+     * Returns true once for each connection of {@code peer}. For the leader, which calls no one.
+     */
+    boolean takeNewCaller(ServerId peer) {
+        return callers.remove(peer);
+    }
+
+    void send(ServerId to) {
+        state.send(to, new PeerMessage.Wake(state.raft.durableTerm()));
+    }
+
     /** Called at each tick of a member that is awake and does not lead. */
     void sendIfDue() {
         if (state.timers.isRunning(RuleTimer.WAKE_CALL)) {
@@ -60,17 +71,17 @@ final class WakeCalls {
         }
         Status status = state.raft.status();
         ServerId leader = status.leader();
-        PeerMessage wake = new PeerMessage.Wake(state.raft.durableTerm());
+
         if (leader != null) {
             postpone(state.settings.core().heartbeat());
-            state.send(leader, wake);
+            send(leader);
             return;
         }
         postpone(state.timeoutNanos / 2);
         TreeSet<ServerId> peers = new TreeSet<>(callers);
         peers.addAll(state.raft.members().all());
         peers.remove(status.self());
-        peers.forEach(peer -> state.send(peer, wake));
+        peers.forEach(this::send);
     }
 
     void transcribe(StateCodec codec) {

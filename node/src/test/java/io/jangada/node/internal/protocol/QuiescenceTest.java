@@ -432,6 +432,62 @@ class QuiescenceTest {
     }
 
     @Test
+    void slowedLeaderRepeatsItsHeartbeatOnceTheFollowerIsReachable() {
+        VirtualMember leader = startQuietOnHosts();
+        VirtualMember follower = cluster.follower();
+        disconnect(follower);
+        awaitQuiet();
+        cluster.all().forEach(this::slowDown);
+        leader.member.receiver().advertised(follower.id, LATEST);
+        cluster.run(TIMEOUT / 2);
+        sent.clear();
+
+        reconnect(leader, follower);
+
+        assertThat(sent).anyMatch(PeerMessage.Heartbeat.class::isInstance);
+    }
+
+    @Test
+    void memberWithoutALeaderCallsAPeerOnceItIsReachable() {
+        VirtualMember leader = startQuietOnHosts();
+        disconnect(cluster.follower());
+        VirtualMember restarted =
+                cluster.restart(cluster.get((int) cluster.disconnected.first().value()));
+        cluster.run(TIMEOUT / 5); // Its next timed call is after half a timeout.
+        sent.clear();
+
+        reconnect(restarted, leader);
+
+        assertThat(sent).anyMatch(PeerMessage.Wake.class::isInstance);
+    }
+
+    /** The connection of {@code peer} gives {@code member} a turn. */
+    private void reconnect(VirtualMember member, VirtualMember peer) {
+        cluster.disconnected.clear();
+        cluster.partitioned.clear();
+        member.member.receiver().advertised(peer.id, LATEST);
+        cluster.run(TIMEOUT / 10);
+    }
+
+    @Test
+    void slowedLeaderAnswersOnlyTheFirstCallOfAConnectionWhileAHeartbeatIsUnanswered() {
+        VirtualMember leader = startQuietOnHosts();
+        VirtualMember follower = cluster.follower();
+        cluster.all().forEach(this::slowDown);
+        lost = _ -> true;
+        reconnect(leader, follower);
+        PeerMessage call = new PeerMessage.Wake(leader.member.status().currentTerm());
+
+        for (boolean isFirst : List.of(true, false)) {
+            sent.clear();
+            deliver(follower, leader, call);
+            cluster.run(0);
+            assertThat(sent.stream().anyMatch(PeerMessage.Heartbeat.class::isInstance))
+                    .isEqualTo(isFirst);
+        }
+    }
+
+    @Test
     void slowedLeaderKeepsFollowersThatRunAtFullPace() {
         VirtualMember leader = startQuietOnHosts();
         slowDown(leader);
