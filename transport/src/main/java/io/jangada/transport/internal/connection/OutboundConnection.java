@@ -59,6 +59,9 @@ public final class OutboundConnection {
     /** The interval between measurements of the round-trip time. */
     private static final long ROUND_TRIP_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    /** The most that waits for the first stream. It is not charged to the host's budget yet. */
+    private static final int EARLY_BYTES_MAX = 8 << 10;
+
     private final TransportSettings settings;
     private final TransportLimits limits;
     private final ServerId peer;
@@ -83,6 +86,9 @@ public final class OutboundConnection {
     private int consecutiveFailures;
     private boolean wasAccepted;
     private boolean closed;
+
+    /** Whether the connection has not been needed yet; see {@link #activate}. */
+    private volatile boolean dormant;
 
     // Read by the socket's loop.
     private volatile @Nullable Attempt attempt;
@@ -123,10 +129,15 @@ public final class OutboundConnection {
         this.shared = loops.sockets().isShared();
         this.createdNanos = host.clock().now();
         this.awaitedByFounder = type == ConnectionType.CONTROL;
+        this.dormant = shared && !type.carriesRaftMessages();
+        if (dormant) {
+            queue.openEarly(EARLY_BYTES_MAX);
+        }
     }
 
     /** Queues a frame, and returns false if it was dropped. May be called on any thread. */
     boolean send(Frame frame) {
+        activate();
         boolean queued =
                 queue.isOpen()
                         && fits(frame.payloads().size(), "payloads", limits.batchPayloadsMax())
@@ -135,6 +146,23 @@ public final class OutboundConnection {
             counters.droppedFrames.increment();
         }
         return queued;
+    }
+
+    /**
+     * Connects if this connection is dormant. Most groups of a host never send a snapshot, so their
+     * streams for it would be a third of all handshakes in vain. May be called on any thread.
+     */
+    void activate() {
+        if (dormant) {
+            loops.queueOnHandshakeLoop(() -> {
+                if (dormant) {
+                    dormant = false;
+                    if (!addresses.isEmpty()) {
+                        connect();
+                    }
+                }
+            });
+        }
     }
 
     /**
@@ -205,7 +233,7 @@ public final class OutboundConnection {
             Attempt current = attempt;
             boolean first = addresses.isEmpty();
             addresses = next;
-            if (first) {
+            if (first && !dormant) {
                 connect();
             } else if (current != null && !next.contains(current.address)) {
                 current.cancel("the peer's address has changed");

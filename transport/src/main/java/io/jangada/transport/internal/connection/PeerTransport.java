@@ -4,6 +4,7 @@ import io.jangada.node.Frame;
 import io.jangada.node.Transport;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Members;
+import io.jangada.raft.Message;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.internal.Check;
 import io.jangada.transport.Address;
@@ -160,7 +161,12 @@ public final class PeerTransport implements Transport {
      * A peer that calls this member is running and knows it, for example after a restart or a join.
      */
     private void reconnectEarly(ServerId peer) {
-        connections(peer).forEach(OutboundConnection::reconnectEarly);
+        for (ConnectionGroup group : groups) {
+            OutboundConnection connection = group.get(peer);
+            if (connection != null) {
+                connection.reconnectEarly();
+            }
+        }
     }
 
     private Stream<OutboundConnection> connections(ServerId peer) {
@@ -239,6 +245,12 @@ public final class PeerTransport implements Transport {
 
     @Override
     public boolean send(ServerId to, Frame frame) {
+        if (frame.message() instanceof Message.InstallSnapshot) {
+            OutboundConnection chunks = connection(ConnectionType.SNAPSHOT, to);
+            if (chunks != null) {
+                chunks.activate(); // The peer is about to ask for them.
+            }
+        }
         ConnectionGroup group = group(ConnectionType.of(frame.message()));
         return group != null && group.send(to, frame);
     }

@@ -36,6 +36,9 @@ final class SendQueue {
     // True while a drain is scheduled or is waiting for the connection to become ready.
     private boolean drainScheduled;
 
+    /** Lower than the limits only between {@link #openEarly} and {@link #open}. */
+    private long earlyBytesMax = Long.MAX_VALUE;
+
     SendQueue(TransportLimits limits) {
         this.limits = limits;
     }
@@ -51,6 +54,7 @@ final class SendQueue {
 
     synchronized OfferResult offer(EncodedFrame encoded) {
         if (!open
+                || queuedBytes + encoded.bytes() > earlyBytesMax
                 || frames.size() >= limits.bufferFramesMax()
                 || (!frames.isEmpty() && queuedBytes + encoded.bytes() > limits.bufferBytesMax())
                 || (budget != null && !budget.tryReserve(encoded.bytes(), queuedBytes))) {
@@ -115,12 +119,22 @@ final class SendQueue {
         }
     }
 
-    /** Also charges the frames to {@code shared}. The queue must be closed. */
+    /** Also charges the frames to {@code shared}. The queue must be closed, or open early. */
     synchronized void setBudget(@Nullable QueueBudget shared) {
         budget = shared;
+        if (shared != null) {
+            shared.reserve(queuedBytes);
+        }
+    }
+
+    /** Takes up to {@code bytesMax} before the first connection. */
+    synchronized void openEarly(long bytesMax) {
+        earlyBytesMax = bytesMax;
+        open = true;
     }
 
     synchronized void open() {
+        earlyBytesMax = Long.MAX_VALUE;
         open = true;
     }
 

@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.transport.TestTransport;
 import io.jangada.transport.internal.codec.EncodedFrame;
+import io.jangada.transport.internal.socket.QueueBudget;
 
 import org.junit.jupiter.api.Test;
+
+import java.util.concurrent.atomic.AtomicLong;
 
 /** Tests the bounds, batching and drain scheduling of a connection's send queue. */
 class SendQueueTest {
@@ -27,6 +30,20 @@ class SendQueueTest {
         assertThat(offer(1)).isEqualTo(SendQueue.OfferResult.DROPPED);
         queue.open();
         assertThat(queue.pollBatch()).isEmpty();
+    }
+
+    @Test
+    void holdsLittleBeforeTheFirstConnectionAndThenChargesIt() {
+        queue.openEarly(1000);
+        assertThat(offer(600)).isEqualTo(SendQueue.OfferResult.QUEUED);
+        assertThat(offer(600)).isEqualTo(SendQueue.OfferResult.DROPPED);
+
+        AtomicLong freeBytes = new AtomicLong(1 << 20);
+        queue.setBudget(new QueueBudget(freeBytes));
+        queue.open();
+        assertThat(offer(600)).isEqualTo(SendQueue.OfferResult.QUEUED);
+        assertThat(queue.pollBatch()).hasSize(2);
+        assertThat(freeBytes).hasValue(1 << 20);
     }
 
     @Test

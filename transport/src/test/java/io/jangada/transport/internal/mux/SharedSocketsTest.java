@@ -9,6 +9,7 @@ import io.jangada.node.internal.boot.BootGuard;
 import io.jangada.node.storage.FileDisk;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Members;
+import io.jangada.raft.Message;
 import io.jangada.raft.ServerId;
 import io.jangada.testing.Await;
 import io.jangada.testing.FreePorts;
@@ -145,9 +146,9 @@ final class SharedSocketsTest {
         b.disk = new CompletableFuture<>();
         replicas(b, groups, 2, a.address);
         b.start();
-        Await.until(() -> hellos(callers) >= 3 * LinkProtocol.HANDSHAKES_MAX);
+        Await.until(() -> hellos(callers) >= 2 * LinkProtocol.HANDSHAKES_MAX);
         assertThat(a.ask(b.address, "not blocked")).isEqualTo("not blocked");
-        assertThat(hellos(callers)).isEqualTo(3 * LinkProtocol.HANDSHAKES_MAX);
+        assertThat(hellos(callers)).isEqualTo(2 * LinkProtocol.HANDSHAKES_MAX);
 
         b.disk.complete(true);
         callers.forEach(Replica::awaitConnected);
@@ -159,16 +160,33 @@ final class SharedSocketsTest {
         TestHost a = host();
         TestHost b = host();
         Replica caller = a.replica(7, 1, b.address);
-        Await.until(() -> a.timers.get() >= 3);
+        Await.until(() -> a.timers.get() >= 2);
         assertSeedCallFails(
                 a,
                 b.address,
                 "UNAVAILABLE: host " + b.address + " does not run group 9999; try again");
-        assertThat(Await.within(TestTransport.LIMITS.backoffMax(), () -> caller.hellos.get() > 3))
+        assertThat(Await.within(TestTransport.LIMITS.backoffMax(), () -> caller.hellos.get() > 2))
                 .isFalse();
 
         b.replica(7, 2, freeAddress()); // It never calls back.
         caller.awaitConnected();
+    }
+
+    @Test
+    void snapshotStreamOpensForItsFirstFrameAndDeliversIt() throws IOException {
+        TestHost a = host();
+        TestHost b = host();
+        Replica receiver = b.replica(7, 2, a.address);
+        Replica sender = a.replica(7, 1, b.address).awaitConnected();
+        receiver.awaitConnected();
+        assertThat(sender.hellos).hasValue(2);
+
+        Frame request = new Frame(1, new Message.FetchSnapshot(3, 7, 2, 0), List.of());
+        assertThat(sender.send(request)).isTrue();
+
+        Await.until(() -> receiver.inbox.contains(request));
+        assertThat(sender.hellos).hasValue(3);
+        Await.until(() -> a.sockets.queuedBytes() == 0);
     }
 
     @Test
