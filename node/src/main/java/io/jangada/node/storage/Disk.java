@@ -19,6 +19,11 @@ public interface Disk extends AutoCloseable {
     /** Returns the names of all files, sorted. */
     List<String> list() throws IOException;
 
+    /** Whether {@link #list} would name {@code file}. */
+    default boolean exists(String file) throws IOException {
+        return list().contains(file);
+    }
+
     /** Returns the size of {@code file} in bytes. */
     long size(String file) throws IOException;
 

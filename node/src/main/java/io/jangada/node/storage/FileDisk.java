@@ -130,6 +130,11 @@ public final class FileDisk implements Disk {
     }
 
     @Override
+    public boolean exists(String file) throws IOException {
+        return new DirectoryEntries(directory).exists(file);
+    }
+
+    @Override
     public long size(String file) throws IOException {
         return channel(file).size();
     }

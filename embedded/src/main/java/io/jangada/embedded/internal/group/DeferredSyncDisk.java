@@ -47,6 +47,11 @@ public final class DeferredSyncDisk implements Disk {
     }
 
     @Override
+    public boolean exists(String file) throws IOException {
+        return files.exists(file);
+    }
+
+    @Override
     public long size(String file) throws IOException {
         return files.size(file);
     }

@@ -1,22 +1,37 @@
 package io.jangada.node.internal.disk;
 
 import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** Lists, renames and deletes the files of a real directory, and keeps none of them open. */
 public record DirectoryEntries(Path directory) {
     /** The names of the files, sorted. */
     public List<String> list() throws IOException {
-        try (Stream<Path> files = Files.list(directory)) {
-            return files.filter(Files::isRegularFile)
-                    .map(file -> String.valueOf(file.getFileName()))
-                    .sorted()
-                    .toList();
+        List<String> names = new ArrayList<>();
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
+            for (Path file : files) {
+                if (Files.isRegularFile(file)) {
+                    names.add(String.valueOf(file.getFileName()));
+                }
+            }
+        } catch (DirectoryIteratorException unreadable) {
+            throw unreadable.getCause();
         }
+        Collections.sort(names);
+        return Collections.unmodifiableList(names);
+    }
+
+    /** Whether {@link #list} would name {@code file}. It lists them only when in doubt. */
+    public boolean exists(String file) throws IOException {
+        Path path = directory.resolve(file);
+        return Files.isRegularFile(path) || (!Files.notExists(path) && list().contains(file));
     }
 
     public void rename(String from, String to) throws IOException {

@@ -38,7 +38,7 @@ public final class CommitHint {
     public @Nullable LogPosition read() {
         ByteBuffer stored = ByteBuffer.allocate(BYTES);
         try {
-            if (!disk.list().contains(FILE) || disk.read(FILE, 0, stored) < BYTES) {
+            if (!disk.exists(FILE) || disk.read(FILE, 0, stored) < BYTES) {
                 return null;
             }
         } catch (IOException unreadable) {

@@ -62,6 +62,10 @@ final class SparseSegmentExtent {
         }
         int end = last == null ? segment.recordsStart() : last.end();
         int gapEnd = Math.min(segment.bytes, FileLayout.align(end, FileLayout.BLOCK) + GAP_BYTES);
+        // In one read. The kernel takes several for a scan, and fills its cache with the hole.
+        if (end < gapEnd) {
+            window.seek(end, gapEnd - end);
+        }
         if (nextSlot(window, end, gapEnd) < gapEnd || window.nextUnreadable(0) >= 0) {
             return null;
         }

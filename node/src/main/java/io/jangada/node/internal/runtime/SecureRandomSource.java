@@ -9,12 +9,14 @@ import java.util.Random;
  * generator with a secure seed.
  */
 final class SecureRandomSource implements Chance {
-    private final SecureRandom random = new SecureRandom();
-    private final Random timeouts = new Random(random.nextLong());
+    /** Shared, because each instance searches the providers and seeds itself. */
+    private static final SecureRandom RANDOM = new SecureRandom();
+
+    private final Random timeouts = new Random(RANDOM.nextLong());
 
     @Override
     public long bits() {
-        long bits = random.nextLong();
+        long bits = RANDOM.nextLong();
         return bits == 0 ? 1 : bits;
     }
 

@@ -15,6 +15,9 @@ record FileOverlay(List<RedoRecord.Extent> extents) {
     private static final byte[] ZEROS = new byte[4096];
 
     static FileOverlay of(String file, List<RedoRecord> records) {
+        if (records.isEmpty()) {
+            return EMPTY;
+        }
         return new FileOverlay(
                 records.stream()
                         .filter(record -> record.file().equals(file))
@@ -25,7 +28,11 @@ record FileOverlay(List<RedoRecord.Extent> extents) {
 
     /** The size that the file has at least. */
     long size() {
-        return extents.stream().mapToLong(RedoRecord.Extent::end).max().orElse(0);
+        long size = 0;
+        for (RedoRecord.Extent extent : extents) {
+            size = Math.max(size, extent.end());
+        }
+        return size;
     }
 
     /**

@@ -108,6 +108,11 @@ final class ReplicaDisk implements SparseDisk {
     }
 
     @Override
+    public boolean exists(String file) throws IOException {
+        return files.exists(file);
+    }
+
+    @Override
     public long size(String file) throws IOException {
         return Math.max(writes.overlayOf(file).size(), files.size(file));
     }

@@ -56,6 +56,11 @@ final class SparseDirectory implements Disk {
     }
 
     @Override
+    public boolean exists(String file) throws IOException {
+        return names.exists(file);
+    }
+
+    @Override
     public long size(String file) throws IOException {
         try (DescriptorCache.Handle handle = acquire(file)) {
             return handle.file.size();

@@ -38,7 +38,7 @@ record SpillFiles(Disk disk) {
     }
 
     private boolean exists(long replicaKey) throws IOException {
-        return disk.list().contains(name(replicaKey));
+        return disk.exists(name(replicaKey));
     }
 
     /** Whether there are writes that the replica's files may lack. */

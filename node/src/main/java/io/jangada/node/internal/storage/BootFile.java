@@ -53,7 +53,7 @@ public final class BootFile {
      */
     public static BootFile open(Disk disk, Identity identity) throws IOException {
         StorageId storageId = new StorageId(identity.clusterId(), identity.incarnation(), 0);
-        if (!disk.list().contains(FILE)) {
+        if (!disk.exists(FILE)) {
             return new BootFile(disk, storageId, null);
         }
         MetadataBlock best;

@@ -169,7 +169,7 @@ public final class WalSegmentPreallocator {
 
     /** Deletes a half-preallocated segment, whose space may be needed on a full disk. */
     public static void deletePartialSpare(Disk disk) throws IOException {
-        if (disk.list().contains(TMP_FILE)) {
+        if (disk.exists(TMP_FILE)) {
             disk.delete(TMP_FILE);
         }
     }

@@ -49,6 +49,19 @@ class GroupFilesTest {
     }
 
     @Test
+    void onlyListedFilesExist(@TempDir Path root) throws IOException {
+        try (Disk disk = new GroupFiles(8).open(root)) {
+            disk.create("file", 0);
+            Files.createDirectory(root.resolve("directory"));
+
+            assertThat(disk.list()).containsExactly("file");
+            assertThat(disk.exists("file")).isTrue();
+            assertThat(disk.exists("directory")).isFalse();
+            assertThat(disk.exists("missing")).isFalse();
+        }
+    }
+
+    @Test
     void descriptorsFollowTheNames(@TempDir Path root) throws Exception {
         try (Disk disk = new GroupFiles(8).open(root)) {
             disk.lock("test");
