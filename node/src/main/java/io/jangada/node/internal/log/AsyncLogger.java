@@ -18,17 +18,18 @@ public final class AsyncLogger implements Part, Executor {
 
     private final LinkedBlockingQueue<Runnable> lines = new LinkedBlockingQueue<>(LINES_MAX);
     private final AtomicLong dropped = new AtomicLong();
-    private final BiConsumer<Level, String> logger;
+    private final BiConsumer<Level, Supplier<String>> logger;
     private final Runnable wake;
 
-    public AsyncLogger(BiConsumer<Level, String> logger, Runnable wake) {
+    /** {@code logger} evaluates a text only if it logs that level. */
+    public AsyncLogger(BiConsumer<Level, Supplier<String>> logger, Runnable wake) {
         this.logger = logger;
         this.wake = wake;
     }
 
     /** Never blocks. The logging thread evaluates {@code text}, so it must capture only values. */
     void add(Level level, Supplier<String> text) {
-        execute(() -> logger.accept(level, text.get()));
+        execute(() -> logger.accept(level, text));
     }
 
     /** Queues a call that logs one line. Never blocks. */
@@ -50,7 +51,7 @@ public final class AsyncLogger implements Part, Executor {
         long count = dropped.getAndSet(0);
         if (count > 0) {
             String text = "dropped " + count + " log lines because the logger was slow or failed";
-            write(() -> logger.accept(Level.WARNING, text));
+            write(() -> logger.accept(Level.WARNING, () -> text));
         }
         return false;
     }

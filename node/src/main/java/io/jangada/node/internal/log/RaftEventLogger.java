@@ -66,13 +66,15 @@ public final class RaftEventLogger implements Observer {
     private void logStart(Status status, Members recovered) {
         role = new Output.Changed(status.role(), status.currentTerm(), status.leader());
         members = recovered;
-        String state =
-                "recovered term %s, snapshot index %s and last log index %s; "
-                        .formatted(
-                                status.currentTerm(),
-                                status.snapshotIndex(),
-                                status.lastLogIndex());
-        log(Level.INFO, () -> state + names.of(recovered));
+        log(
+                Level.INFO,
+                () ->
+                        "recovered term %s, snapshot index %s and last log index %s; %s"
+                                .formatted(
+                                        status.currentTerm(),
+                                        status.snapshotIndex(),
+                                        status.lastLogIndex(),
+                                        names.of(recovered)));
     }
 
     @Override

@@ -49,6 +49,7 @@ public record Placement(
     public static Placement shared(String host) {
         int applyThreads = Math.min(Runtime.getRuntime().availableProcessors(), APPLY_THREADS_MAX);
         Pool wal = pool("wal", host, 1, 0);
+        Pool log = pool("log", host, 1, 0);
         Pool apply = pool("apply", host, applyThreads, STUCK_WORKERS_MAX);
         return new Placement(
                 Map.of(
@@ -58,10 +59,10 @@ public record Placement(
                         "apply", apply,
                         "snapshot", pool("snapshot", host, SNAPSHOT_THREADS, STUCK_WORKERS_MAX),
                         "watchdog", pool("watchdog", host, 1, STUCK_WORKERS_MAX),
-                        "log", pool("log", host, 1, 0)),
+                        "log", log),
                 pool("disk", host, DISK_THREADS, 0),
                 pool("raft", host, 1, 0),
-                List.of(wal, apply),
+                List.of(wal, apply, log),
                 Threads.name("timer", host));
     }
 

@@ -151,7 +151,7 @@ final class RaftEventLoggerTest {
 
     @Test
     void fullQueueDropsLinesAndCountsThem() {
-        AsyncLogger queue = new AsyncLogger((_, text) -> lines.add(text), () -> {});
+        AsyncLogger queue = new AsyncLogger((_, text) -> lines.add(text.get()), () -> {});
         for (int i = 0; i < AsyncLogger.LINES_MAX + 3; i++) {
             queue.add(Level.INFO, () -> "event");
         }
