@@ -87,9 +87,12 @@ final class QuiescenceCoordinator {
 
     /** Whether a quiet member has to tick for its own sake. */
     boolean needsTick() {
-        return tickOwed
-                || isMachineImpaired()
-                || requestQueues.stream().anyMatch(queue -> queue.size() > 0);
+        for (RequestQueue<?> queue : requestQueues) {
+            if (queue.size() > 0) {
+                return true;
+            }
+        }
+        return tickOwed || isMachineImpaired();
     }
 
     /** Apply thread. */

@@ -110,7 +110,9 @@ final class FollowerReports {
     /** Sends the requests that are due. Called at every tick. */
     void poll(long commitIndex) {
         List<PeerStatus> peers = state.raft.peers();
-        followers.keySet().retainAll(peers.stream().map(PeerStatus::peer).toList());
+        if (!followers.isEmpty()) {
+            followers.keySet().retainAll(peers.stream().map(PeerStatus::peer).toList());
+        }
         for (PeerStatus peer : peers) {
             ServerId id = peer.peer();
             if (!peer.heard()) {

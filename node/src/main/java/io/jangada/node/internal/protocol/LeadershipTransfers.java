@@ -12,6 +12,7 @@ import io.jangada.raft.internal.Raft;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
@@ -153,11 +154,13 @@ final class LeadershipTransfers {
 
     /** The peers that could take over; none unless this member leads. */
     List<ServerId> respondingVoters() {
-        return raft.peers().stream()
-                .filter(PeerStatus::heard)
-                .map(PeerStatus::peer)
-                .filter(id -> raft.members().voters().contains(id))
-                .toList();
+        List<ServerId> voters = new ArrayList<>();
+        for (PeerStatus peer : raft.peers()) {
+            if (peer.heard() && raft.members().voters().contains(peer.peer())) {
+                voters.add(peer.peer());
+            }
+        }
+        return voters;
     }
 
     /** The other voters among {@code ids}, by descending length of their logs and then priority. */

@@ -170,6 +170,10 @@ public final class WalSegmentBoundaries {
 
     /** Disk bytes used by all segments except the active one. */
     public synchronized long bytes() {
-        return boundaries.stream().mapToLong(boundary -> boundary.bytes).sum();
+        long bytes = 0;
+        for (var boundary : boundaries) {
+            bytes += boundary.bytes;
+        }
+        return bytes;
     }
 }

@@ -5,8 +5,6 @@ import io.jangada.raft.Message;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.stream.Stream;
-
 /**
  * The three connections to each peer. Keeping them separate lets heartbeats and votes overtake
  * appends, and keeps snapshot chunks from delaying either.
@@ -33,7 +31,12 @@ public enum ConnectionType {
 
     /** Returns the type with this wire code, or null if there is none. */
     public static @Nullable ConnectionType ofCode(int code) {
-        return Stream.of(values()).filter(type -> type.code == code).findAny().orElse(null);
+        for (ConnectionType type : values()) {
+            if (type.code == code) {
+                return type;
+            }
+        }
+        return null;
     }
 
     /**

@@ -7,17 +7,26 @@ import org.jspecify.annotations.Nullable;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.BiConsumer;
-import java.util.regex.Pattern;
 
 /** The headers or trailers of a stream between peers. Not thread-safe. */
 public final class Headers {
-    private static final Pattern NAME = Pattern.compile("jangada-[a-z0-9_.-]*");
+    private static final String PREFIX = "jangada-";
 
     private final Map<String, Bytes> values = new LinkedHashMap<>();
 
     /** Whether peers exchange this header. The others belong to HTTP/2, gRPC or a proxy. */
     public static boolean isPeerHeader(CharSequence name) {
-        return NAME.matcher(name).matches();
+        String text = name.toString();
+        if (!text.startsWith(PREFIX)) {
+            return false;
+        }
+        for (int i = PREFIX.length(); i < text.length(); i++) {
+            char c = text.charAt(i);
+            if ((c < 'a' || c > 'z') && (c < '0' || c > '9') && c != '_' && c != '.' && c != '-') {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** The value of any other header is printable ASCII. */

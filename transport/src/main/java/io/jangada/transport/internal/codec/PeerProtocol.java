@@ -6,9 +6,9 @@ import io.jangada.transport.TransportLimits;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -66,7 +66,14 @@ public final class PeerProtocol {
 
     /** Parses URLs, skipping invalid ones. */
     public static List<Address> parseUrls(List<String> memberUrls) {
-        return memberUrls.stream().map(PeerProtocol::parseUrl).filter(Objects::nonNull).toList();
+        List<Address> addresses = new ArrayList<>(memberUrls.size());
+        for (String url : memberUrls) {
+            Address address = parseUrl(url);
+            if (address != null) {
+                addresses.add(address);
+            }
+        }
+        return List.copyOf(addresses);
     }
 
     private static @Nullable Address parseUrl(String url) {

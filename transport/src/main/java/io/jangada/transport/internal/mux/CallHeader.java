@@ -40,12 +40,11 @@ record CallHeader(long number, String text, Headers headers) {
         List<Bytes> fields = new ArrayList<>();
         fields.add(Bytes.utf8(text));
         headers.forEach((name, value) -> fields.addAll(List.of(Bytes.utf8(name), value)));
-        byte[] body =
-                new byte
-                        [Long.BYTES
-                                + fields.stream()
-                                        .mapToInt(field -> Integer.BYTES + field.size())
-                                        .sum()];
+        int size = Long.BYTES;
+        for (Bytes field : fields) {
+            size += Integer.BYTES + field.size();
+        }
+        byte[] body = new byte[size];
         ByteBuffer out = ByteBuffer.wrap(body).putLong(number);
         fields.forEach(field -> field.writeTo(out.putInt(field.size())));
         return Packet.of(kind, id, body);
