@@ -23,22 +23,23 @@
 
   <!-- The libraries. The profile "programs" adds the other modules. -->
   <modules>
-    <module>raft</module>
-    <module>kv</module>
-    <module>node</module>
-    <module>database</module>
-    <module>rocksdb</module>
-    <module>api</module>
-    <module>tls</module>
-    <module>transport</module>
-    <module>embedded</module>
-    <module>micrometer</module>
-    <module>spring</module>
-    <module>client</module>
-    <module>sim</module>
+    <module>library/raft</module>
+    <module>server/kv</module>
+    <module>library/node</module>
+    <module>server/database</module>
+    <module>server/rocksdb</module>
+    <module>server/api</module>
+    <module>library/tls</module>
+    <module>library/transport</module>
+    <module>library/embedded</module>
+    <module>library/micrometer</module>
+    <module>library/spring</module>
+    <module>server/client</module>
+    <module>library/sim</module>
   </modules>
 
   <properties>
+    <repository.root>${project.basedir}/../..</repository.root>
     <!-- The libraries lower the release to 21. Their tests may use Java 25 all the same. -->
     <maven.compiler.release>25</maven.compiler.release>
     <maven.compiler.testRelease>25</maven.compiler.testRelease>
@@ -272,7 +273,7 @@
             <phase>generate-test-sources</phase>
             <goals><goal>add-test-source</goal></goals>
             <configuration>
-              <sources><source>src/it/java</source><source>../testing/src/test/java</source></sources>
+              <sources><source>src/it/java</source><source>${repository.root}/tools/testing/src/test/java</source></sources>
             </configuration>
           </execution>
         </executions>
@@ -375,17 +376,17 @@
       <activation><property><name>!libraries</name></property></activation>
       <modules>
         <module>examples</module>
-        <module>web</module>
-        <module>playground</module>
-        <module>backup</module>
-        <module>simtools</module>
-        <module>frontend</module>
-        <module>kubernetes</module>
-        <module>standby</module>
-        <module>server</module>
-        <module>e2e</module>
-        <module>bench</module>
-        <module>rules</module>
+        <module>server/web</module>
+        <module>tools/playground</module>
+        <module>server/backup</module>
+        <module>tools/simtools</module>
+        <module>server/frontend</module>
+        <module>server/kubernetes</module>
+        <module>server/standby</module>
+        <module>server/server</module>
+        <module>tools/e2e</module>
+        <module>tools/bench</module>
+        <module>tools/rules</module>
       </modules>
     </profile>
     <!-- `mvn install -Dlibraries` builds what applications depend on, with sources, Javadoc and the licence. It needs only JDK 21. -->
@@ -393,8 +394,8 @@
       <id>libraries</id>
       <activation><property><name>libraries</name></property></activation>
       <modules>
-        <module>bom</module>
-        <module>raft-client</module>
+        <module>library/bom</module>
+        <module>library/raft-client</module>
       </modules>
       <properties>
         <maven.test.skip>true</maven.test.skip>
@@ -409,7 +410,7 @@
         <resources>
           <resource><directory>src/main/resources</directory></resource>
           <resource>
-            <directory>${project.basedir}/..</directory>
+            <directory>${repository.root}</directory>
             <includes><include>LICENSE</include></includes>
             <targetPath>META-INF</targetPath>
           </resource>

@@ -10,7 +10,8 @@ training_seconds=20
 # Unlike the -nt of bash 3.2, find compares fractions of a second.
 is_stale() {
   local stamp=$root/target/built
-  [[ ! -e $stamp || $(command -p find -H "$root"/{,*/}pom.xml "$root"/*/src/{main,trace} -newer "$stamp" ! -name '.*' 2>&1) ]]
+  [[ ! -e $stamp || $(command -p find -H "$root"/{,examples/,{library,server,tools}/*/}pom.xml \
+    "$root"/{examples,{library,server,tools}/*}/src/{main,trace} -newer "$stamp" ! -name '.*' 2>&1) ]]
 }
 
 build_if_stale() {
@@ -63,7 +64,7 @@ build() {
   local log=$root/target/build.log line
   printf 'jangada: building (a minute or two, longer when Maven has to download)\n' >&2
   : >"$root/target/building"
-  rm -rf "$root"/*/target/staged
+  rm -rf "$root"/{*,*/*}/target/staged
   # Tests, lint and Error Prone belong to ./check.
   if LANGUAGE=C JAVA_HOME=$jdk MAVEN_OPTS='-XX:TieredStopAtLevel=1 --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED' mvn -f "$root/pom.xml" --batch-mode --no-transfer-progress -Dstyle.color=never \
     -Dmaven.test.skip=true -Dxlint=-Xlint:none -Derrorprone=-Xlint:none -Dstaging.path=/staged package 2>&1 </dev/null \
@@ -88,7 +89,7 @@ build() {
 # Replaces the previous build, only now that the new one is complete. Renaming leaves the open files of running members intact.
 install_staged() {
   local staged target jar old
-  for staged in "$root"/*/target/staged; do
+  for staged in "$root"/{*,*/*}/target/staged; do
     target=${staged%/staged}
     if [[ -d $staged/lib ]]; then
       [[ ! -e $target/lib ]] || mv "$target/lib" "$staged/lib.old" || fail "cannot replace $target/lib"

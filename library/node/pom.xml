@@ -7,6 +7,7 @@
     <groupId>io.jangada</groupId>
     <artifactId>jangada</artifactId>
     <version>0.8.0</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>node</artifactId>
   <name>Jangada node</name>
@@ -29,7 +30,7 @@
             <phase>generate-test-sources</phase>
             <goals><goal>add-test-source</goal></goals>
             <configuration>
-              <sources><source>../testing/src/main/java</source></sources>
+              <sources><source>../../tools/testing/src/main/java</source></sources>
             </configuration>
           </execution>
         </executions>

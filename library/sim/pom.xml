@@ -7,6 +7,7 @@
     <groupId>io.jangada</groupId>
     <artifactId>jangada</artifactId>
     <version>0.8.0</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>sim</artifactId>
   <name>Jangada sim</name>
@@ -33,7 +34,7 @@
             <phase>generate-sources</phase>
             <goals><goal>add-source</goal></goals>
             <configuration>
-              <sources><source>../raft/src/trace/java</source><source>../testing/src/main/java</source></sources>
+              <sources><source>../raft/src/trace/java</source><source>../../tools/testing/src/main/java</source></sources>
             </configuration>
           </execution>
         </executions>

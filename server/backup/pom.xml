@@ -7,6 +7,7 @@
     <groupId>io.jangada</groupId>
     <artifactId>jangada</artifactId>
     <version>0.8.0</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>backup</artifactId>
   <name>Jangada backup</name>
@@ -66,7 +67,7 @@
             <phase>generate-test-sources</phase>
             <goals><goal>add-test-source</goal></goals>
             <configuration>
-              <sources><source>../testing/src/test/tls</source><source>../testing/src/test/backup</source></sources>
+              <sources><source>../../tools/testing/src/test/tls</source><source>../../tools/testing/src/test/backup</source></sources>
             </configuration>
           </execution>
         </executions>

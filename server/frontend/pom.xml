@@ -7,6 +7,7 @@
     <groupId>io.jangada</groupId>
     <artifactId>jangada</artifactId>
     <version>0.8.0</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>frontend</artifactId>
   <name>Jangada frontend</name>
@@ -57,7 +58,7 @@
             <phase>generate-test-sources</phase>
             <goals><goal>add-test-source</goal></goals>
             <configuration>
-              <sources><source>../testing/src/test/tls</source><source>../testing/src/test/frontend</source></sources>
+              <sources><source>../../tools/testing/src/test/tls</source><source>../../tools/testing/src/test/frontend</source></sources>
             </configuration>
           </execution>
         </executions>

@@ -7,6 +7,7 @@
     <groupId>io.jangada</groupId>
     <artifactId>jangada</artifactId>
     <version>0.8.0</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>server</artifactId>
   <name>Jangada server</name>
@@ -84,7 +85,7 @@
             <phase>generate-test-sources</phase>
             <goals><goal>add-test-source</goal></goals>
             <configuration>
-              <sources><source>../testing/src/test/tls</source><source>../testing/src/test/backup</source><source>../testing/src/test/frontend</source><source>../testing/src/test/server</source></sources>
+              <sources><source>../../tools/testing/src/test/tls</source><source>../../tools/testing/src/test/backup</source><source>../../tools/testing/src/test/frontend</source><source>../../tools/testing/src/test/server</source></sources>
             </configuration>
           </execution>
         </executions>

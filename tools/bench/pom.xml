@@ -7,6 +7,7 @@
     <groupId>io.jangada</groupId>
     <artifactId>jangada</artifactId>
     <version>0.8.0</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>bench</artifactId>
   <name>Jangada bench</name>
@@ -55,7 +56,7 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>
-            <jangada.root>${project.basedir}/..</jangada.root>
+            <jangada.root>${repository.root}</jangada.root>
           </systemPropertyVariables>
         </configuration>
       </plugin>

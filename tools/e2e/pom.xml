@@ -7,6 +7,7 @@
     <groupId>io.jangada</groupId>
     <artifactId>jangada</artifactId>
     <version>0.8.0</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>e2e</artifactId>
   <name>Jangada end-to-end tests</name>

@@ -1,4 +1,4 @@
-// Takes a screenshot of every view, light and dark, wide and narrow, into web/target/screenshots, and renews docs/operate/console.png.
+// Takes a screenshot of every view, light and dark, wide and narrow, into server/web/target/screenshots, and renews docs/operate/console.png.
 // Build first, then run in web/: node e2e/console/screenshots.js
 import { setTimeout } from 'node:timers/promises';
 import { chromium, expect } from '@playwright/test';

@@ -1,4 +1,4 @@
-// Takes a screenshot of every view, light and dark, wide and narrow, into web/target/screenshots/playground.
+// Takes a screenshot of every view, light and dark, wide and narrow, into server/web/target/screenshots/playground.
 // Build first, then run in web/: node e2e/playground/screenshots.js
 import { join } from 'node:path';
 import { chromium, expect } from '@playwright/test';

@@ -202,12 +202,12 @@ class GuideTest extends ClusterTestBase {
     @ParameterizedTest
     @ValueSource(strings = {"README.md", "docs/develop/library.md"})
     void pageShowsThisCode(String page) throws IOException {
-        Path repository = Path.of("..");
+        Path repository = Path.of("../..");
         String source =
                 normalize(
                         Files.readString(
                                 repository.resolve(
-                                        "embedded/src/test/java/io/jangada/embedded/GuideTest.java")));
+                                        "library/embedded/src/test/java/io/jangada/embedded/GuideTest.java")));
         List<String> blocks =
                 JAVA_BLOCK
                         .matcher(Files.readString(repository.resolve(page)))
@@ -239,7 +239,7 @@ class GuideTest extends ClusterTestBase {
         assertThat(
                         JAVA_BLOCK
                                 .matcher(
-                                        Files.readString(Path.of("../docs/develop/raft-client.md")))
+                                        Files.readString(Path.of("../../docs/develop/raft-client.md")))
                                 .results())
                 .isNotEmpty()
                 .allSatisfy(block -> assertThat(shown).contains(normalize(block.group(1))));
@@ -257,7 +257,7 @@ class GuideTest extends ClusterTestBase {
                         JAVA_BLOCK
                                 .matcher(
                                         Files.readString(
-                                                Path.of("../docs/develop/subscriptions.md")))
+                                                Path.of("../../docs/develop/subscriptions.md")))
                                 .results())
                 .isNotEmpty()
                 .allSatisfy(block -> assertThat(shown).contains(normalize(block.group(1))));

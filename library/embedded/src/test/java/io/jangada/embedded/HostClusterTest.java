@@ -87,7 +87,7 @@ class HostClusterTest extends HostTestBase {
                         .replaceAll("\\s|GuideTest\\.", "");
         assertThat(
                         Pattern.compile("(?s)```java(.*?)```")
-                                .matcher(Files.readString(Path.of("../docs/develop/groups.md")))
+                                .matcher(Files.readString(Path.of("../../docs/develop/groups.md")))
                                 .results())
                 .isNotEmpty()
                 .allSatisfy(block ->

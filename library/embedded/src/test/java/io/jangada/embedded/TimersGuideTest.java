@@ -170,7 +170,7 @@ class TimersGuideTest {
                 normalize(
                         Files.readString(
                                 Path.of("src/test/java/io/jangada/embedded/TimersGuideTest.java")));
-        String page = Files.readString(Path.of("../docs/develop/timers.md"));
+        String page = Files.readString(Path.of("../../docs/develop/timers.md"));
         assertThat(Pattern.compile("```java\\n(.*?)```", Pattern.DOTALL).matcher(page).results())
                 .hasSize(2)
                 .allSatisfy(block -> assertThat(source).contains(normalize(block.group(1))));

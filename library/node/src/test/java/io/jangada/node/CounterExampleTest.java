@@ -57,7 +57,7 @@ class CounterExampleTest {
         String example =
                 source.split("// Example: begin\n", 2)[1].split("    // Example: end", 2)[0];
 
-        assertThat(Files.readString(Path.of("../docs/develop/node.md")))
+        assertThat(Files.readString(Path.of("../../docs/develop/node.md")))
                 .contains(example.stripTrailing().stripIndent());
     }
 }

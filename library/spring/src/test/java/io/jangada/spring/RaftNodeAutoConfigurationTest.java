@@ -50,7 +50,7 @@ class RaftNodeAutoConfigurationTest {
 
     @Test
     void exampleOfTheGuideBinds() throws IOException {
-        String yaml = matches("../docs/develop/spring.md", "(?s)```yaml(.*?)```").getFirst();
+        String yaml = matches("../../docs/develop/spring.md", "(?s)```yaml(.*?)```").getFirst();
         var sources =
                 new YamlPropertySourceLoader()
                         .load(
@@ -143,7 +143,7 @@ class RaftNodeAutoConfigurationTest {
                 Stream.concat(namesIn(RaftNodeProperties.class), namesIn(RaftHostProperties.class))
                         .toList();
 
-        assertThat(matches("../docs/develop/spring.md", "(?m)^\\| `([a-z.-]+)`"))
+        assertThat(matches("../../docs/develop/spring.md", "(?m)^\\| `([a-z.-]+)`"))
                 .isEqualTo(properties);
         assertThat(
                         matches(

@@ -134,7 +134,7 @@ marked in the table.\
 Reports what a put, a linearizable get and a Kubernetes update cost.
 The CPU time by stage is measured under load, beside etcd. The bytes allocated,
 system calls and engine records are counted in fixed batches, and compared with
-bench/ceilings.properties. That needs strace and util-linux.\
+tools/bench/ceilings.properties. That needs strace and util-linux.\
 """,
                     List.of(Row.PUT_100, Row.GET_100, Row.KUBERNETES, Row.COUNTS),
                     withComparison(

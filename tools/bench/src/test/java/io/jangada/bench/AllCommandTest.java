@@ -181,7 +181,7 @@ final class AllCommandTest {
 
     @Test
     void everyTableHasValidArgumentsAndMarkersOnThePage() throws IOException {
-        String page = Files.readString(Path.of("..", PerformancePage.FILE));
+        String page = Files.readString(Path.of("../..", PerformancePage.FILE));
         for (PageTable table : PageTable.ALL) {
             var _ = Main.settingsOf(table.arguments());
             assertThat(page)

@@ -60,7 +60,7 @@ import java.util.stream.Stream;
             "  jangada sim --seed 17 --trace            replay one seed, print every event",
             "  jangada sim --family power --minutes 10",
             "  jangada sim --family crash --workload database",
-            "  jangada sim --file sim/src/test/resources/seeds.txt",
+            "  jangada sim --file library/sim/src/test/resources/seeds.txt",
             "  jangada sim --seeds 10000 --resume       continue an interrupted run",
             "  jangada sim --mutants                    try up to 2,000 seeds on each mutant",
             "  jangada sim --mutant M2,X3 --seeds 50",
@@ -193,7 +193,7 @@ final class SimCommand implements Callable<Integer> {
     @Option(
             names = "--mutants",
             description =
-                    "Run the mutants: insert each bug of simtools/mutants into the code and check"
+                    "Run the mutants: insert each bug of tools/simtools/mutants into the code and check"
                             + " that an invariant catches it.")
     boolean mutants;
 

@@ -22,7 +22,7 @@ final class CoverageProbeNamesTest {
     @Test
     void listsEveryProbeInTheSources() throws IOException {
         Set<String> found = new TreeSet<>();
-        try (Stream<Path> files = Files.walk(Path.of("../raft/src/main/java"))) {
+        try (Stream<Path> files = Files.walk(Path.of("../../library/raft/src/main/java"))) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
                 for (MatchResult hit : HIT.matcher(Files.readString(file)).results().toList()) {
                     PROBE_NAME.matcher(hit.group()).results().forEach(m -> found.add(m.group(1)));
@@ -31,7 +31,7 @@ final class CoverageProbeNamesTest {
         }
         assertThat(found).hasSizeGreaterThan(20);
         try (Stream<Path> files =
-                Files.list(Path.of("../sim/src/main/java/io/jangada/sim/internal/cluster"))) {
+                Files.list(Path.of("../../library/sim/src/main/java/io/jangada/sim/internal/cluster"))) {
             for (Path file : files.toList()) {
                 RECOVERY.matcher(Files.readString(file))
                         .results()

@@ -27,7 +27,7 @@ final class FullScoreboardRunTest {
     @Test
     void runsTheCommandOfEveryRowOnThePage() throws Exception {
         List<String> onPage =
-                Files.readAllLines(Path.of("..", ScoreboardPage.FILE)).stream()
+                Files.readAllLines(Path.of("../..", ScoreboardPage.FILE)).stream()
                         .filter(line -> line.matches("\\| \\d+P? \\|.*"))
                         .map(line -> line.replaceAll(".*\\| `(.*)` \\|", "$1"))
                         .toList();

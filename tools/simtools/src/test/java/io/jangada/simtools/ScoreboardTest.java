@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  * correctly.
  */
 final class ScoreboardTest {
-    private static final Path REPOSITORY = Path.of("..").toAbsolutePath().normalize();
+    private static final Path REPOSITORY = Path.of("../..").toAbsolutePath().normalize();
     private static final Path DOCS = REPOSITORY.resolve("docs");
     private static final int ROWS = 32;
 

@@ -173,7 +173,7 @@ final class EtcdctlTest {
     void everyDifferenceIsInTheManual() throws Exception {
         assertThat(EtcdctlDifference.ALL).hasSizeGreaterThan(5);
         String manual =
-                Files.readString(Path.of("..", "docs", "reference", "cli.md")).replace("`", "");
+                Files.readString(Path.of("../..", "docs", "reference", "cli.md")).replace("`", "");
         assertThat(EtcdctlDifference.ALL)
                 .allSatisfy(difference ->
                         assertThat(manual.replaceAll("\\s+", " ")).contains(difference.title()));

@@ -66,7 +66,7 @@ final class LauncherAsInitTest {
         Files.writeString(
                 Files.createDirectory(home.resolve("lib")).resolve("server.classpath"), "");
         Files.copy(
-                Path.of("../jangada"),
+                Path.of("../../jangada"),
                 Files.createDirectory(home.resolve("bin")).resolve("jangada"));
         Path java = Files.createDirectories(home.resolve("runtime/bin")).resolve("java");
         Files.writeString(java, "#!/bin/bash\n" + jvm + "\n");

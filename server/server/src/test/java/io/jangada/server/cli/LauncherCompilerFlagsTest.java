@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 final class LauncherCompilerFlagsTest {
     private static final String SCRIPT =
             """
-            source ../jangada
+            source ../../jangada
             flags=()
             add_compiler_flags
             printf '%s\\n' "${flags[@]}"

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  * and true.
  */
 final class ConfigurationPageTest {
-    private static final Path PAGE = Path.of("../docs/reference/configuration.md");
+    private static final Path PAGE = Path.of("../../docs/reference/configuration.md");
     private static final String UPDATE_PROPERTY = "jangada.updateConfigurationPage";
     private static final String MARKER =
             "<!-- Everything below is generated from ServerFlags.java by ConfigurationPageTest."
@@ -76,7 +76,7 @@ final class ConfigurationPageTest {
     @Test
     void everySupportedFlagOccursInATest() throws IOException {
         StringBuilder sources = new StringBuilder();
-        for (String root : List.of("src/test/java", "../e2e/src/it/java", "../testing/src/test")) {
+        for (String root : List.of("src/test/java", "../../tools/e2e/src/it/java", "../../tools/testing/src/test")) {
             try (Stream<Path> files = Files.walk(Path.of(root))) {
                 for (Path file : files.filter(Files::isRegularFile).toList()) {
                     if (!file.endsWith("ConfigurationPageTest.java")) {

@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 
 /** Checks the lists of calls, HTTP paths and metrics in the manual against the server. */
 public final class CompatibilityTest {
-    private static final Path ROOT = Path.of("..");
+    private static final Path ROOT = Path.of("../..");
     private static final String CODE = "`([^`]+)`";
     public static final List<ServiceDescriptor> SERVICES =
             List.of(
@@ -132,7 +132,7 @@ public final class CompatibilityTest {
     void everyListedMetricOccursInATest() throws IOException {
         Set<String> untested = listedMetrics();
         assertThat(untested).isNotEmpty();
-        for (String sources : List.of("src", "../e2e/src")) {
+        for (String sources : List.of("src", "../../tools/e2e/src")) {
             try (Stream<Path> files = Files.walk(Path.of(sources))) {
                 for (Path file : files.toList()) {
                     if (file.toString().matches(".*(Test|IT)\\.java")) {

@@ -138,7 +138,7 @@ final class RocksTableTest {
         String source =
                 Files.readString(here.resolve("RocksTable.java"))
                         + Files.readString(here.resolve("RocksTableTest.java"));
-        String page = Files.readString(Path.of("../docs/develop/durable-state.md"));
+        String page = Files.readString(Path.of("../../docs/develop/durable-state.md"));
 
         assertThat(Pattern.compile("(?s)```java\\n(.*?)```").matcher(page).results())
                 .isNotEmpty()

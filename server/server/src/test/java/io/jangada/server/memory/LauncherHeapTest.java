@@ -15,7 +15,7 @@ import java.util.List;
 final class LauncherHeapTest {
     private static final String SCRIPT =
             """
-            source ../jangada
+            source ../../jangada
             limit=$1 flags=(-XX:AOTCache=server.aot)
             find_memory_limit() { limit_mib=$limit free_mib=$limit; }
             add_memory_flags "$0"

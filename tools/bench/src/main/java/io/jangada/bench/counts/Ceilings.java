@@ -17,7 +17,7 @@ import java.util.Properties;
 
 /** The file with the highest value that each {@link Count} may have. */
 public final class Ceilings {
-    public static final String FILE = "bench/ceilings.properties";
+    public static final String FILE = "tools/bench/ceilings.properties";
     public static final String RECORD_COMMAND = "./jangada bench counts --record";
 
     private Ceilings() {}

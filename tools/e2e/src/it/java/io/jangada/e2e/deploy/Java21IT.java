@@ -26,7 +26,7 @@ import java.util.List;
  */
 @Tag("long")
 final class Java21IT {
-    private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+    private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
     private static final String JAVA_21 = System.getenv().getOrDefault("JANGADA_JAVA21_HOME", "");
 
     @RegisterExtension static final EndToEndCluster CLUSTER = EndToEndCluster.single();

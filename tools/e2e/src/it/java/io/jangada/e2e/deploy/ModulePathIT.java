@@ -31,7 +31,7 @@ import java.util.stream.Stream;
  */
 @Tag("long")
 final class ModulePathIT {
-    private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+    private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
     private static final String C1_ONLY = "-XX:TieredStopAtLevel=1";
 
     private static final String DESCRIPTOR =
@@ -139,7 +139,7 @@ final class ModulePathIT {
     /** The jars of the libraries and of their dependencies, each once. */
     private static String libraries() throws IOException {
         Map<String, String> jars = new TreeMap<>();
-        List<Path> candidates = new ArrayList<>(list(ROOT.resolve("client/target/lib")));
+        List<Path> candidates = new ArrayList<>(list(ROOT.resolve("server/client/target/lib")));
         for (String module :
                 List.of("raft", "kv", "node", "database", "transport", "embedded", "client")) {
             candidates.addAll(list(ROOT.resolve(module).resolve("target")));

@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  */
 @Tag("long")
 final class DamageMatrixIT {
-    private static final Path MANUAL = Path.of("../docs/operate/recovery.md");
+    private static final Path MANUAL = Path.of("../../docs/operate/recovery.md");
 
     /** Selects cells of the whole matrix by {@code KIND:DAMAGE}. */
     private static final String CELLS = System.getProperty("damage.cells", ".*");

@@ -54,7 +54,7 @@ final class ManualPage implements AutoCloseable {
      */
     ManualPage(String page, Path folder) throws IOException {
         this.folder = folder;
-        steps = parse(Files.readString(Path.of("..").resolve(page)));
+        steps = parse(Files.readString(Path.of("../..").resolve(page)));
         // Port 1 keeps a command that names no endpoint away from a cluster on the default port.
         export("ETCDCTL_ENDPOINTS", "127.0.0.1:1");
     }

@@ -22,7 +22,7 @@ public final class JangadaCommand {
     /** The exit status of a member that could not be started. */
     public static final int NOT_STARTED = 1;
 
-    private static final Path CLONE = Path.of("..").toAbsolutePath().normalize();
+    private static final Path CLONE = Path.of("../..").toAbsolutePath().normalize();
 
     /** The unpacked archive that {@code ./check} provides. Without it, the clone's jars run. */
     private static final Optional<Path> ARCHIVE =
@@ -30,7 +30,7 @@ public final class JangadaCommand {
 
     private static final Installation CURRENT =
             ARCHIVE.map(Installation::ofArchive)
-                    .orElseGet(() -> Installation.ofJars(CLONE.resolve("server/target")));
+                    .orElseGet(() -> Installation.ofJars(CLONE.resolve("server/server/target")));
 
     /** Huge pages save most page faults of a start. This JVM has them where the system does. */
     private static final List<String> HUGE_PAGES =

@@ -23,7 +23,7 @@ public enum PreviousRelease {
     /** With a version appended, names a built checkout to use instead of building one. */
     private static final String PROPERTY = "jangada.release.";
 
-    private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+    private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
     private static final Duration BUILD_TIMEOUT = Duration.ofMinutes(15);
 
     private final String version;

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 /** Loads the mutants of a repository and applies their edits to its source text. */
 public final class MutantCatalogue {
     /** The directory of the mutant files, relative to the repository root. */
-    public static final String FOLDER = "simtools/mutants";
+    public static final String FOLDER = "tools/simtools/mutants";
 
     private static final String SUFFIX = ".txt";
     private static final Comparator<Mutant> ORDER =

@@ -12,7 +12,7 @@ import javax.tools.ToolProvider;
  * tools.
  */
 record FakeRepository(Path root, Path classes) {
-    static final String RULE = "raft/src/main/java/demo/Rule.java";
+    static final String RULE = "library/raft/src/main/java/demo/Rule.java";
 
     private static final String RULE_TEXT =
             """
@@ -72,9 +72,9 @@ record FakeRepository(Path root, Path classes) {
         Path root = folder.resolve("root");
         Path classes = Files.createDirectories(folder.resolve("classes of all"));
         write(root.resolve(RULE), RULE_TEXT);
-        write(root.resolve("raft/src/main/java/demo/User.java"), USER_TEXT);
+        write(root.resolve("library/raft/src/main/java/demo/User.java"), USER_TEXT);
         String entry = MutantEngine.SIM.entryClassName();
-        Path engine = root.resolve("sim/src/main/java/" + entry.replace('.', '/') + ".java");
+        Path engine = root.resolve("library/sim/src/main/java/" + entry.replace('.', '/') + ".java");
         write(
                 engine,
                 TRIAL_TEXT.replace("ENTRY_POINT", entry.substring(entry.lastIndexOf('.') + 1)));
@@ -87,7 +87,7 @@ record FakeRepository(Path root, Path classes) {
                                 "-d",
                                 classes.toString(),
                                 root.resolve(RULE).toString(),
-                                root.resolve("raft/src/main/java/demo/User.java").toString(),
+                                root.resolve("library/raft/src/main/java/demo/User.java").toString(),
                                 engine.toString());
         if (failed != 0) {
             throw new IllegalStateException("the tiny product does not compile");

@@ -29,7 +29,7 @@ import java.util.function.Supplier;
 @Tag("long")
 @Timeout(value = 1, unit = TimeUnit.HOURS)
 final class KnownMutantsTest {
-    private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+    private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
     private static final MutantRunner.SearchLimits LIMITS =
             new MutantRunner.SearchLimits(1, 200, Duration.ofMinutes(10).toNanos(), true);
     private static final int MUTANTS_MIN = 50;

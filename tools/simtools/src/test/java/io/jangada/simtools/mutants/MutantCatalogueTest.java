@@ -13,7 +13,7 @@ import java.util.List;
 
 class MutantCatalogueTest {
     /** Tests run in the directory of their module. */
-    static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+    static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
 
     @Test
     void everyMutantApplies() throws IOException, InvalidMutantException {

@@ -13,7 +13,7 @@ import java.util.Set;
 
 /** Holds the launcher, which routes commands and prints its help without a JVM, to the table. */
 final class LauncherTableTest {
-    private static final Path LAUNCHER = Path.of("../jangada");
+    private static final Path LAUNCHER = Path.of("../../jangada");
     private static final String UPDATE_PROPERTY = "jangada.updateLauncher";
     private static final String START = "from the client's CommandSpecs.\n";
     private static final String END = "      # End of the generated cases.";

@@ -26,8 +26,8 @@ import javax.tools.ToolProvider;
  * mutant.
  */
 final class RaftScenarioRunner implements AutoCloseable {
-    private static final Path ROOT = Path.of("..");
-    private static final Path SOURCES = ROOT.resolve("raft/src/test/java");
+    private static final Path ROOT = Path.of("../..");
+    private static final Path SOURCES = ROOT.resolve("library/raft/src/test/java");
     private static final Path RUNNER = SOURCES.resolve("io/jangada/raft/internal/Scenario.java");
 
     private final Path runner;

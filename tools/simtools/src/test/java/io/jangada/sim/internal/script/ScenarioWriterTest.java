@@ -33,7 +33,7 @@ import java.util.List;
  */
 @Tag("long")
 final class ScenarioWriterTest {
-    private static final Path ROOT = Path.of("..");
+    private static final Path ROOT = Path.of("../..");
     private static final int FEW_DOZEN = 40;
 
     @TempDir static Path folder;
