@@ -239,7 +239,8 @@ class GuideTest extends ClusterTestBase {
         assertThat(
                         JAVA_BLOCK
                                 .matcher(
-                                        Files.readString(Path.of("../../docs/develop/raft-client.md")))
+                                        Files.readString(
+                                                Path.of("../../docs/develop/raft-client.md")))
                                 .results())
                 .isNotEmpty()
                 .allSatisfy(block -> assertThat(shown).contains(normalize(block.group(1))));

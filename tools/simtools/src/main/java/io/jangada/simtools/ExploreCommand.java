@@ -50,7 +50,8 @@ import java.util.stream.Stream;
 final class ExploreCommand implements Callable<Integer> {
     private static final double NANOS_PER_SECOND = 1e9;
     private static final long PROGRESS_NANOS = 1_000_000_000;
-    private static final String FOLDER = "tools/simtools/src/main/resources/io/jangada/simtools/explore";
+    private static final String FOLDER =
+            "tools/simtools/src/main/resources/io/jangada/simtools/explore";
 
     @Spec private @Nullable CommandSpec spec;
 

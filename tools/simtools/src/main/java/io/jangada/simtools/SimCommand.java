@@ -193,8 +193,8 @@ final class SimCommand implements Callable<Integer> {
     @Option(
             names = "--mutants",
             description =
-                    "Run the mutants: insert each bug of tools/simtools/mutants into the code and check"
-                            + " that an invariant catches it.")
+                    "Run the mutants: insert each bug of tools/simtools/mutants into the code and"
+                            + " check that an invariant catches it.")
     boolean mutants;
 
     @Option(

@@ -31,7 +31,9 @@ final class CoverageProbeNamesTest {
         }
         assertThat(found).hasSizeGreaterThan(20);
         try (Stream<Path> files =
-                Files.list(Path.of("../../library/sim/src/main/java/io/jangada/sim/internal/cluster"))) {
+                Files.list(
+                        Path.of(
+                                "../../library/sim/src/main/java/io/jangada/sim/internal/cluster"))) {
             for (Path file : files.toList()) {
                 RECOVERY.matcher(Files.readString(file))
                         .results()

@@ -76,7 +76,11 @@ final class ConfigurationPageTest {
     @Test
     void everySupportedFlagOccursInATest() throws IOException {
         StringBuilder sources = new StringBuilder();
-        for (String root : List.of("src/test/java", "../../tools/e2e/src/it/java", "../../tools/testing/src/test")) {
+        for (String root :
+                List.of(
+                        "src/test/java",
+                        "../../tools/e2e/src/it/java",
+                        "../../tools/testing/src/test")) {
             try (Stream<Path> files = Files.walk(Path.of(root))) {
                 for (Path file : files.filter(Files::isRegularFile).toList()) {
                     if (!file.endsWith("ConfigurationPageTest.java")) {

@@ -74,7 +74,8 @@ record FakeRepository(Path root, Path classes) {
         write(root.resolve(RULE), RULE_TEXT);
         write(root.resolve("library/raft/src/main/java/demo/User.java"), USER_TEXT);
         String entry = MutantEngine.SIM.entryClassName();
-        Path engine = root.resolve("library/sim/src/main/java/" + entry.replace('.', '/') + ".java");
+        Path engine =
+                root.resolve("library/sim/src/main/java/" + entry.replace('.', '/') + ".java");
         write(
                 engine,
                 TRIAL_TEXT.replace("ENTRY_POINT", entry.substring(entry.lastIndexOf('.') + 1)));
@@ -87,7 +88,8 @@ record FakeRepository(Path root, Path classes) {
                                 "-d",
                                 classes.toString(),
                                 root.resolve(RULE).toString(),
-                                root.resolve("library/raft/src/main/java/demo/User.java").toString(),
+                                root.resolve("library/raft/src/main/java/demo/User.java")
+                                        .toString(),
                                 engine.toString());
         if (failed != 0) {
             throw new IllegalStateException("the tiny product does not compile");

@@ -8,7 +8,6 @@ import io.jangada.embedded.internal.member.NodeOutcomes;
 import io.jangada.embedded.internal.member.RaftExceptions;
 import io.jangada.embedded.internal.member.RequestGate;
 import io.jangada.node.RaftCodec;
-import io.jangada.node.SessionOutcome;
 import io.jangada.node.StateMachine;
 import io.jangada.node.StreamingStateMachine;
 import io.jangada.node.TypedStateMachine;
@@ -221,16 +220,7 @@ final class OrderedLoad implements Workload<Long> {
                                 first.sequence() + attempts.size(),
                                 first.firstIncomplete());
                 attempts.add(
-                        call(
-                                        target -> {
-                                            var outcome =
-                                                    new CompletableFuture<SessionOutcome<Long>>();
-                                            target.proposeInOrder(
-                                                    id,
-                                                    List.of(command),
-                                                    (_, result) -> outcome.complete(result));
-                                            return outcome;
-                                        })
+                        call(target -> target.proposeInOrder(id, command))
                                 .thenApply(NodeOutcomes::ofRequest)
                                 .exceptionally(NodeOutcomes::toOutcome)
                                 .whenComplete((outcome, _) ->

@@ -13,6 +13,7 @@ import io.jangada.raft.Status;
 import io.jangada.sim.world.Cluster;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** The part of a member that a workload may call. */
@@ -40,7 +41,9 @@ record MemberRequests<R>(Member<R> member) implements Cluster.Requests<R> {
 
     @Override
     public CompletableFuture<SessionOutcome<R>> proposeInOrder(RequestId id, Bytes command) {
-        return member.proposeInOrder(id, command);
+        var outcome = new CompletableFuture<SessionOutcome<R>>();
+        member.proposeInOrder(id, List.of(command), (position, result) -> outcome.complete(result));
+        return outcome;
     }
 
     @Override
