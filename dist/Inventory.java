@@ -221,7 +221,9 @@ final class Inventory {
             }
         }
         throw new IllegalStateException(
-                jarName + ".jar is not a dependency in the poms; delete */target and build again");
+                jarName
+                        + ".jar is not a dependency in the poms; delete the modules' target folders"
+                        + " and build again");
     }
 
     private static boolean isOurs(JsonObject component) {

@@ -7,11 +7,11 @@
 training_seconds=20
 
 # The stamp carries the start time of the last build, so a source saved during that build counts as newer.
-# Unlike the -nt of bash 3.2, find compares fractions of a second.
+# Unlike the -nt of bash 3.2, find compares fractions of a second. A pattern such as example[s] leaves out what does not exist.
 is_stale() {
   local stamp=$root/target/built
-  [[ ! -e $stamp || $(command -p find -H "$root"/{,examples/,{library,server,tools}/*/}pom.xml \
-    "$root"/{examples,{library,server,tools}/*}/src/{main,trace} -newer "$stamp" ! -name '.*' 2>&1) ]]
+  [[ ! -e $stamp || $(command -p find -H "$root"/{,example[s]/,{library,server,tools}/*/}pom.xml \
+    "$root"/{example[s],{library,server,tools}/*}/src/{main,trace} -newer "$stamp" ! -name '.*' 2>&1) ]]
 }
 
 build_if_stale() {

@@ -54,4 +54,4 @@ jobs:
         uses: actions/upload-artifact@v4
         with:
           name: reports
-          path: "*/target/*-reports"
+          path: "**/target/*-reports"

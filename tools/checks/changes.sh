@@ -30,7 +30,7 @@ changed_java_files() {
 
 modules() {
   local pom
-  for pom in */pom.xml; do
+  for pom in examples/pom.xml {library,server,tools}/*/pom.xml; do
     [[ ! -d ${pom%/*}/src ]] || printf '%s\n' "${pom%/*}"
   done
 }
@@ -38,7 +38,9 @@ modules() {
 # source_checksums MODULE: prints the checksums of the build's own files, of the module, and of all modules that it depends on.
 # The tests of a dependency count only for a module that uses a test-jar.
 source_checksums() {
-  awk -v module="$1" '
+  local each poms=()
+  for each in $(modules); do poms+=("$each/pom.xml"); done
+  awk -v module="${1##*/}" '
     function add(name, count, names, i) {
       if (name in used) return
       used[name]
@@ -46,27 +48,27 @@ source_checksums() {
       for (i = 1; i <= count; i++) add(names[i])
     }
     FILENAME ~ /pom\.xml$/ {
-      owner = FILENAME; gsub(/^\.\/|\/pom\.xml$/, "", owner)
+      owner = FILENAME; sub(/\/pom\.xml$/, "", owner); sub(/.*\//, "", owner)
       if (match($0, /<artifactId>[^<]*/)) dependencies[owner] = dependencies[owner] " " substr($0, RSTART + 12, RLENGTH - 12)
       if (owner == module && /test-jar/) uses_tests = 1
       next
     }
     FNR == 1 { add(module) }
-    { folder = substr($3, 1, index($3, "/") - 1) }
-    $3 ~ /^(pom\.xml$|\.mvn\/|testing\/)/ || (folder in used && $3 !~ /^[^\/]*\/[^\/]*\.md$/ && (folder == module || uses_tests || $3 !~ /^[^\/]*\/src\/(test|it)\//))
-  ' ./*/pom.xml $checksums
+    { path = $3; sub(/^(library|server|tools)\//, "", path); folder = substr(path, 1, index(path, "/") - 1) }
+    path ~ /^(pom\.xml$|\.mvn\/|testing\/)/ || (folder in used && path !~ /^[^\/]*\/[^\/]*\.md$/ && (folder == module || uses_tests || path !~ /^[^\/]*\/src\/(test|it)\//))
+  ' "${poms[@]}" $checksums
 }
 
 # Prints the checksums of the files that a module's tests read beside their classes: the module's own pages, each folder that a
 # test names as "../FOLDER", and all but the other modules' tests if a test names the root. The house rules read everything.
 data_checksums() {
   local names
-  [[ $1 != rules ]] || { cat $checksums && return; }
-  names=$(grep -rhoE --include='*.java' '"\.\.(/|", ")[A-Za-z.-]+|"\.\."\)|"jangada\.root"' "$1/src" \
-    | sed -E 's/^"\.\.(\/|", ")//; s/^".*/*/' | tr '\n' ' ')
-  awk -v names=" $1 $names" '
-    { first = $3; sub(/\/.*/, "", first) }
-    index(names, " " first " ") || (index(names, " * ") && $3 !~ /^[^\/]*\/src\/(test|it)\//)' $checksums
+  [[ $1 != tools/rules ]] || { cat $checksums && return; }
+  names=$(grep -rhoE --include='*.java' '"\.\.(/\.\.)?(/|", ")((library|server|tools)/)?[A-Za-z][A-Za-z.-]*|"\.\.(/\.\.)?"\)|"jangada\.root"' "$1/src" \
+    | sed -E 's/^"\.\.(\/\.\.)?(\/|", ")((library|server|tools)\/)?([A-Za-z])/\5/; s/^".*/*/' | tr '\n' ' ')
+  awk -v names=" ${1##*/} $names" '
+    { first = $3; sub(/^(library|server|tools)\//, "", first); sub(/\/.*/, "", first) }
+    index(names, " " first " ") || (index(names, " * ") && $3 !~ /\/src\/(test|it)\//)' $checksums
 }
 
 source_fingerprint() {

@@ -62,11 +62,11 @@ test_modules() {
   local module simulator='' cores='' adapters='' server=''
   local -a adapter_goals=(-Dskip.cores surefire:test failsafe:integration-test failsafe:verify)
   for module in $1; do
-    if [[ $module == server && $part == adapters ]]; then
+    if [[ $module == server/server && $part == adapters ]]; then
       server=$module
     elif is_adapter "$module"; then
       adapters+=" $module"
-    elif [[ $module == sim* ]]; then
+    elif [[ $module == */sim* ]]; then
       simulator+=" $module"
     else
       cores+=" $module"
@@ -109,7 +109,7 @@ tmpfs_has_room() {
 maven_tests() {
   local module unit='' end_to_end='' logger=-Dorg.slf4j.simpleLogger.log.org.apache.maven.plugin
   for module in $1; do
-    unit+=",io/jangada/$module/**/*Test" end_to_end+=",io/jangada/$module/**/*IT"
+    unit+=",io/jangada/${module##*/}/**/*Test" end_to_end+=",io/jangada/${module##*/}/**/*IT"
   done
   [[ $unit ]] || return 0
   maven --projects "$projects" "$logger.surefire=info" "$logger.failsafe=info" jar:jar "${@:2}" "-Dtest=${unit#,}" "-Dit.test=${end_to_end#,}" \

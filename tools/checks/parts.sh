@@ -33,7 +33,7 @@ run_lane() {
 run_part() {
   local part=$1 status verdict=ok started=$SECONDS passed broken skipped
   echo "== $part: $2"
-  rm -rf ./*/target/"$part"-reports
+  rm -rf ./{*,*/*}/target/"$part"-reports
   : >"$results/$part.skipped"
   "part_$part" 2>&1 | label_lines "$part"
   status=$?
@@ -95,7 +95,7 @@ summarize() {
   done
   slowest=$(slowest_classes "$ran") failures=$(failed_tests "$ran")
   [[ ! $slowest ]] || printf '== the slowest test classes, in seconds:\n%s\n' "$slowest"
-  [[ ! $failures ]] || printf '== failed tests (their output is in */target/*-reports):%s\n' "$failures"
+  [[ ! $failures ]] || printf '== failed tests (their output is in MODULE/target/*-reports):%s\n' "$failures"
   echo "== seconds: ${times}total $SECONDS"
   [[ ! $failed ]] || echo "FAILED:$failed"
   echo "$all_passed passed, $all_broken failed, $all_skipped skipped"

@@ -7,7 +7,7 @@
 has_all_reports() {
   local files
   files=$(expected_tests "$1")
-  printf '%-10s %3d test classes\n' "$1" "$(grep -c . <<<"$files")"
+  printf '%-10s %3d test classes\n' "${1##*/}" "$(grep -c . <<<"$files")"
   has_reports <<<"$files"
 }
 
@@ -32,7 +32,7 @@ has_reports() {
   local file name result=0
   while IFS= read -r file; do
     name=${file##*/}
-    if [[ $file ]] && ! compgen -G "${file%%/*}/target/$part-reports/TEST-*.${name%.java}[.$]*xml" >/dev/null; then
+    if [[ $file ]] && ! compgen -G "${file%%/src/*}/target/$part-reports/TEST-*.${name%.java}[.$]*xml" >/dev/null; then
       echo "did not run: $file"
       result=1
     fi
@@ -43,7 +43,7 @@ has_reports() {
 # with_reports PARTS COMMAND...: runs the command with the reports of these parts as further arguments.
 with_reports() {
   local name
-  for name in $1; do find ./*/target/"$name"-reports -name 'TEST-*.xml' -exec "${@:2}" {} + 2>/dev/null; done
+  for name in $1; do find ./{*,*/*}/target/"$name"-reports -name 'TEST-*.xml' -exec "${@:2}" {} + 2>/dev/null; done
 }
 
 # Prints how many tests of a part passed, failed and were skipped.

@@ -43,7 +43,7 @@ try {
   const load = generateLoad(member, stopLoad.signal);
   await open(page, member);
   await setTimeout(LOAD_SECONDS * 1000);
-  await page.screenshot({ path: '../docs/operate/console.png', fullPage: true });
+  await page.screenshot({ path: '../../docs/operate/console.png', fullPage: true });
   stopLoad.abort();
   await load;
   await capture('cluster');

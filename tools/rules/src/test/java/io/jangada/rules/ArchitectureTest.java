@@ -355,7 +355,7 @@ final class ArchitectureTest {
     @Test
     void rulesCoverEveryMavenModule() throws IOException {
         List<String> reactor =
-                Pattern.compile("<module>(.*)</module>")
+                Pattern.compile("<module>(?:.*/)?(.*)</module>")
                         .matcher(Files.readString(ProjectModule.root().resolve("pom.xml")))
                         .results()
                         .map(result -> result.group(1))

@@ -46,14 +46,14 @@ final class CheckScriptTest extends CheckScriptTestBase {
 
         assertFails(
                 sandbox.run("check", "--only", "format", "--only", "scripts"),
-                "raft/src/test/java/RaftLogTest.java",
+                "library/raft/src/test/java/RaftLogTest.java",
                 "8 scripts",
                 "FAILED: scripts format");
     }
 
     @Test
     void failsIfItFindsNothingToFormat() throws Exception {
-        Files.delete(sandbox.tree().resolve("raft/src/test/java/RaftLogTest.java"));
+        Files.delete(sandbox.tree().resolve("library/raft/src/test/java/RaftLogTest.java"));
 
         assertFails(sandbox.run("check", "--only", "format"), "found no Java file");
     }
@@ -91,7 +91,7 @@ final class CheckScriptTest extends CheckScriptTestBase {
         Path mounts = Path.of("/proc/mounts");
         assumeTrue(Files.exists(mounts) && Files.isWritable(Path.of("/dev/shm")));
         assumeFalse(Files.readString(mounts).matches("(?s).* /dev/shm [^\n]*noexec.*"));
-        addModule("server", "${skip.adapters}");
+        addModule("server/server", "${skip.adapters}");
         sandbox.maven("for word; do [[ $word != -Dit.clusters=* ]] || echo $word; done");
         sandbox.environment().put("JANGADA_SYSTEM_ROOT", sandbox.tree() + "/target");
         setMemory(8 << 20, "max");
@@ -137,34 +137,38 @@ final class CheckScriptTest extends CheckScriptTestBase {
 
     @Test
     void failsIfModuleTestsDidNotRun() throws Exception {
-        sandbox.write("raft/target/cores-reports/TEST-io.jangada.RaftLogTest.xml", "");
+        sandbox.write("library/raft/target/cores-reports/TEST-io.jangada.RaftLogTest.xml", "");
         sandbox.maven("exit 0");
         assertFails(
                 sandbox.run("check"),
-                "did not run: raft/src/test/java/RaftLogTest.java",
+                "did not run: library/raft/src/test/java/RaftLogTest.java",
                 "FAILED: cores");
     }
 
     @Test
     void failsIfEndToEndTestsDidNotRun() throws Exception {
         sandbox.write(
-                "raft/src/it/java/KillIT.java", "class KillIT {\n    @Test\n    void a() {}\n}\n");
+                "library/raft/src/it/java/KillIT.java",
+                "class KillIT {\n    @Test\n    void a() {}\n}\n");
         assertFails(
-                sandbox.run("check"), "did not run: raft/src/it/java/KillIT.java", "FAILED: cores");
+                sandbox.run("check"),
+                "did not run: library/raft/src/it/java/KillIT.java",
+                "FAILED: cores");
     }
 
     @Test
     void slowAndAbstractTestsNeedNoReport() throws Exception {
         sandbox.write(
-                "raft/src/test/java/LongTest.java",
+                "library/raft/src/test/java/LongTest.java",
                 "@Tag(\"slow\")\nclass LongTest {\n    @Test\n}\n");
-        sandbox.write("raft/src/test/java/Twins.java", "abstract class Twins {\n    @Test\n}\n");
+        sandbox.write(
+                "library/raft/src/test/java/Twins.java", "abstract class Twins {\n    @Test\n}\n");
         assertThat(sandbox.run("check").exit()).isZero();
     }
 
     @Test
     void longTestsMustRunWhenRequested() throws Exception {
-        String test = "raft/src/it/java/KillIT.java";
+        String test = "library/raft/src/it/java/KillIT.java";
         sandbox.write(test, "@Tag(\"long\")\nclass KillIT {\n    @Test\n}\n");
         assertThat(sandbox.run("check").exit()).isZero();
         Run run = sandbox.run("check", "--long");
@@ -186,12 +190,12 @@ final class CheckScriptTest extends CheckScriptTestBase {
     void partsOfDifferentLanesRunSideBySideAndCountTheirOwnReports() throws Exception {
         fakeMavenTests(
                 """
-                echo '<testsuite tests="3" failures="1">' >raft/$reports/TEST-a.xml
+                echo '<testsuite tests="3" failures="1">' >library/raft/$reports/TEST-a.xml
                 """);
         ScriptSandbox.script(
                 sandbox.write("dist/test/run", ""),
                 """
-                for _ in {1..600}; do [[ -s raft/target/cores-reports/TEST-a.xml ]] && exit; sleep 0.1; done
+                for _ in {1..600}; do [[ -s library/raft/target/cores-reports/TEST-a.xml ]] && exit; sleep 0.1; done
                 exit 1
                 """);
 
@@ -204,7 +208,7 @@ final class CheckScriptTest extends CheckScriptTestBase {
 
     @Test
     void allLanesShareOneBuildAndOneArchive() throws Exception {
-        addModule("e2e", "${skip.adapters}");
+        addModule("tools/e2e", "${skip.adapters}");
         sandbox.command("uname", "echo Linux x86_64");
         sandbox.command("tar", "[[ -e target/packed ]] && echo unpacked");
         ScriptSandbox.script(sandbox.write("dist/build", ""), "echo packing; touch target/packed");
@@ -226,7 +230,7 @@ final class CheckScriptTest extends CheckScriptTestBase {
 
     @Test
     void exclusiveTestsWaitForTheToolsAndMustRun() throws Exception {
-        String test = "raft/src/it/java/KillIT.java";
+        String test = "library/raft/src/it/java/KillIT.java";
         sandbox.write(test, "@Tag(\"long\")\n@Tag(\"exclusive\")\nclass KillIT {}\n");
         ScriptSandbox.script(
                 sandbox.write("dist/test/run", ""),
@@ -287,8 +291,8 @@ final class CheckScriptTest extends CheckScriptTestBase {
 
     @Test
     void reportsFailureOfAnyParallelMavenRun() throws Exception {
-        addModule("sim", "");
-        addModule("server", "${skip.adapters}");
+        addModule("library/sim", "");
+        addModule("server/server", "${skip.adapters}");
         for (String module : List.of("raft", "sim", "server")) {
             sandbox.maven("[[ $* != *io/jangada/" + module + "/* ]] || { echo crashed; exit 1; }");
             assertFails(sandbox.run("check", "--only", "slow"), "crashed", "FAILED: slow");
@@ -339,14 +343,14 @@ final class CheckScriptTest extends CheckScriptTestBase {
                             at org.Assert.fail(Assert.java:1)
                             at a.LogTest.truncates(LogTest.java:42)
                         """);
-        fakeMavenTests("cp '%s' raft/$reports/TEST-a.xml".formatted(report));
+        fakeMavenTests("cp '%s' library/raft/$reports/TEST-a.xml".formatted(report));
         assertThat(
                         sandbox.run("check", "--only", "slow")
                                 .out()
                                 .replaceAll("(slow|total) \\d+", "$1 N"))
                 .endsWith(
                         """
-                        == failed tests (their output is in */target/*-reports):
+                        == failed tests (their output is in MODULE/target/*-reports):
                         a.LogTest.truncates: AssertionError expected 3
                             at a.LogTest.truncates(LogTest.java:42)
                         == seconds: slow N, total N
@@ -360,7 +364,7 @@ final class CheckScriptTest extends CheckScriptTestBase {
         fakeMavenTests(
                 """
                 for i in {1..31}; do
-                  echo "<testsuite time=\\"$i.5\\" tests=\\"1\\">" >raft/$reports/TEST-io.jangada.raft.T$i.xml
+                  echo "<testsuite time=\\"$i.5\\" tests=\\"1\\">" >library/raft/$reports/TEST-io.jangada.raft.T$i.xml
                 done
                 """);
         assertThat(sandbox.run("check", "--only", "slow").out())
@@ -415,8 +419,8 @@ final class CheckScriptTest extends CheckScriptTestBase {
 
         assertFails(
                 sandbox.run("check", "--only", "scripts"),
-                "findings in .ci/run build-clone.sh check checks/",
-                "jangada tools/new.sh",
+                "findings in .ci/run check jangada tools/build-clone.sh tools/checks/",
+                "tools/new.sh",
                 "FAILED: scripts");
     }
 

@@ -51,20 +51,20 @@ abstract class CheckScriptTestBase {
         for (String file :
                 List.of(
                         "check",
-                        "checks/changes.sh",
-                        "checks/maven.sh",
-                        "checks/parts.sh",
-                        "checks/reports.sh",
-                        "build-clone.sh",
+                        "tools/checks/changes.sh",
+                        "tools/checks/maven.sh",
+                        "tools/checks/parts.sh",
+                        "tools/checks/reports.sh",
+                        "tools/build-clone.sh",
                         "jangada",
                         ".ci/run",
                         ".gitignore")) {
             sandbox.copy(file);
         }
         sandbox.write("pom.xml", "<googlejavaformat.version>2.0.0</googlejavaformat.version>");
-        sandbox.write("raft/pom.xml", "<project/>");
+        sandbox.write("library/raft/pom.xml", "<project/>");
         sandbox.write(
-                "raft/src/test/java/RaftLogTest.java",
+                "library/raft/src/test/java/RaftLogTest.java",
                 "class RaftLogTest {\n    @Test\n    void a() {}\n}\n");
         sandbox.write("target/formatter-2.0.0/complete", "");
         git("init", "-q");
@@ -101,7 +101,7 @@ abstract class CheckScriptTestBase {
 
     void fakeMavenReports(String counts) throws IOException {
         fakeMavenTests(
-                "echo '<testsuite time=\"0.1\" %s>' >raft/$reports/TEST-io.jangada.RaftLogTest.xml"
+                "echo '<testsuite time=\"0.1\" %s>' >library/raft/$reports/TEST-io.jangada.RaftLogTest.xml"
                         .formatted(counts));
     }
 
@@ -111,7 +111,7 @@ abstract class CheckScriptTestBase {
                 """
                 [[ $* =~ -Dtest.reports=([a-z2-]+) ]] || exit 0
                 reports=target/${BASH_REMATCH[1]}
-                mkdir -p raft/$reports
+                mkdir -p library/raft/$reports
                 """
                         + body);
     }

@@ -23,11 +23,11 @@ final class IncrementalCheckTest extends CheckScriptTestBase {
 
     @BeforeEach
     void passOnce() throws Exception {
-        Files.delete(sandbox.tree().resolve("raft/src/test/java/RaftLogTest.java"));
-        addModule("raft", "");
-        addModule("node", "<artifactId>raft</artifactId>");
-        addModule("server", "${skip.adapters}\n<artifactId>node</artifactId>");
-        sandbox.write("node/src/test/java/Pages.java", "Path.of(\"../docs/a.md\")");
+        Files.delete(sandbox.tree().resolve("library/raft/src/test/java/RaftLogTest.java"));
+        addModule("library/raft", "");
+        addModule("library/node", "<artifactId>raft</artifactId>");
+        addModule("server/server", "${skip.adapters}\n<artifactId>node</artifactId>");
+        sandbox.write("library/node/src/test/java/Pages.java", "Path.of(\"../../docs/a.md\")");
         mavenFailsTheTestsOf("none");
         assertThat(testedModules()).containsExactly("node", "raft", "server");
     }
@@ -36,11 +36,11 @@ final class IncrementalCheckTest extends CheckScriptTestBase {
     @CsvSource({
         "README.md, ''",
         "docs/a.md, node",
-        "raft/DESIGN.md, raft",
-        "raft/src/test/java/Helper.java, raft",
-        "raft/src/main/java/Main.java, node raft server",
-        "node/src/main/resources/new.txt, node server",
-        "testing/src/test/java/Await.java, node raft server"
+        "library/raft/DESIGN.md, raft",
+        "library/raft/src/test/java/Helper.java, raft",
+        "library/raft/src/main/java/Main.java, node raft server",
+        "library/node/src/main/resources/new.txt, node server",
+        "tools/testing/src/test/java/Await.java, node raft server"
     })
     void testsTheModulesThatAChangeReaches(String file, String expected) throws Exception {
         sandbox.write(file, "changed");
@@ -50,7 +50,7 @@ final class IncrementalCheckTest extends CheckScriptTestBase {
 
     @Test
     void testsAModuleAgainUntilItPasses() throws Exception {
-        sandbox.write("raft/src/main/java/Main.java", "changed");
+        sandbox.write("library/raft/src/main/java/Main.java", "changed");
         mavenFailsTheTestsOf("node");
         assertThat(testedModules()).containsExactly("node", "raft", "server");
         assertThat(testedModules()).containsExactly("node");
@@ -68,9 +68,9 @@ final class IncrementalCheckTest extends CheckScriptTestBase {
 
     @Test
     void cleansOnlyChangedModulesAndThoseThatWereCompiledWithFewerChecks() throws Exception {
-        Path raftClass = sandbox.write("raft/target/Main.class", "");
-        Path nodeClass = sandbox.write("node/target/Main.class", "");
-        Files.delete(sandbox.tree().resolve("node/src/main/java/Main.java"));
+        Path raftClass = sandbox.write("library/raft/target/Main.class", "");
+        Path nodeClass = sandbox.write("library/node/target/Main.class", "");
+        Files.delete(sandbox.tree().resolve("library/node/src/main/java/Main.java"));
 
         sandbox.run("check", "--only", "build");
         assertThat(raftClass).exists();
@@ -85,22 +85,23 @@ final class IncrementalCheckTest extends CheckScriptTestBase {
         assertThat(sandbox.run("check", "--only", "format").exit()).isZero();
         ScriptSandbox.script(
                 folder.resolve("jvm/jdk/bin/java"), "list=${!#}; cat \"${list#@}\"; exit 1");
-        sandbox.write("node/src/main/java/A b.java", "new");
+        sandbox.write("library/node/src/main/java/A b.java", "new");
 
         for (int run = 0; run < 2; run++) {
             assertThat(sandbox.run("check", "--only", "format").out().lines())
                     .filteredOn(line -> line.endsWith(".java"))
-                    .containsExactly("format    | node/src/main/java/A b.java");
+                    .containsExactly("format    | library/node/src/main/java/A b.java");
         }
     }
 
     private void mavenFailsTheTestsOf(String module) throws Exception {
         fakeMavenTests(
                 """
-                for module in raft node server; do
+                for folder in library/raft library/node server/server; do
+                  module=${folder#*/}
                   [[ $* == *io/jangada/$module/* ]] || continue
                   failures=0; [[ $module != %s ]] || failures=1
-                  d=$module/$reports; mkdir -p $d
+                  d=$folder/$reports; mkdir -p $d
                   echo "<testsuite tests=\\"1\\" failures=\\"$failures\\">" >$d/TEST-a.MainTest.xml
                 done
                 """

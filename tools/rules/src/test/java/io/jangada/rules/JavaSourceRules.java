@@ -47,11 +47,11 @@ final class JavaSourceRules {
     private static final Set<String> WITHOUT_LOCKS = Set.of("raft", "kv");
 
     /** An engine may block, so the one in memory may have a lock. */
-    private static final String STORAGE_PORT = "kv/src/main/java/io/jangada/kv/engine/";
+    private static final String STORAGE_PORT = "server/kv/src/main/java/io/jangada/kv/engine/";
 
     /** These search texts that are fixed English: etcd's, RocksDB's, and those of another host. */
     private static final Pattern MAY_SEARCH_MESSAGES =
-            Pattern.compile("client/.*|.*/(RocksDbErrors|HostCalls)\\.java");
+            Pattern.compile("server/client/.*|.*/(RocksDbErrors|HostCalls)\\.java");
 
     private static final Set<String> STRING_SEARCHES =
             Set.of(
@@ -116,7 +116,7 @@ final class JavaSourceRules {
             this.unit = unit;
             this.positions = positions;
             this.found = found;
-            this.module = path.substring(0, Math.max(0, path.indexOf('/')));
+            this.module = path.replaceAll("^(library|server|tools)/|/.*", "");
             this.test = path.contains("/src/test/") || path.contains("/src/it/");
         }
 

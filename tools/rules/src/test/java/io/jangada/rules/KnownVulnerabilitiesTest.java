@@ -20,7 +20,7 @@ final class KnownVulnerabilitiesTest {
     private static final List<Vulnerability> VULNERABILITIES =
             SourceTree.read(
                             ProjectModule.root()
-                                    .resolve("rules/src/test/resources/known-faults.tsv"))
+                                    .resolve("tools/rules/src/test/resources/known-faults.tsv"))
                     .lines()
                     .filter(line -> !line.startsWith("#"))
                     .map(Vulnerability::of)
@@ -37,7 +37,7 @@ final class KnownVulnerabilitiesTest {
     void noShippedLibraryIsVulnerable() throws IOException {
         Set<String> jars = new TreeSet<>();
         for (String module : List.of("server", "client", "playground", "examples")) {
-            Path folder = ProjectModule.root().resolve(module).resolve("target/lib");
+            Path folder = ProjectModule.folderOf(module).resolve("target/lib");
             try (Stream<Path> files = Files.list(folder)) {
                 files.forEach(file -> jars.add(String.valueOf(file.getFileName())));
             }

@@ -31,9 +31,9 @@ final class LauncherTest {
     void createClone() throws IOException {
         sandbox = new ScriptSandbox(folder, TOOLS);
         sandbox.copy("jangada");
-        sandbox.copy("build-clone.sh");
+        sandbox.copy("tools/build-clone.sh");
         sandbox.write("pom.xml", "<project/>");
-        sandbox.write("client/src/main/java/Main.java", "class Main {}");
+        sandbox.write("server/client/src/main/java/Main.java", "class Main {}");
     }
 
     @Test
@@ -66,7 +66,7 @@ final class LauncherTest {
         "home/.sdkman/candidates/java/25.0.3-tem, 25.0.3"
     })
     void findsJdkInStandardDirectories(String where, String version) throws Exception {
-        Files.delete(sandbox.tree().resolve("build-clone.sh"));
+        Files.delete(sandbox.tree().resolve("tools/build-clone.sh"));
         Path jdk = sandbox.jdk(where, version);
         assertThat(run("java-home")).isEqualTo(new Run(0, jdk + "\n", ""));
     }
@@ -171,18 +171,18 @@ final class LauncherTest {
 
         // Test sources do not trigger a build.
         Path test =
-                Files.createDirectories(sandbox.tree().resolve("client/src/test/java"))
+                Files.createDirectories(sandbox.tree().resolve("server/client/src/test/java"))
                         .resolve("MainTest.java");
         Files.writeString(test, "");
         Files.setLastModifiedTime(test, later());
         assertThat(run("put", "a", "b").err()).isEmpty();
 
         Files.setLastModifiedTime(
-                sandbox.tree().resolve("client/src/main/java/Main.java"), later());
+                sandbox.tree().resolve("server/client/src/main/java/Main.java"), later());
         assertThat(run("put", "a", "b").err()).contains("jangada: building");
 
         Path words =
-                Files.createDirectories(sandbox.tree().resolve("raft/src/trace/java"))
+                Files.createDirectories(sandbox.tree().resolve("library/raft/src/trace/java"))
                         .resolve("Words.java");
         Files.writeString(words, "");
         Files.setLastModifiedTime(words, later());
@@ -204,7 +204,7 @@ final class LauncherTest {
     void removesJarsOfOlderVersion() throws Exception {
         sandbox.jdk("jvm/jdk", "25");
         maven(building("server"));
-        Path target = Files.createDirectories(sandbox.tree().resolve("server/target"));
+        Path target = Files.createDirectories(sandbox.tree().resolve("server/server/target"));
         Path program = Files.createFile(target.resolve("server-0.1.0.jar"));
         Path library =
                 Files.createFile(
@@ -216,7 +216,7 @@ final class LauncherTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"pom.xml", "client/src"})
+    @ValueSource(strings = {"pom.xml", "server/client/src"})
     void runsACopyWithoutSourcesAndNeverBuildsIt(String missing) throws Exception {
         sandbox.jdk("jvm/jdk", "25");
         maven("exit 1");
@@ -242,10 +242,14 @@ final class LauncherTest {
         assertThat(jars).allSatisfy(jar -> assertThat(jar).hasContent("previous"));
     }
 
+    private static String targetOf(String module) {
+        return ProjectModule.root().relativize(ProjectModule.folderOf(module)) + "/target";
+    }
+
     private List<Path> existingBuild() throws IOException {
         return List.of(
-                sandbox.write("client/target/client-0.4.0.jar", "previous"),
-                sandbox.write("client/target/lib/api-0.4.0.jar", "previous"));
+                sandbox.write("server/client/target/client-0.4.0.jar", "previous"),
+                sandbox.write("server/client/target/lib/api-0.4.0.jar", "previous"));
     }
 
     @Test
@@ -291,9 +295,10 @@ final class LauncherTest {
             expected.addFirst(passed);
         }
         assertThat(arguments.subList(main + 1, arguments.size())).isEqualTo(expected);
-        String jar = sandbox.tree().resolve(module + "/target/" + module + "-0.4.0.jar").toString();
+        String jar =
+                sandbox.tree().resolve(targetOf(module) + "/" + module + "-0.4.0.jar").toString();
         assertThat(arguments.get(main - 1))
-                .isEqualTo(jar + ":" + sandbox.tree().resolve(module + "/target/lib") + "/*");
+                .isEqualTo(jar + ":" + sandbox.tree().resolve(targetOf(module) + "/lib") + "/*");
     }
 
     /**
@@ -433,10 +438,12 @@ final class LauncherTest {
     void serverUsesAotCacheFromBuild() throws Exception {
         installJdkThatWritesCaches();
         maven(building("server"));
-        String cache = "-XX:AOTCache=" + sandbox.tree().resolve("server/target/server.aot");
+        String cache = "-XX:AOTCache=" + sandbox.tree().resolve("server/server/target/server.aot");
         assertThat(run("server").out().lines()).contains(cache);
         assertThat(run("snapshot", "status", "f").out().lines())
-                .contains("-XX:AOTCache=" + sandbox.tree().resolve("server/target/snapshot.aot"))
+                .contains(
+                        "-XX:AOTCache="
+                                + sandbox.tree().resolve("server/server/target/snapshot.aot"))
                 .doesNotContain(cache);
         // The cache is tied to one collector, and a JVM with another would start without any cached
         // classes.
@@ -448,7 +455,7 @@ final class LauncherTest {
     void clientUsesAotCacheFromBuild() throws Exception {
         installJdkThatWritesCaches();
         maven(building("client"));
-        String cache = "-XX:AOTCache=" + sandbox.tree().resolve("client/target/client.aot");
+        String cache = "-XX:AOTCache=" + sandbox.tree().resolve("server/client/target/client.aot");
         assertThat(run("get", "k").out().lines()).contains(cache);
         assertThat(sandbox.tree().resolve("target/client-training.log"))
                 .content()
@@ -464,7 +471,7 @@ final class LauncherTest {
         installJdkThatWritesCaches();
         maven(building("client"));
         assertThat(run("get", "k").out()).contains("-XX:AOTCache=");
-        Files.setLastModifiedTime(sandbox.write("client/target/" + jar, "rebuilt"), later());
+        Files.setLastModifiedTime(sandbox.write("server/client/target/" + jar, "rebuilt"), later());
         assertThat(run("get", "k").out()).contains("client.Main").doesNotContain("-XX:AOTCache=");
     }
 
@@ -473,7 +480,8 @@ final class LauncherTest {
         installJdkThatWritesCaches();
         maven(building("server"));
         assertThat(run("server").out()).contains("-XX:AOTCache=", "jangada.aotCache");
-        Files.setLastModifiedTime(sandbox.write("server/target/lib/api-0.4.0.jar", "new"), later());
+        Files.setLastModifiedTime(
+                sandbox.write("server/server/target/lib/api-0.4.0.jar", "new"), later());
         assertThat(run("server").out()).contains("server.Main").doesNotContain("server.aot");
     }
 
@@ -700,7 +708,7 @@ final class LauncherTest {
 
     /** Returns shell commands that create the build output of one module. */
     private String building(String module) {
-        String target = quoted(sandbox.tree().resolve(module).resolve("target/staged"));
+        String target = quoted(sandbox.tree().resolve(targetOf(module)).resolve("staged"));
         return "mkdir -p " + target + "/lib; : > " + target + "/" + module + "-0.4.0.jar";
     }
 

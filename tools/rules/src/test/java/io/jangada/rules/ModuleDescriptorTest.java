@@ -45,7 +45,7 @@ final class ModuleDescriptorTest {
     }
 
     private static ModuleDescriptor descriptorOf(String module) {
-        Path classes = ProjectModule.root().resolve(module).resolve("target/classes");
+        Path classes = ProjectModule.folderOf(module).resolve("target/classes");
         return ModuleFinder.of(classes).find("io.jangada." + module).orElseThrow().descriptor();
     }
 }

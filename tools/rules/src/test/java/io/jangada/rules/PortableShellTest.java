@@ -40,12 +40,12 @@ final class PortableShellTest {
     @ValueSource(
             strings = {
                 "jangada",
-                "build-clone.sh",
+                "tools/build-clone.sh",
                 "check",
-                "checks/changes.sh",
-                "checks/maven.sh",
-                "checks/parts.sh",
-                "checks/reports.sh"
+                "tools/checks/changes.sh",
+                "tools/checks/maven.sh",
+                "tools/checks/parts.sh",
+                "tools/checks/reports.sh"
             })
     void scriptUsesNothingThatMacOsLacks(String path) {
         assertThat(violations(SourceTree.read(ProjectModule.root().resolve(path)))).isEmpty();

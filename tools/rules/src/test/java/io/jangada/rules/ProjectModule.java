@@ -96,12 +96,21 @@ enum ProjectModule {
         return reach;
     }
 
+    /** Returns the folder of a module. */
+    static Path folderOf(String module) {
+        return Stream.of("library", "server", "tools")
+                .map(area -> root().resolve(area).resolve(module))
+                .filter(folder -> Files.exists(folder.resolve("pom.xml")))
+                .findAny()
+                .orElse(root().resolve(module));
+    }
+
     Path pom() {
-        return root().resolve(folder()).resolve("pom.xml");
+        return folderOf(folder()).resolve("pom.xml");
     }
 
     Path classFolder() {
-        return root().resolve(folder()).resolve("target/classes");
+        return folderOf(folder()).resolve("target/classes");
     }
 
     JavaClasses classes() {

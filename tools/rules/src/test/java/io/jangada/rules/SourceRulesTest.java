@@ -94,7 +94,7 @@ final class SourceRulesTest {
                         ".ci/run",
                         "docs/SECTIONS.txt",
                         "CHANGELOG.md")
-                .contains("rules/src/test/java/io/jangada/rules/package-info.java")
+                .contains("tools/rules/src/test/java/io/jangada/rules/package-info.java")
                 .noneMatch(path -> path.contains("target/"));
     }
 
@@ -108,7 +108,7 @@ final class SourceRulesTest {
             }
         }
         // Its one class joins a package of another module.
-        assertThat(folders.remove("simtools/src/main/java/io/jangada/embedded")).isTrue();
+        assertThat(folders.remove("tools/simtools/src/main/java/io/jangada/embedded")).isTrue();
         assertThat(folders).isNotEmpty();
         for (String folder : folders) {
             assertThat(files).contains(folder + "/package-info.java");
@@ -130,25 +130,28 @@ final class SourceRulesTest {
                     Object four() { return (Sleeper) Thread::sleep; }
                 }
                 """;
-        assertThat(java("node/src/test/A.java", source)).hasSize(4);
-        assertThat(java("server/src/it/A.java", source)).hasSize(4);
-        assertThat(java("server/src/main/A.java", source)).isEmpty();
+        assertThat(java("library/node/src/test/A.java", source)).hasSize(4);
+        assertThat(java("server/server/src/it/A.java", source)).hasSize(4);
+        assertThat(java("server/server/src/main/A.java", source)).isEmpty();
     }
 
     @Test
     void reportsDisabledTest() {
-        assertThat(java("kv/src/test/A.java", "class A { @Disabled(\"later\") @Test void a() {} }"))
+        assertThat(
+                        java(
+                                "server/kv/src/test/A.java",
+                                "class A { @Disabled(\"later\") @Test void a() {} }"))
                 .hasSize(1);
-        assertThat(java("kv/src/test/A.java", "@org.junit.jupiter.api.Disabled class A {}"))
+        assertThat(java("server/kv/src/test/A.java", "@org.junit.jupiter.api.Disabled class A {}"))
                 .hasSize(1);
     }
 
     @Test
     void reportsLockInPureModule() {
         String source = "class A { int a() { synchronized (this) { return 1; } } }";
-        assertThat(java("kv/src/main/A.java", source)).hasSize(1);
-        assertThat(java("kv/src/main/java/io/jangada/kv/engine/A.java", source)).isEmpty();
-        assertThat(java("server/src/main/A.java", source)).isEmpty();
+        assertThat(java("server/kv/src/main/A.java", source)).hasSize(1);
+        assertThat(java("server/kv/src/main/java/io/jangada/kv/engine/A.java", source)).isEmpty();
+        assertThat(java("server/server/src/main/A.java", source)).isEmpty();
     }
 
     @Test
@@ -166,14 +169,14 @@ final class SourceRulesTest {
                     boolean other(String text) { return text.startsWith("no space"); }
                 }
                 """;
-        assertThat(java("node/src/main/A.java", source)).hasSize(4);
-        assertThat(java("node/src/test/A.java", source)).isEmpty();
-        assertThat(java("client/src/main/A.java", source)).isEmpty();
+        assertThat(java("library/node/src/main/A.java", source)).hasSize(4);
+        assertThat(java("library/node/src/test/A.java", source)).isEmpty();
+        assertThat(java("server/client/src/main/A.java", source)).isEmpty();
     }
 
     @Test
     void reportsSyntaxError() {
-        assertThat(java("kv/src/main/A.java", "class A { int a( { }")).isNotEmpty();
+        assertThat(java("server/kv/src/main/A.java", "class A { int a( { }")).isNotEmpty();
     }
 
     @ParameterizedTest

@@ -50,7 +50,7 @@ final class ConfigurationPageTest {
         assertThat(Files.readString(PAGE))
                 .as(
                         "docs/reference/configuration.md is out of date; regenerate it with: mvn"
-                                + " -pl server -am package -Dtest=ConfigurationPageTest"
+                                + " -pl :server -am package -Dtest=ConfigurationPageTest"
                                 + " -Dsurefire.failIfNoSpecifiedTests=false -D%s=true",
                         UPDATE_PROPERTY)
                 .isEqualTo(expected);

@@ -14,7 +14,7 @@ public final class GoPrograms {
 
     /** Returns the program's path. Go does nothing if the program is current. */
     public static Path build(String name) throws IOException, InterruptedException {
-        Path module = Path.of(System.getProperty("jangada.root"), "bench").toAbsolutePath();
+        Path module = Path.of(System.getProperty("jangada.root"), "tools/bench").toAbsolutePath();
         Path source = module.resolve("src/main/go/" + name);
         Path program = module.resolve("target/go/" + name);
         try {

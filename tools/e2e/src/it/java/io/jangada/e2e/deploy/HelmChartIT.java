@@ -53,7 +53,7 @@ final class HelmChartIT {
     /** The StatefulSet of the chart of 0.5.0, whose number of members was fixed. */
     private static final String EARLIER_CHART =
             DeployFiles.CHART
-                    .resolve("../../../e2e/src/it/charts/fixed-members")
+                    .resolve("../../../tools/e2e/src/it/charts/fixed-members")
                     .normalize()
                     .toString();
 

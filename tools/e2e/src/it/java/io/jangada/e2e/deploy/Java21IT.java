@@ -75,7 +75,9 @@ final class Java21IT {
     }
 
     private String run(String javaHome, String module, String... arguments) {
-        Path target = ROOT.resolve(module).resolve("target");
+        Path target =
+                ROOT.resolve(module.equals("examples") ? module : "tools/" + module)
+                        .resolve("target");
         List<String> command =
                 new ArrayList<>(
                         List.of(

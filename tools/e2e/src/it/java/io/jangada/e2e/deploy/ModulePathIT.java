@@ -141,7 +141,14 @@ final class ModulePathIT {
         Map<String, String> jars = new TreeMap<>();
         List<Path> candidates = new ArrayList<>(list(ROOT.resolve("server/client/target/lib")));
         for (String module :
-                List.of("raft", "kv", "node", "database", "transport", "embedded", "client")) {
+                List.of(
+                        "library/raft",
+                        "server/kv",
+                        "library/node",
+                        "server/database",
+                        "library/transport",
+                        "library/embedded",
+                        "server/client")) {
             candidates.addAll(list(ROOT.resolve(module).resolve("target")));
         }
         for (Path file : candidates) {

@@ -10,6 +10,6 @@ package io.jangada.simtools.mutants;
 public record SourceEdit(String file, String find, String replacement) {
     /** The module that the file belongs to. */
     String module() {
-        return file.substring(0, Math.max(0, file.indexOf('/')));
+        return file.substring(0, Math.max(0, file.indexOf("/src/")));
     }
 }
