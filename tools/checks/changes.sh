@@ -56,7 +56,7 @@ source_checksums() {
     FNR == 1 { add(module) }
     { path = $3; sub(/^(library|server|tools)\//, "", path); folder = substr(path, 1, index(path, "/") - 1) }
     path ~ /^(pom\.xml$|\.mvn\/|testing\/)/ || (folder in used && path !~ /^[^\/]*\/[^\/]*\.md$/ && (folder == module || uses_tests || path !~ /^[^\/]*\/src\/(test|it)\//))
-  ' "${poms[@]}" $checksums
+  ' ${poms[@]+"${poms[@]}"} $checksums
 }
 
 # Prints the checksums of the files that a module's tests read beside their classes: the module's own pages, each folder that a
