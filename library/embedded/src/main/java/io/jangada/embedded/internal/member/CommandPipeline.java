@@ -4,6 +4,7 @@ import io.jangada.embedded.FailureReason;
 import io.jangada.embedded.RaftException;
 import io.jangada.embedded.RaftOutcome;
 import io.jangada.embedded.internal.host.RetryLoop;
+import io.jangada.node.internal.proposal.BurstDelay;
 import io.jangada.node.session.RequestId;
 import io.jangada.node.session.SessionId;
 import io.jangada.node.session.SessionLimits;
@@ -100,6 +101,12 @@ public final class CommandPipeline<T> {
 
     private long timerNanos;
 
+    /** The most commands that were pending since the last batch was sent. */
+    private int peakCommands;
+
+    /** How many commands the next batch waits for, during a {@link BurstDelay}. */
+    private int awaitedCommands;
+
     /** True from a failure until the pause after the last attempt in flight is over. */
     private boolean isGoingBack;
 
@@ -128,6 +135,7 @@ public final class CommandPipeline<T> {
         synchronized (this) {
             lastFailure = isEmpty() ? null : lastFailure;
             waiting.add(command);
+            peakCommands = Math.max(peakCommands, waiting.size() + numbered.size());
             if (timer == null || command.deadlineNanos - timerNanos < 0) {
                 setTimer(timeout.toNanos());
             }
@@ -238,7 +246,7 @@ public final class CommandPipeline<T> {
 
     /** The attempt runs outside this lock, which the apply thread takes for its completions. */
     private synchronized @Nullable Runnable nextAttempt() {
-        if (isGoingBack || isEmpty()) {
+        if (isGoingBack || isEmpty() || waiting.size() < awaitedCommands) {
             return null;
         }
         RaftException stopped = gate.stopped();
@@ -287,6 +295,8 @@ public final class CommandPipeline<T> {
             return null;
         }
         attemptsInFlight++;
+        awaitedCommands = 0;
+        peakCommands = waiting.size() + numbered.size();
         return () -> send(new RequestId(open, first, firstIncomplete), batch);
     }
 
@@ -336,7 +346,26 @@ public final class CommandPipeline<T> {
             }
         }
         isGoingBack |= outcomes.size() < batch.size();
+        if (numbered.isEmpty() && batch.size() >= BurstDelay.COMMANDS_MIN) {
+            delayNextBatch();
+        }
         onAttemptEnded();
+    }
+
+    /** Callers that propose again when they get their result would just miss the next batch. */
+    private void delayNextBatch() {
+        awaitedCommands = Math.min(peakCommands, BurstDelay.COMMANDS_MAX);
+        var unused =
+                gate.environment()
+                        .timer()
+                        .schedule(this::endDelay, BurstDelay.NANOS_MAX, TimeUnit.NANOSECONDS);
+    }
+
+    private void endDelay() {
+        synchronized (this) {
+            awaitedCommands = 0;
+        }
+        flush();
     }
 
     private void onFailure(Command command, RaftException failure) {

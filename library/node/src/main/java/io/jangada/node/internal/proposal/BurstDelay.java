@@ -5,14 +5,14 @@ package io.jangada.node.internal.proposal;
  * like PostgreSQL's {@code commit_delay}. Callers that propose again when they get their result
  * would otherwise split each batch into ever smaller ones. Owned by the driver.
  */
-final class BurstDelay {
+public final class BurstDelay {
     /** A few callers gain more from a low latency. */
-    static final int COMMANDS_MIN = 8;
+    public static final int COMMANDS_MIN = 8;
 
     /** From this size on, a batch's fixed cost matters little, and pipelining more. */
-    static final int COMMANDS_MAX = 256;
+    public static final int COMMANDS_MAX = 256;
 
-    static final long NANOS_MAX = 300_000;
+    public static final long NANOS_MAX = 300_000;
 
     private long completed;
     private long completedAtLastBatch;
