@@ -50,7 +50,7 @@ tests:
           - exp_labels: {severity: critical, job: jangada}
             exp_annotations:
               summary: No member of jangada responds.
-              runbook: docs/operate/recovery.md#failure-modes
+              runbook: docs/operate/troubleshooting.md#first-checks
 
   - interval: 1m
     input_series:
@@ -82,7 +82,7 @@ tests:
           - exp_labels: {severity: warning, job: jangada, instance: a}
             exp_annotations:
               summary: Member a knows no leader, although other members do.
-              runbook: docs/operate/recovery.md#failure-modes
+              runbook: docs/operate/troubleshooting.md#first-checks
 
   - interval: 1m
     input_series:
@@ -100,7 +100,7 @@ tests:
           - exp_labels: {severity: warning, job: jangada, Remote: c3}
             exp_annotations:
               summary: A member of jangada has no connection to member c3.
-              runbook: docs/operate/recovery.md#failure-modes
+              runbook: docs/operate/troubleshooting.md#first-checks
 
   - interval: 1m
     input_series:
@@ -116,7 +116,7 @@ tests:
           - exp_labels: {severity: warning, job: jangada, instance: a}
             exp_annotations:
               summary: Member a has restarted more than three times in 30 minutes.
-              runbook: docs/operate/recovery.md#failure-modes
+              runbook: docs/operate/troubleshooting.md#a-member-does-not-start-or-exits
 
   - interval: 1m
     input_series:
@@ -132,7 +132,7 @@ tests:
           - exp_labels: {severity: warning, job: jangada}
             exp_annotations:
               summary: The leader of jangada has changed more than four times in 15 minutes.
-              runbook: docs/operate/recovery.md#failure-modes
+              runbook: docs/operate/troubleshooting.md#symptoms
 
   - interval: 1m
     input_series:
@@ -218,7 +218,7 @@ tests:
           - exp_labels: {severity: warning, job: jangada, instance: a}
             exp_annotations:
               summary: More than 1% of the fsyncs of member a take over 100 ms.
-              runbook: docs/operate/recovery.md#failure-modes
+              runbook: docs/operate/monitoring.md#alerts
 
   - interval: 1m
     input_series:
@@ -268,7 +268,7 @@ tests:
           - exp_labels: {severity: warning, job: jangada, instance: a}
             exp_annotations:
               summary: Member a spends more than 10% of its time in garbage collection.
-              runbook: docs/operate/recovery.md#failure-modes
+              runbook: docs/operate/limits.md#raise-the-budget
 
   - interval: 1m
     input_series:
@@ -440,7 +440,7 @@ tests:
           - exp_labels: {severity: warning, job: jangada, instance: a}
             exp_annotations:
               summary: Member a is not ready. Its /readyz gives the reason.
-              runbook: docs/operate/readiness.md#find-out-why-a-member-is-not-ready
+              runbook: docs/operate/troubleshooting.md#find-out-why-a-member-is-not-ready
 
   - interval: 1m
     input_series:
@@ -472,7 +472,7 @@ tests:
           - exp_labels: {severity: warning, job: jangada, instance: a, stage: disk}
             exp_annotations:
               summary: Member a makes no progress in the stage disk. Stop no other member.
-              runbook: docs/operate/monitoring.md#a-stalled-member
+              runbook: docs/operate/troubleshooting.md#a-stalled-member
 
   - interval: 1m
     input_series:

@@ -28,7 +28,7 @@ groups:
           severity: critical
         annotations:
           summary: No member of {{ $labels.job }} responds.
-          runbook: docs/operate/recovery.md#failure-modes
+          runbook: docs/operate/troubleshooting.md#first-checks
 
       - alert: JangadaNoLeader
         expr: max by (job) (etcd_server_has_leader{job=~".*jangada.*"}) == 0
@@ -48,7 +48,7 @@ groups:
           severity: warning
         annotations:
           summary: Member {{ $labels.instance }} knows no leader, although other members do.
-          runbook: docs/operate/recovery.md#failure-modes
+          runbook: docs/operate/troubleshooting.md#first-checks
 
       - alert: JangadaMemberNotReady
         expr: avg_over_time(jangada_ready{job=~".*jangada.*"}[2m]) < 0.5
@@ -57,7 +57,7 @@ groups:
           severity: warning
         annotations:
           summary: Member {{ $labels.instance }} is not ready. Its /readyz gives the reason.
-          runbook: docs/operate/readiness.md#find-out-why-a-member-is-not-ready
+          runbook: docs/operate/troubleshooting.md#find-out-why-a-member-is-not-ready
 
       - alert: JangadaDiskFull
         expr: max_over_time(jangada_disk_full{job=~".*jangada.*"}[2m]) == 1
@@ -76,7 +76,7 @@ groups:
           severity: warning
         annotations:
           summary: Member {{ $labels.instance }} makes no progress in the stage {{ $labels.stage }}. Stop no other member.
-          runbook: docs/operate/monitoring.md#a-stalled-member
+          runbook: docs/operate/troubleshooting.md#a-stalled-member
 
       - alert: JangadaPeerUnreachable
         expr: min by (job, Remote) (etcd_network_active_peers{job=~".*jangada.*"}) == 0
@@ -85,7 +85,7 @@ groups:
           severity: warning
         annotations:
           summary: A member of {{ $labels.job }} has no connection to member {{ $labels.Remote }}.
-          runbook: docs/operate/recovery.md#failure-modes
+          runbook: docs/operate/troubleshooting.md#first-checks
 
       - alert: JangadaMemberRestarting
         expr: changes(process_start_time_seconds{job=~".*jangada.*"}[30m]) > 3
@@ -93,7 +93,7 @@ groups:
           severity: warning
         annotations:
           summary: Member {{ $labels.instance }} has restarted more than three times in 30 minutes.
-          runbook: docs/operate/recovery.md#failure-modes
+          runbook: docs/operate/troubleshooting.md#a-member-does-not-start-or-exits
 
       - alert: JangadaFrequentElections
         expr: max by (job) (increase(etcd_server_leader_changes_seen_total{job=~".*jangada.*"}[15m])) > 4
@@ -101,7 +101,7 @@ groups:
           severity: warning
         annotations:
           summary: The leader of {{ $labels.job }} has changed more than four times in 15 minutes.
-          runbook: docs/operate/recovery.md#failure-modes
+          runbook: docs/operate/troubleshooting.md#symptoms
 
       - alert: JangadaMixedVersions
         expr: count by (job) (count by (job, version) (jangada_build_info{job=~".*jangada.*"})) > 1
@@ -141,7 +141,7 @@ groups:
           severity: warning
         annotations:
           summary: More than 1% of the fsyncs of member {{ $labels.instance }} take over 100 ms.
-          runbook: docs/operate/recovery.md#failure-modes
+          runbook: docs/operate/monitoring.md#alerts
 
       - alert: JangadaOverloaded
         expr: rate(jangada_calls_refused_total{job=~".*jangada.*"}[5m]) > 0
@@ -168,7 +168,7 @@ groups:
           severity: warning
         annotations:
           summary: Member {{ $labels.instance }} spends more than 10% of its time in garbage collection.
-          runbook: docs/operate/recovery.md#failure-modes
+          runbook: docs/operate/limits.md#raise-the-budget
 
       - alert: JangadaSnapshotCorrupt
         expr: increase(jangada_snapshots_damaged_total{job=~".*jangada.*"}[1h]) > 0

@@ -135,7 +135,7 @@ class EnsureGroupTest extends HostTestBase {
                 .hasMessageContaining("belongs on this host");
         builder.restore(backup, addresses, RestoreOptions.DEFAULT, GroupProgress.NONE);
         hosts.put(a, builder.start());
-        assertThat(Path.of("../../docs/operate/host-operations.md"))
+        assertThat(Path.of("../../docs/operate/embedded-operations.md"))
                 .content()
                 .contains(
                         "builder.restore(backup, addresses, RestoreOptions.DEFAULT,"

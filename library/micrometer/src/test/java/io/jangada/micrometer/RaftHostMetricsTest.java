@@ -76,7 +76,7 @@ class RaftHostMetricsTest {
             Await.until(() ->
                     host.group(2).propose(Bytes.utf8("x")).join().orElseThrow() > 0
                             && commits() > commits + 10);
-            String page = Files.readString(Path.of("../../docs/operate/host-operations.md"));
+            String page = Files.readString(Path.of("../../docs/operate/embedded-operations.md"));
             assertThat(registry.getMeters())
                     .allSatisfy(meter ->
                             assertThat(page)

@@ -20,7 +20,7 @@ final class MemoryBudgetTest {
 
     @Test
     void manualHasTheSharesOfEachBudget() throws IOException {
-        String manual = Files.readString(Path.of("../..", "docs", "operate", "memory.md"));
+        String manual = Files.readString(Path.of("../..", "docs", "operate", "limits.md"));
         for (long total : List.of(256 * MIB, 512 * MIB, GIB, 4 * GIB)) {
             long heap = MemoryBudget.heapShare(total);
             MemoryBudget budget = MemoryBudget.of(total, 0, heap, HeapSource.BUDGET);
