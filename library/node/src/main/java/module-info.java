@@ -34,6 +34,8 @@ module io.jangada.node {
             io.jangada.embedded;
     exports io.jangada.node.internal.os to
             io.jangada.rocksdb;
+    exports io.jangada.node.internal.proposal to
+            io.jangada.embedded;
     exports io.jangada.node.internal.protocol.placement to
             io.jangada.embedded;
     exports io.jangada.node.internal.runtime to
