@@ -17,7 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
@@ -25,6 +25,9 @@ import java.util.function.Consumer;
  */
 public final class ClientChannels implements AutoCloseable {
     private static final int CHANNELS_MAX = 1024;
+
+    /** Silence is counted in checks, so that a pause of the client's own process is none. */
+    private static final int SILENT_CHECKS_MAX = 8;
 
     private final ClientSockets sockets = new ClientSockets();
     private final LinkedHashMap<Address, ReconnectingChannel> channels =
@@ -77,14 +80,14 @@ public final class ClientChannels implements AutoCloseable {
                                 .withMaxInboundMessageSize(ChunkedMessage.CHUNK_BYTES)
                                 .withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS));
         CompletableFuture<Bytes> result = new CompletableFuture<>();
-        AtomicLong heardNanos = new AtomicLong(System.nanoTime());
+        AtomicInteger silentChecks = new AtomicInteger();
         call.start(
                 new ClientCall.Listener<>() {
                     private final ChunkedMessage response = new ChunkedMessage();
 
                     @Override
                     public void onMessage(Bytes chunk) {
-                        heardNanos.set(System.nanoTime());
+                        silentChecks.set(0);
                         if (chunk.size() == 0) {
                             if (!response.isEmpty()) {
                                 onPartial.accept(response.take());
@@ -113,10 +116,10 @@ public final class ClientChannels implements AutoCloseable {
         ChunkedMessage.split(request, call::sendMessage);
         call.halfClose();
         if (silenceMax.compareTo(timeout) < 0) {
-            long periodNanos = silenceMax.toNanos() / 8;
+            long periodNanos = silenceMax.toNanos() / SILENT_CHECKS_MAX;
             Runnable check =
                     () -> {
-                        if (System.nanoTime() - heardNanos.get() > silenceMax.toNanos()) {
+                        if (silentChecks.incrementAndGet() > SILENT_CHECKS_MAX) {
                             call.cancel("no response in time", null);
                         }
                     };

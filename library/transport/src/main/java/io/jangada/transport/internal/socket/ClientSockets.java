@@ -95,6 +95,8 @@ public final class ClientSockets implements AutoCloseable {
                         .maxConcurrentCallsPerConnection(CALLS_PER_CONNECTION_MAX)
                         .maxInboundMessageSize(messageBytesMax)
                         .maxInboundMetadataSize(HEADER_BYTES_MAX)
+                        // A client that pauses keeps its unread results until its call's deadline.
+                        .keepAliveTimeout(1, TimeUnit.MINUTES)
                         .maxConnectionIdle(1, TimeUnit.MINUTES)
                         .maxConnectionAge(CONNECTION_AGE_MINUTES, TimeUnit.MINUTES)
                         .maxConnectionAgeGrace(1, TimeUnit.MINUTES)

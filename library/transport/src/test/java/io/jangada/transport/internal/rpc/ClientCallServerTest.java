@@ -121,6 +121,29 @@ final class ClientCallServerTest {
         }
     }
 
+    @Test
+    void aClientsOwnPauseIsNoSilenceOfThePort() throws IOException {
+        AtomicInteger heartbeats = new AtomicInteger();
+        CompletableFuture<Bytes> response = new CompletableFuture<>();
+        try (var _ =
+                new ClientCallServer(
+                        address,
+                        null,
+                        BUDGET,
+                        directory,
+                        (_, partial) -> {
+                            partial.keepAliveWhile(() -> heartbeats.incrementAndGet() > 0);
+                            partial.send(zeros(1));
+                            return response;
+                        })) {
+            var call = stream(Duration.ofSeconds(3), _ -> Await.until(() -> heartbeats.get() >= 8));
+            Await.until(() -> heartbeats.get() >= 10 || call.isDone());
+            response.complete(zeros(3));
+
+            assertThat(call.join()).isEqualTo(zeros(3));
+        }
+    }
+
     /** Returns what a client gets that reads nothing until all messages have been sent. */
     private CompletableFuture<Bytes> readLate(
             List<Bytes> messages, Path spillDirectory, ByteArrayOutputStream received)
