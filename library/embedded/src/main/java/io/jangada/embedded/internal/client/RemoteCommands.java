@@ -167,7 +167,8 @@ public final class RemoteCommands implements CommandPipeline.Link<Bytes> {
             group.onSuccess(view);
             List<RaftOutcome<Bytes>> outcomes =
                     new ArrayList<>(
-                            Collections.nCopies(applied, applied(ClientResponse.PLACEHOLDER)));
+                            Collections.nCopies(
+                                    applied, applied(ClientResponse.Success.PLACEHOLDER)));
             responses.forEach(each -> outcomes.add(outcomeOf(port, each)));
             return outcomes;
         }

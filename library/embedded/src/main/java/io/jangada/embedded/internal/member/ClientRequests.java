@@ -141,7 +141,7 @@ public record ClientRequests<R>(
             return response;
         }
         partial.send(new ClientResponse.Result(position, success).encode());
-        return ClientResponse.PLACEHOLDER;
+        return ClientResponse.Success.PLACEHOLDER;
     }
 
     private ClientResponse respond(long view, RaftOutcome<R> outcome, RaftCodec<R> codec) {

@@ -12,9 +12,6 @@ import java.util.List;
 
 /** A client port's response. Field 1 says which case it is. */
 public sealed interface ClientResponse {
-    /** Stands for a {@link Result} that was sent before. */
-    Success PLACEHOLDER = new Success(0, 0, false, true, Bytes.EMPTY);
-
     /**
      * A command's result, a query's answer or a session's id.
      *
@@ -22,7 +19,10 @@ public sealed interface ClientResponse {
      * @param summarized whether the payload is only the summary of an unavailable result
      */
     record Success(long view, long index, boolean repeated, boolean summarized, Bytes payload)
-            implements ClientResponse {}
+            implements ClientResponse {
+        /** Stands for a {@link Result} that was sent before. */
+        public static final Success PLACEHOLDER = new Success(0, 0, false, true, Bytes.EMPTY);
+    }
 
     /** The request has failed at a member of the group. */
     record Failure(FailureReason reason, String message, boolean mayHaveTakenEffect)
