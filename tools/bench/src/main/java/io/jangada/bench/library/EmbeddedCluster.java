@@ -72,7 +72,7 @@ final class EmbeddedCluster<M extends ChecksumMachine> implements LibraryCluster
 
     /** Proposes the buffer's array at the leader. The future fails unless it is applied. */
     CompletableFuture<Long> submit(ByteBuffer command) {
-        return leader().propose(Bytes.owned(command.array())).thenApply(RaftOutcome::orElseThrow);
+        return leader().propose(Bytes.copyOf(command.clear())).thenApply(RaftOutcome::orElseThrow);
     }
 
     @Override
