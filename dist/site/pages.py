@@ -26,7 +26,7 @@ from pygments.util import ClassNotFound
 
 ROOT = Path(__file__).resolve().parents[2]
 INDEX = "docs/README.md"
-SECTIONS = ("start", "concepts", "develop", "operate", "reference")
+SECTIONS = ("start", "concepts", "develop", "operate", "reference", "contributing")
 IMAGES = (".png", ".svg", ".jpg", ".gif")
 SOURCES = "source/"
 

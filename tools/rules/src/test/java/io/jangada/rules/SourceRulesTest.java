@@ -80,7 +80,7 @@ final class SourceRulesTest {
     @Test
     void followsALinkToItsHeading() {
         Path readme = ROOT.resolve("README.md");
-        assertThat(exists(readme, "docs/reference/rules.md#i-invariants")).isTrue();
+        assertThat(exists(readme, "docs/contributing/rules.md#i-invariants")).isTrue();
         assertThat(exists(readme, "#i-invariants")).isFalse();
     }
 

@@ -4,7 +4,7 @@ package io.jangada.sim.check;
  * A violation of an invariant, which fails the run.
  *
  * @param invariant the id of the invariant, such as {@code I8}, as listed in {@code
- *     docs/reference/rules.md}
+ *     docs/contributing/rules.md}
  * @param sentence a description of what happened
  */
 public record Violation(String invariant, String sentence) {

@@ -1,4 +1,4 @@
-/** What a run reports when an invariant of {@code docs/reference/rules.md} does not hold. */
+/** What a run reports when an invariant of {@code docs/contributing/rules.md} does not hold. */
 @NullMarked
 package io.jangada.sim.check;
 

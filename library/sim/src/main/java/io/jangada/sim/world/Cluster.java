@@ -101,7 +101,9 @@ public interface Cluster<R> {
     /** Counts one occurrence of {@code what} in the run's {@link Coverage}. */
     default void count(String what) {}
 
-    /** Fails the run: {@code invariant}, as numbered in docs/reference/rules.md, does not hold. */
+    /**
+     * Fails the run: {@code invariant}, as numbered in docs/contributing/rules.md, does not hold.
+     */
     default void report(String invariant, String sentence) {
         throw new IllegalStateException(invariant + ": " + sentence);
     }

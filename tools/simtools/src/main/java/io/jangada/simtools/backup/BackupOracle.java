@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 
 /**
  * Compares a target with the histories that were written to it: BK1 to BK3 of
- * docs/reference/rules.md.
+ * docs/contributing/rules.md.
  */
 public final class BackupOracle {
     private static final Pattern MOMENT =

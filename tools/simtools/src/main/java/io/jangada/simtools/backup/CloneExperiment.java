@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 
 /**
  * Clones one member or all of a cluster whose backup is current, runs the original and the clone on
- * one target, and checks BK6 and BK7 of docs/reference/rules.md.
+ * one target, and checks BK6 and BK7 of docs/contributing/rules.md.
  */
 final class CloneExperiment {
     private static final int ROUNDS = 3;

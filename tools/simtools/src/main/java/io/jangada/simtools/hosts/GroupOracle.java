@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 
 /**
  * Knows each group's members and acknowledged commands, and checks GL2 to GL5 of
- * docs/reference/rules.md.
+ * docs/contributing/rules.md.
  */
 final class GroupOracle {
     /** Leaves the fifth survey of a stale replica time to end. */

@@ -7,7 +7,7 @@ import java.util.List;
 /**
  * A deliberate bug: source edits that break one rule, and the test that must catch it.
  *
- * @param id its id in docs/reference/rules.md, such as M1, X3 or bug-14
+ * @param id its id in docs/contributing/rules.md, such as M1, X3 or bug-14
  * @param title a description of the bug
  * @param breaks the rules and known bugs that it represents
  * @param killers the invariants that are expected to catch it

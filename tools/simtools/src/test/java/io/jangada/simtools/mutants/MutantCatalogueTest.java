@@ -30,7 +30,7 @@ class MutantCatalogueTest {
     /** Every rule that a mutant breaks must be in the list of rules, or be a mutant itself. */
     @Test
     void everyMutantCitesDocumentedRules() throws IOException, InvalidMutantException {
-        String rules = Files.readString(ROOT.resolve("docs/reference/rules.md"));
+        String rules = Files.readString(ROOT.resolve("docs/contributing/rules.md"));
         for (Mutant mutant : MutantCatalogue.read(ROOT)) {
             for (String rule : mutant.breaks().split(", ", -1)) {
                 String cell = "| " + rule.replace("bug ", "") + " | ";

@@ -30,7 +30,7 @@ import java.util.function.Consumer;
 
 /**
  * Tests how files are created, fsynced, locked and identified, by the rules of {@code
- * docs/reference/rules.md}.
+ * docs/contributing/rules.md}.
  */
 final class DiskRulesTest {
     private static final String SEGMENT = "segment-0000000000000001";

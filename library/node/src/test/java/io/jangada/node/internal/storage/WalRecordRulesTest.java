@@ -33,7 +33,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Tests the guarantees of the log record format, by the rules of {@code docs/reference/rules.md}.
+ * Tests the guarantees of the log record format, by the rules of {@code
+ * docs/contributing/rules.md}.
  */
 final class WalRecordRulesTest {
     private static final String SEGMENT = "segment-0000000000000001";

@@ -33,7 +33,7 @@ import java.util.stream.Stream;
  * <p>Internal to Jangada: not part of the simulator's API for embedders.
  */
 public final class InvariantOracle {
-    /** An invariant with its id in {@code docs/reference/rules.md}. */
+    /** An invariant with its id in {@code docs/contributing/rules.md}. */
     private record Rule(String id, Invariant invariant) {}
 
     /** The rules that others report, and that rest on this oracle's record of the log. */

@@ -14,7 +14,7 @@ import java.util.Arrays;
 import java.util.function.Predicate;
 
 /**
- * The safety invariants of docs/reference/rules.md over a whole cluster state, however that was
+ * The safety invariants of docs/contributing/rules.md over a whole cluster state, however that was
  * reached.
  */
 public enum StateInvariant {

@@ -15,7 +15,7 @@ import io.jangada.simtools.explore.model.ServerTransition;
 
 import org.jspecify.annotations.Nullable;
 
-/** The safety invariants of docs/reference/rules.md over one transition of one server. */
+/** The safety invariants of docs/contributing/rules.md over one transition of one server. */
 public enum TransitionInvariant {
     I23,
     I2,

@@ -1,5 +1,6 @@
 /**
- * The safety invariants of docs/reference/rules.md, over the states and transitions of the model.
+ * The safety invariants of docs/contributing/rules.md, over the states and transitions of the
+ * model.
  */
 @NullMarked
 package io.jangada.simtools.explore.invariant;
