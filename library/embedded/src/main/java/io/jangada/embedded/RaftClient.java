@@ -8,7 +8,7 @@ import io.jangada.embedded.internal.client.RemoteGroup;
 import io.jangada.embedded.internal.client.RemotePolls;
 import io.jangada.embedded.internal.client.RemoteRequest;
 import io.jangada.embedded.internal.client.RemoteSubscription;
-import io.jangada.embedded.internal.host.HostEnvironment;
+import io.jangada.embedded.internal.host.LifecycleEnvironment;
 import io.jangada.embedded.internal.member.ClientRequests;
 import io.jangada.embedded.internal.member.NodeOutcomes;
 import io.jangada.embedded.internal.member.RaftExceptions;
@@ -104,7 +104,7 @@ public final class RaftClient<C, R> implements AutoCloseable {
         this.callbacks = new CallbackExecutor("jangada-client-callback", executor);
         this.gate =
                 new RequestGate(
-                        new HostEnvironment(
+                        new LifecycleEnvironment(
                                 System::nanoTime, loop::schedule, ShadedPeerSockets::new),
                         callbacks,
                         () -> closed ? CLOSED : null);

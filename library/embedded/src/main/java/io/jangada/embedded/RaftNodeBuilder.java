@@ -9,8 +9,8 @@ import io.jangada.embedded.internal.admin.LibraryRestore;
 import io.jangada.embedded.internal.admin.RemoteAccess;
 import io.jangada.embedded.internal.admin.SecretFile;
 import io.jangada.embedded.internal.client.GroupLookup;
-import io.jangada.embedded.internal.host.Host;
-import io.jangada.embedded.internal.host.HostEnvironment;
+import io.jangada.embedded.internal.host.MemberLifecycle;
+import io.jangada.embedded.internal.host.LifecycleEnvironment;
 import io.jangada.embedded.internal.member.BlockingCall;
 import io.jangada.embedded.internal.member.ClientRequests;
 import io.jangada.embedded.internal.member.EventBuffer;
@@ -142,7 +142,7 @@ public final class RaftNodeBuilder<R> {
      * Names a founding member. Give every founding member the same list, itself included; members
      * with different lists refuse each other. Only the first start on a directory uses the list.
      *
-     * @param address {@code host:port}, at which the other members reach it
+     * @param address {@code lifecycle:port}, at which the other members reach it
      */
     public RaftNodeBuilder<R> member(long id, String address) {
         ServerId member = Arguments.requireId("member id", id);
@@ -165,7 +165,7 @@ public final class RaftNodeBuilder<R> {
      * or after the start. The first start on a directory asks one of the seeds for the cluster's
      * identity and members; later starts do not need them. It requires {@link #listen}.
      *
-     * @param seeds the {@code host:port} of one or more members
+     * @param seeds the {@code lifecycle:port} of one or more members
      */
     public RaftNodeBuilder<R> join(String... seeds) {
         Arguments.requireRange(
@@ -219,7 +219,7 @@ public final class RaftNodeBuilder<R> {
     }
 
     /**
-     * Sets the {@code host:port} on which this member listens for its peers, such as {@code
+     * Sets the {@code lifecycle:port} on which this member listens for its peers, such as {@code
      * 0.0.0.0:7000}. The default is its own address among the founding members, or the one to which
      * its directory says that it has moved.
      */
@@ -464,7 +464,7 @@ public final class RaftNodeBuilder<R> {
      */
     public RaftNode<R> start() throws IOException {
         return startAlone(remote ->
-                HostEnvironment.system(() -> new ShadedPeerSockets(remote.newPeerPortServices())));
+                LifecycleEnvironment.system(() -> new ShadedPeerSockets(remote.newPeerPortServices())));
     }
 
     /** Sets the sizes of the log of a member that is no replica of a {@link RaftHost}. */
@@ -473,11 +473,11 @@ public final class RaftNodeBuilder<R> {
         return this;
     }
 
-    RaftNode<R> start(HostEnvironment environment) throws IOException {
+    RaftNode<R> start(LifecycleEnvironment environment) throws IOException {
         return startAlone(remote -> environment);
     }
 
-    private RaftNode<R> startAlone(Function<RemoteAccess, HostEnvironment> environment)
+    private RaftNode<R> startAlone(Function<RemoteAccess, LifecycleEnvironment> environment)
             throws IOException {
         requireUnused();
         MemberSettings settings = settings();
@@ -507,7 +507,7 @@ public final class RaftNodeBuilder<R> {
 
     private RunningMember<R> start(
             MemberSettings settings,
-            HostEnvironment environment,
+            LifecycleEnvironment environment,
             MemberBootstrap.Factory bootstraps)
             throws IOException {
         return BlockingCall.run(
@@ -519,7 +519,7 @@ public final class RaftNodeBuilder<R> {
     private RunningMember<R> start(
             BlockingCall call,
             MemberSettings settings,
-            HostEnvironment environment,
+            LifecycleEnvironment environment,
             MemberBootstrap.Factory bootstraps)
             throws IOException {
         MemberBootstrap bootstrap =
@@ -527,14 +527,14 @@ public final class RaftNodeBuilder<R> {
                         machine instanceof DurableStateMachine<R> durable
                                 ? () -> open(durable, call)
                                 : null);
-        Host<IOException> host = bootstrap.newHost(environment);
+        MemberLifecycle<IOException> lifecycle = bootstrap.newHost(environment);
         try {
-            bootstrap.open(host);
+            bootstrap.open(lifecycle);
             call.throwIfAborted();
             started = true; // From here on the state machine may have applied commands.
-            return new RunningMember<>(settings, host, machine, RaftNode::new);
+            return new RunningMember<>(settings, lifecycle, machine, RaftNode::new);
         } catch (Throwable failure) {
-            Closeable acquired = () -> call.release(host);
+            Closeable acquired = () -> call.release(lifecycle);
             try (acquired) {
                 throw failure;
             }
@@ -640,7 +640,7 @@ public final class RaftNodeBuilder<R> {
         @Override
         public RunningMember<R> start(
                 MemberSettings settings,
-                HostEnvironment environment,
+                LifecycleEnvironment environment,
                 MemberBootstrap.Factory bootstraps)
                 throws IOException {
             return RaftNodeBuilder.this.start(settings, environment, bootstraps);

@@ -1,11 +1,11 @@
 package io.jangada.embedded;
 
 import io.jangada.embedded.internal.Arguments;
-import io.jangada.embedded.internal.host.HostEnvironment;
+import io.jangada.embedded.internal.host.LifecycleEnvironment;
 import io.jangada.embedded.internal.member.RunningMember;
 import io.jangada.node.internal.budget.HostBudget;
-import io.jangada.node.internal.thread.PartRunner;
-import io.jangada.node.internal.thread.PartScheduler;
+import io.jangada.node.internal.thread.AgentRunner;
+import io.jangada.node.internal.thread.AgentScheduler;
 
 import org.jspecify.annotations.Nullable;
 
@@ -39,14 +39,14 @@ final class RaftTestClock {
                 () -> "onTimer may block, or keep scheduling timers in the past");
     }
 
-    HostEnvironment install(HostEnvironment real) {
-        return new HostEnvironment(new Shifted(real.clock()), real.timer(), real.sockets());
+    LifecycleEnvironment install(LifecycleEnvironment real) {
+        return new LifecycleEnvironment(new Shifted(real.clock()), real.timer(), real.sockets());
     }
 
-    private final class Shifted implements PartScheduler {
-        private final PartScheduler real;
+    private final class Shifted implements AgentScheduler {
+        private final AgentScheduler real;
 
-        Shifted(PartScheduler real) {
+        Shifted(AgentScheduler real) {
             this.real = real;
         }
 
@@ -61,7 +61,7 @@ final class RaftTestClock {
         }
 
         @Override
-        public PartRunner newRunner(
+        public AgentRunner newRunner(
                 String memberId,
                 BiConsumer<String, Throwable> onFailure,
                 @Nullable ScheduledExecutorService loop) {

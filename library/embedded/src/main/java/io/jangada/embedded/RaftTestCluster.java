@@ -2,7 +2,7 @@ package io.jangada.embedded;
 
 import io.jangada.embedded.internal.Arguments;
 import io.jangada.embedded.internal.LoopbackNetwork;
-import io.jangada.embedded.internal.host.HostEnvironment;
+import io.jangada.embedded.internal.host.LifecycleEnvironment;
 import io.jangada.embedded.internal.host.LogLimits;
 import io.jangada.node.StateMachine;
 import io.jangada.transport.internal.socket.PeerConnection;
@@ -236,7 +236,7 @@ public final class RaftTestCluster<M extends StateMachine<R>, R> implements Auto
             allowedVersion = Math.min(allowedVersion, builder.settings().versions().allowed());
             RaftNode<R> node =
                     builder.start(
-                            clock.install(HostEnvironment.system(() -> network.newSockets(id))));
+                            clock.install(LifecycleEnvironment.system(() -> network.newSockets(id))));
             running.put(id, new RunningMember<>(machine, node));
             return node;
         } catch (Throwable failure) {

@@ -3,7 +3,7 @@ package io.jangada.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
-import io.jangada.embedded.internal.host.HostEnvironment;
+import io.jangada.embedded.internal.host.LifecycleEnvironment;
 import io.jangada.embedded.internal.member.MemberEvents;
 import io.jangada.embedded.internal.member.MembershipRequests;
 import io.jangada.embedded.internal.member.RequestGate;
@@ -203,7 +203,7 @@ class MembershipTest extends ClusterTestBase {
             node.addListener(events);
             RequestGate gate =
                     new RequestGate(
-                            HostEnvironment.system(ShadedPeerSockets::new),
+                            LifecycleEnvironment.system(ShadedPeerSockets::new),
                             Runnable::run,
                             () -> null);
             MembershipRequests changer =

@@ -8,7 +8,7 @@ import io.jangada.embedded.internal.LibraryRecords;
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.host.DataDirectory;
 import io.jangada.node.internal.storage.NewCluster;
-import io.jangada.node.internal.storage.Opening;
+import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.internal.storage.Recovery;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.FileDisk;
@@ -195,6 +195,6 @@ final class QuorumRecoveryTest extends ClusterTestBase {
         assertThat(
                         Recovery.forceNewCluster(
                                 failing, record.expectedIdentity(), next, Limits.DEFAULT))
-                .isInstanceOf(Opening.Refused.class);
+                .isInstanceOf(RecoveryResult.Refused.class);
     }
 }

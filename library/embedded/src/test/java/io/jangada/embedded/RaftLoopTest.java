@@ -2,7 +2,7 @@ package io.jangada.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.embedded.internal.host.HostEnvironment;
+import io.jangada.embedded.internal.host.LifecycleEnvironment;
 import io.jangada.node.NodeListener;
 import io.jangada.transport.internal.socket.ShadedPeerSockets;
 import io.jangada.transport.internal.socket.TransportSockets;
@@ -22,7 +22,7 @@ final class RaftLoopTest extends ClusterTestBase {
         CompletableFuture<Boolean> onLoop = new CompletableFuture<>();
         CompletableFuture<String> failure = new CompletableFuture<>();
         try (RaftNode<Long> node =
-                cluster.founder(1, 1).start(HostEnvironment.system(() -> sockets))) {
+                cluster.founder(1, 1).start(LifecycleEnvironment.system(() -> sockets))) {
             node.node()
                     .addListener(
                             new NodeListener() {

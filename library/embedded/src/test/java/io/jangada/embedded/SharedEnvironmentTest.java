@@ -2,7 +2,7 @@ package io.jangada.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.embedded.internal.host.HostEnvironment;
+import io.jangada.embedded.internal.host.LifecycleEnvironment;
 import io.jangada.testing.Await;
 import io.jangada.transport.internal.socket.ShadedPeerSockets;
 
@@ -21,8 +21,8 @@ final class SharedEnvironmentTest {
     private static final Duration DAY = Duration.ofDays(1);
 
     private final SingleThreadScheduler scheduler = new SingleThreadScheduler();
-    private final HostEnvironment environment =
-            new HostEnvironment(scheduler, scheduler, ShadedPeerSockets::new);
+    private final LifecycleEnvironment environment =
+            new LifecycleEnvironment(scheduler, scheduler, ShadedPeerSockets::new);
 
     @Test
     void hostsRunOnTheGivenThreadAndClockAndCloseIndependently(@TempDir Path root)

@@ -1,9 +1,9 @@
 package io.jangada.embedded;
 
-import io.jangada.embedded.internal.host.HostEnvironment;
-import io.jangada.node.internal.runtime.Part;
-import io.jangada.node.internal.thread.PartRunner;
-import io.jangada.node.internal.thread.PartScheduler;
+import io.jangada.embedded.internal.host.LifecycleEnvironment;
+import io.jangada.node.internal.runtime.Agent;
+import io.jangada.node.internal.thread.AgentRunner;
+import io.jangada.node.internal.thread.AgentScheduler;
 import io.jangada.node.internal.thread.WakeSignal;
 
 import org.jspecify.annotations.Nullable;
@@ -23,11 +23,11 @@ import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /**
- * Runs all parts and timers of any number of members on one thread, on a clock that the test moves.
+ * Runs all agents and timers of any number of members on one thread, on a clock that the test moves.
  */
-final class SingleThreadScheduler implements PartScheduler, HostEnvironment.Timer, AutoCloseable {
+final class SingleThreadScheduler implements AgentScheduler, LifecycleEnvironment.Timer, AutoCloseable {
     private final AtomicLong nowNanos = new AtomicLong();
-    private final List<ScheduledPart> parts = new CopyOnWriteArrayList<>();
+    private final List<ScheduledAgent> agents = new CopyOnWriteArrayList<>();
     private final List<Delayed> tasks = new CopyOnWriteArrayList<>();
     private volatile boolean closed;
     final Thread thread = Thread.ofPlatform().daemon().start(this::run);
@@ -45,7 +45,7 @@ final class SingleThreadScheduler implements PartScheduler, HostEnvironment.Time
     }
 
     int partCount() {
-        return parts.size();
+        return agents.size();
     }
 
     @Override
@@ -57,7 +57,7 @@ final class SingleThreadScheduler implements PartScheduler, HostEnvironment.Time
     }
 
     @Override
-    public PartRunner newRunner(
+    public AgentRunner newRunner(
             String name,
             BiConsumer<String, Throwable> onFailure,
             @Nullable ScheduledExecutorService loop) {
@@ -67,8 +67,8 @@ final class SingleThreadScheduler implements PartScheduler, HostEnvironment.Time
     private void run() {
         while (!closed) {
             boolean ran = false;
-            for (ScheduledPart part : parts) {
-                ran |= part.turnIfDue();
+            for (ScheduledAgent agent : agents) {
+                ran |= agent.turnIfDue();
             }
             for (Delayed delayed : List.copyOf(tasks)) {
                 if (delayed.dueNanos() <= now()) {
@@ -89,52 +89,52 @@ final class SingleThreadScheduler implements PartScheduler, HostEnvironment.Time
         LockSupport.unpark(thread);
     }
 
-    private final class ScheduledPart {
-        private final Part part;
+    private final class ScheduledAgent {
+        private final Agent agent;
         private final WakeSignal signal;
         private final long idleNanosMax;
         private long dueNanos;
 
-        ScheduledPart(Part part, WakeSignal signal, long idleNanosMax) {
-            this.part = part;
+        ScheduledAgent(Agent agent, WakeSignal signal, long idleNanosMax) {
+            this.agent = agent;
             this.signal = signal;
             this.idleNanosMax = idleNanosMax;
         }
 
         synchronized boolean turnIfDue() {
             long startNanos = now();
-            if (!parts.contains(this)
+            if (!agents.contains(this)
                     || (startNanos < dueNanos && signal.arm(() -> LockSupport.unpark(thread)))) {
                 return false;
             }
             signal.clear();
-            dueNanos = part.turn() ? startNanos : startNanos + part.patience(idleNanosMax);
+            dueNanos = agent.doWork() ? startNanos : startNanos + agent.patience(idleNanosMax);
             return true;
         }
 
         synchronized void stop() {
-            parts.remove(this);
+            agents.remove(this);
         }
     }
 
-    private final class Runner implements PartRunner {
-        private final List<ScheduledPart> own = new ArrayList<>();
+    private final class Runner implements AgentRunner {
+        private final List<ScheduledAgent> own = new ArrayList<>();
 
         @Override
-        public void start(String partName, Part part, WakeSignal signal, long idleNanosMax) {
-            own.add(new ScheduledPart(part, signal, idleNanosMax));
-            parts.add(own.getLast());
+        public void start(String agentName, Agent agent, WakeSignal signal, long idleNanosMax) {
+            own.add(new ScheduledAgent(agent, signal, idleNanosMax));
+            agents.add(own.getLast());
             LockSupport.unpark(thread);
         }
 
         @Override
-        public Supplier<List<StackTraceElement>> stackOf(String partName) {
+        public Supplier<List<StackTraceElement>> stackOf(String agentName) {
             return () -> List.of(thread.getStackTrace());
         }
 
         @Override
         public void stop(Thread waiting) {
-            own.forEach(ScheduledPart::stop);
+            own.forEach(ScheduledAgent::stop);
         }
 
         @Override

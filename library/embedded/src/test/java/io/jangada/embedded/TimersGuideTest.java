@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.jangada.embedded.internal.LoopbackNetwork;
-import io.jangada.embedded.internal.host.HostEnvironment;
+import io.jangada.embedded.internal.host.LifecycleEnvironment;
 import io.jangada.embedded.internal.host.LogLimits;
 import io.jangada.node.RaftCodec;
 import io.jangada.node.StateMachine;
@@ -146,7 +146,7 @@ class TimersGuideTest {
             Lock lock = new Lock();
             try (RaftNode<Boolean> node =
                     restored(lock, address)
-                            .start(HostEnvironment.system(() -> network.newSockets(1)))) {
+                            .start(LifecycleEnvironment.system(() -> network.newSockets(1)))) {
                 assertThat(node.propose(RaftCodec.ofString(), "bob").join().orElseThrow())
                         .isFalse();
                 assertThat(node.read(lock.timers::size).join()).isEqualTo(1);

@@ -8,9 +8,9 @@ import io.jangada.node.StreamingStateMachine;
 import io.jangada.node.VersionSupport;
 import io.jangada.node.internal.boot.BootGuard;
 import io.jangada.node.internal.member.NodeRuntime;
-import io.jangada.node.internal.storage.Opening;
+import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.internal.storage.Recovery;
-import io.jangada.node.internal.thread.PartScheduler;
+import io.jangada.node.internal.thread.AgentScheduler;
 import io.jangada.node.session.ResultCodec;
 import io.jangada.node.storage.FileDisk;
 import io.jangada.node.storage.Identity;
@@ -87,20 +87,20 @@ final class TestMembers implements AutoCloseable {
 
     Node<Bytes> start(long id, Members members) throws IOException {
         ServerId self = new ServerId(id);
-        Opening.Recovered storage =
-                (Opening.Recovered)
+        RecoveryResult.Recovered storage =
+                (RecoveryResult.Recovered)
                         Recovery.open(
                                 FileDisk.open(root.resolve("member-" + id)),
                                 Identity.expected(1, self, id, "test"),
                                 members.all().size() == 1,
                                 LIMITS);
-        PartScheduler scheduler = System::nanoTime;
+        AgentScheduler scheduler = System::nanoTime;
         Node<Bytes> node =
                 NodeRuntime.start(
                         Config.of(self, members, Settings.of(20, 200))
                                 .withRequestTimeout(Duration.ofSeconds(60).toNanos()),
                         storage,
-                        BootGuard.open(storage, scheduler.newChance(), scheduler),
+                        BootGuard.open(storage, scheduler.newRandomSource(), scheduler),
                         new Register(),
                         network.transport(self),
                         scheduler,

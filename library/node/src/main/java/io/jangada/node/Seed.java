@@ -3,9 +3,9 @@ package io.jangada.node;
 import io.jangada.node.boot.LogPosition;
 import io.jangada.node.internal.apply.NodeState;
 import io.jangada.node.internal.apply.SnapshotEnvelope;
-import io.jangada.node.internal.storage.Journal;
+import io.jangada.node.internal.storage.WriteAheadLog;
 import io.jangada.node.internal.storage.Manifest;
-import io.jangada.node.internal.storage.Opening;
+import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.internal.storage.Recovery;
 import io.jangada.node.internal.storage.Snapshots;
 import io.jangada.node.internal.timer.TimerBackup;
@@ -104,15 +104,15 @@ public final class Seed {
         NodeState own = NodeState.startingAt(clusterVersion, members);
         try (state) {
             switch (Recovery.open(disk, identity, singleMember, limits)) {
-                case Opening.Refused(String reason) -> throw new IOException(reason);
-                case Opening.Recovered recovered -> {
-                    try (Journal journal = recovered.journal()) {
+                case RecoveryResult.Refused(String reason) -> throw new IOException(reason);
+                case RecoveryResult.Recovered recovered -> {
+                    try (WriteAheadLog wal = recovered.wal()) {
                         if (recovered.identity().bootEpoch() > 1) {
                             throw new IOException(
                                     "the data directory already holds a member; use an empty"
                                             + " directory");
                         }
-                        new InitialSnapshotWriter(journal)
+                        new InitialSnapshotWriter(wal)
                                 .write(start, Codec.encode(members), wrap(own, state));
                     }
                 }
@@ -132,13 +132,13 @@ public final class Seed {
     }
 
     /** Writes the first snapshot. It uses only the snapshot files of the storage, not its log. */
-    private static final class InitialSnapshotWriter implements Journal.Listener {
+    private static final class InitialSnapshotWriter implements WriteAheadLog.Listener {
         private final Snapshots files;
         private String failure = "writing the snapshot failed";
 
-        InitialSnapshotWriter(Journal journal) {
-            journal.start(this, () -> 0);
-            this.files = journal.snapshots();
+        InitialSnapshotWriter(WriteAheadLog wal) {
+            wal.start(this, () -> 0);
+            this.files = wal.snapshots();
         }
 
         void write(LogPosition start, Bytes members, Image snapshot) throws IOException {
@@ -148,7 +148,7 @@ public final class Seed {
             }
             check(files.finish());
             // Fsync the file, verify it, and only then give it its final name.
-            while (check(files.turn()) == Snapshots.Outcome.MORE) {}
+            while (check(files.doWork()) == Snapshots.Outcome.MORE) {}
         }
 
         private Snapshots.Outcome check(Snapshots.Outcome outcome) throws IOException {

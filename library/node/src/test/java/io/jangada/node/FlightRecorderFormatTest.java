@@ -17,7 +17,7 @@ import io.jangada.raft.internal.Input;
 import io.jangada.raft.internal.Output;
 import io.jangada.raft.internal.Probes;
 import io.jangada.raft.internal.Raft;
-import io.jangada.raft.internal.Start;
+import io.jangada.raft.internal.RecoveredState;
 
 import org.junit.jupiter.api.Test;
 
@@ -66,7 +66,7 @@ class FlightRecorderFormatTest {
         draws.clear();
         Input input = new Input.ElectionElapsed();
         List<Output> outputs = FlightRecorderTest.step(recorder, raft, input);
-        recorder.turn();
+        recorder.doWork();
         ByteBuffer file = ByteBuffer.wrap(disk.bytes("blackbox"));
 
         ParsedTable header = parse("Header of a half", file);
@@ -102,9 +102,9 @@ class FlightRecorderFormatTest {
     private static Raft follower(FlightRecorder recorder, List<Long> draws) {
         Members members = Members.of(SELF, new ServerId(8));
         Entries log = Entries.of(1, 1, Sizes.of(10, 20, 30));
-        Start start = Start.of(SELF, members, new HardState(1, null), log, log.last() + 1, 1);
+        RecoveredState recovered = RecoveredState.of(SELF, members, new HardState(1, null), log, log.last() + 1, 1);
         return new Raft(
-                start,
+                recovered,
                 SETTINGS,
                 recorder.recordDraws((min, _) -> {
                     draws.add(min + 1);

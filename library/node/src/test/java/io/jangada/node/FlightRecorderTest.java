@@ -10,7 +10,7 @@ import io.jangada.node.internal.recorder.FlightRecorder;
 import io.jangada.node.internal.recorder.FlightRecorderFormat;
 import io.jangada.node.internal.recorder.Recording;
 import io.jangada.node.internal.recorder.Replay;
-import io.jangada.node.internal.runtime.Part;
+import io.jangada.node.internal.runtime.Agent;
 import io.jangada.node.support.HeapDisk;
 import io.jangada.node.support.VirtualCluster;
 import io.jangada.node.support.VirtualCluster.VirtualMember;
@@ -27,7 +27,7 @@ import io.jangada.raft.internal.Input;
 import io.jangada.raft.internal.Output;
 import io.jangada.raft.internal.Probes;
 import io.jangada.raft.internal.Raft;
-import io.jangada.raft.internal.Start;
+import io.jangada.raft.internal.RecoveredState;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -340,7 +340,7 @@ class FlightRecorderTest {
                 new FlightRecorder(disk, config.blackBoxBytes(), config.self(), config.core());
 
         assertThat(recorder.isDisabled()).isTrue();
-        assertThat(recorder.turn()).isFalse();
+        assertThat(recorder.doWork()).isFalse();
         assertThat(disk.list()).isEmpty();
     }
 
@@ -348,7 +348,7 @@ class FlightRecorderTest {
         ServerId self = new ServerId(1);
         Members members = Members.of(self, new ServerId(2));
         HardState hard = new HardState(log.isEmpty() ? 1 : log.term(log.last()), null);
-        Start start = Start.of(self, members, hard, log, log.last() + 1, 1);
+        RecoveredState start = RecoveredState.of(self, members, hard, log, log.last() + 1, 1);
         return new Raft(start, settings, recorder.recordDraws((min, max) -> min), Probes.NONE);
     }
 
@@ -366,8 +366,8 @@ class FlightRecorderTest {
                 new FlightRecorder(new HeapDisk(), 1 << 20, new ServerId(1), settings);
         Raft raft = follower(recorder, Entries.none(1), settings);
         AtomicInteger wakes = new AtomicInteger();
-        Part paced = recorder.paced(wakes::incrementAndGet);
-        paced.turn();
+        Agent paced = recorder.paced(wakes::incrementAndGet);
+        paced.doWork();
         step(recorder, raft, new Input.Tick(7));
         assertThat(wakes).hasValue(0);
         assertThat(paced.patience(second)).isEqualTo(second);
@@ -375,11 +375,11 @@ class FlightRecorderTest {
         Message newTerm = new Message.AppendEntries(5, 0, 0, 0, Entries.none(1));
         step(recorder, raft, new Input.Receive(new ServerId(2), newTerm));
         assertThat(wakes).hasValue(1);
-        paced.turn();
+        paced.doWork();
         assertThat(recorder.pendingBytes()).isZero();
         assertThat(paced.patience(second)).isEqualTo(50 * VirtualCluster.MILLISECOND);
 
-        paced.turn();
+        paced.doWork();
         assertThat(paced.patience(second)).isEqualTo(second);
         while (recorder.pendingBytes() <= 16 << 10) {
             step(recorder, raft, new Input.Tick(8));
@@ -417,7 +417,7 @@ class FlightRecorderTest {
         Raft raft = follower(recorder, Entries.of(1, 1, Sizes.of(sizes)), settings);
         for (int i = 0; i < 1_000; i++) {
             step(recorder, raft, new Input.Tick(i));
-            recorder.turn();
+            recorder.doWork();
         }
         Recording.Found recording = readable(file(disk));
         assertThat(recording.halves())
@@ -440,7 +440,7 @@ class FlightRecorderTest {
         Entries log = Entries.of(1, terms, Sizes.of(new int[1_000]));
         Raft raft = follower(recorder, log, settings);
         step(recorder, raft, new Input.Tick(7));
-        assertThat(recorder.turn()).isTrue();
+        assertThat(recorder.doWork()).isTrue();
 
         Recording.Found recording = readable(file(disk));
         Recording.Half half = recording.halves().getFirst();

@@ -93,7 +93,7 @@ final class HostedMemberTest {
         write();
         cluster.run(SECOND / 10);
 
-        assertThat(follower.member.context.journal().queuedBytes()).isBetween(1L, SHARE_BYTES_MAX);
+        assertThat(follower.member.context.wal().queuedBytes()).isBetween(1L, SHARE_BYTES_MAX);
         follower.writing = true;
         expectAppliedAndAllReturned(COMMANDS);
     }
@@ -107,7 +107,7 @@ final class HostedMemberTest {
             cluster.run(3 * VirtualCluster.MILLISECOND);
         }
 
-        assertThat(leader.member.context.journal().queuedBytes()).isBetween(1L, SHARE_BYTES_MAX);
+        assertThat(leader.member.context.wal().queuedBytes()).isBetween(1L, SHARE_BYTES_MAX);
         leader.writing = true;
         expectAppliedAndAllReturned(20);
     }
@@ -146,8 +146,8 @@ final class HostedMemberTest {
         member.setScrubPolicy(new ScrubPolicy(Duration.ofMillis(1), 1 << 30));
         cluster.run(SECOND / 2);
 
-        assertThat(member.context.journal().scrubbedBytes()).isZero();
-        cluster.until(() -> member.context.journal().scrubPasses() > 0);
+        assertThat(member.context.wal().scrubbedBytes()).isZero();
+        cluster.until(() -> member.context.wal().scrubPasses() > 0);
     }
 
     @Test

@@ -214,7 +214,7 @@ class NodeListenerTest {
                     }
                 };
         leader.member.addListener(closing);
-        leader.member.driver().turn();
+        leader.member.driver().doWork();
 
         assertThat(closing.events).containsExactly(THREE, leading(leader), NO_LEADER);
     }

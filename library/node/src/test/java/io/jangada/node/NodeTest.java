@@ -3,7 +3,7 @@ package io.jangada.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.jangada.node.internal.storage.Opening;
+import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.internal.storage.Recovery;
 import io.jangada.node.storage.FileDisk;
 import io.jangada.node.storage.Identity;
@@ -152,8 +152,8 @@ class NodeTest {
             throws IOException {
         Identity identity = Identity.expected(1, SELF, 5, "one");
         return switch (Recovery.open(FileDisk.open(directory), identity, true, Limits.DEFAULT)) {
-            case Opening.Refused(String reason) -> throw new IOException(reason);
-            case Opening.Recovered storage ->
+            case RecoveryResult.Refused(String reason) -> throw new IOException(reason);
+            case RecoveryResult.Recovered storage ->
                     TestNodes.start(
                             Config.of(SELF, Members.of(SELF), Settings.of(30, 150)),
                             storage,

@@ -52,7 +52,7 @@ class QueryTest {
         world.run(100 * MS);
         assertThat(query).isNotDone();
 
-        follower.member.applier().turn();
+        follower.member.applier().doWork();
         assertThat(query).isCompletedWithValue(new QueryOutcome.Answered<>(index, List.of(7L, 1L)));
     }
 
@@ -75,7 +75,7 @@ class QueryTest {
         world.await(leader.member.saveSnapshot());
         VirtualMember again = world.restart(leader);
         CompletableFuture<QueryOutcome<Long>> query = querySum(again);
-        again.member.applier().turn();
+        again.member.applier().doWork();
         assertThat(query).isNotDone();
 
         assertThat(world.await(query)).isEqualTo(new QueryOutcome.Answered<>(index, 5L));
@@ -166,9 +166,9 @@ class QueryTest {
         CompletableFuture<QueryOutcome<Long>> next =
                 querySum(leader).thenCompose(_ -> querySum(leader));
 
-        assertThat(leader.member.applier().turn()).isTrue();
+        assertThat(leader.member.applier().doWork()).isTrue();
         assertThat(next).isNotDone();
-        leader.member.applier().turn();
+        leader.member.applier().doWork();
         assertThat(next).isDone();
     }
 
@@ -184,10 +184,10 @@ class QueryTest {
                         return 0;
                     });
         }
-        leader.member.applier().turn();
+        leader.member.applier().doWork();
         var write = leader.add(1);
         world.run(10 * VirtualCluster.MILLISECOND);
-        leader.member.applier().turn();
+        leader.member.applier().doWork();
 
         assertThat(write).isCompletedWithValueMatching(Outcome.Applied.class::isInstance);
         assertThat(leader.member.metrics().pendingQueries()).isEqualTo(2);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import io.jangada.node.Readiness.Cause;
 import io.jangada.node.internal.driver.CommitHint;
-import io.jangada.node.internal.runtime.Part;
+import io.jangada.node.internal.runtime.Agent;
 import io.jangada.node.support.VirtualCluster;
 import io.jangada.node.support.VirtualCluster.VirtualMember;
 
@@ -25,8 +25,8 @@ class ReadinessTest {
 
     /** Runs the cluster, and the catch-up worker of {@code one}. */
     private void until(VirtualMember one, BooleanSupplier done) {
-        Part worker = one.member.catchUpWorker(() -> {});
-        world.until(() -> !worker.turn() && done.getAsBoolean());
+        Agent worker = one.member.catchUpWorker(() -> {});
+        world.until(() -> !worker.doWork() && done.getAsBoolean());
     }
 
     private String awaitCause(VirtualMember one, Cause cause) {

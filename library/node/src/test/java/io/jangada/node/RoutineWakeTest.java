@@ -25,7 +25,7 @@ class RoutineWakeTest {
     private int wakesByApplier(VirtualMember one) {
         world.run(50 * MILLISECOND);
         int before = one.driver.wakes;
-        assertThat(one.member.applier().turn()).isTrue();
+        assertThat(one.member.applier().doWork()).isTrue();
         return one.driver.wakes - before;
     }
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.node.boot.LogPosition;
-import io.jangada.node.internal.storage.Opening;
+import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.internal.storage.Recovery;
 import io.jangada.node.storage.FileDisk;
 import io.jangada.node.storage.Identity;
@@ -67,11 +67,11 @@ class SeedTest {
     private Node<String> start(
             long id, Members configured, ConcatenatingMachine machine, LocalNetwork network)
             throws IOException {
-        Opening opening =
+        RecoveryResult recovery =
                 Recovery.open(FileDisk.open(directory(id)), identity(id), false, Limits.DEFAULT);
-        return switch (opening) {
-            case Opening.Refused(String reason) -> throw new IOException(reason);
-            case Opening.Recovered storage ->
+        return switch (recovery) {
+            case RecoveryResult.Refused(String reason) -> throw new IOException(reason);
+            case RecoveryResult.Recovered storage ->
                     TestNodes.start(
                             Config.of(new ServerId(id), configured, Settings.of(30, 150)),
                             storage,
@@ -171,11 +171,11 @@ class SeedTest {
         assertThatThrownBy(
                         () -> Seed.bootstrap(FileDisk.open(directory(1)), identity(1), TWO, broken))
                 .hasMessage("damaged");
-        Opening opening =
+        RecoveryResult recovery =
                 Recovery.open(FileDisk.open(directory(1)), identity(1), false, Limits.DEFAULT);
-        assertThat(opening)
+        assertThat(recovery)
                 .isInstanceOfSatisfying(
-                        Opening.Recovered.class,
+                        RecoveryResult.Recovered.class,
                         storage -> assertThat(storage.snapshot()).isNull());
     }
 }

@@ -12,7 +12,7 @@ import io.jangada.tls.Identity;
 import io.jangada.tls.Names;
 import io.jangada.tls.Tls;
 import io.jangada.tls.Trust;
-import io.jangada.transport.internal.codec.Joining;
+import io.jangada.transport.internal.codec.JoinInfo;
 import io.jangada.transport.internal.connection.PeerTransport;
 import io.jangada.transport.internal.socket.SeedCalls;
 import io.jangada.transport.internal.socket.ShadedPeerSockets;
@@ -163,7 +163,7 @@ final class HostApplication {
     }
 
     private void useOtherPeerCalls() throws Exception {
-        Joining joining =
+        JoinInfo joining =
                 await(() ->
                         SeedCalls.fetchMembers(address(TWO), tls, TIMEOUT, ShadedPeerSockets::new));
         System.out.println("voters: " + joining.members().voters().size());

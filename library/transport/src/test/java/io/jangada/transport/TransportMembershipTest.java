@@ -8,7 +8,7 @@ import io.jangada.raft.ServerId;
 import io.jangada.testing.Await;
 import io.jangada.testing.FreePorts;
 import io.jangada.transport.internal.codec.ConnectionType;
-import io.jangada.transport.internal.codec.Joining;
+import io.jangada.transport.internal.codec.JoinInfo;
 import io.jangada.transport.internal.connection.Traffic;
 import io.jangada.transport.internal.handshake.PeerDirectory;
 import io.jangada.transport.internal.socket.SeedCalls;
@@ -426,7 +426,7 @@ class TransportMembershipTest {
                                 ShadedPeerSockets::new))
                 .hasMessageContaining("does not know a configuration yet");
         a.transport.members(members(1, 2), 5, members(1, 2, 3));
-        Joining joinInfo =
+        JoinInfo joinInfo =
                 SeedCalls.fetchMembers(
                         TestTransport.loopback(ports[1]), null, timeout, ShadedPeerSockets::new);
         assertThat(joinInfo.clusterId()).isEqualTo(TestTransport.CLUSTER);

@@ -24,7 +24,7 @@ import io.jangada.raft.internal.Codec;
 import io.jangada.testing.Fuzz;
 import io.jangada.transport.internal.codec.ConnectionType;
 import io.jangada.transport.internal.codec.Headers;
-import io.jangada.transport.internal.codec.Joining;
+import io.jangada.transport.internal.codec.JoinInfo;
 import io.jangada.transport.internal.codec.PeerMessages;
 import io.jangada.transport.internal.codec.ProtoReader;
 import io.jangada.transport.internal.handshake.HelloHeader;
@@ -258,7 +258,7 @@ class WireFormatTest {
                                 .build()
                                 .toByteArray());
         assertThat(PeerMessages.decodeMembersReply(encoded))
-                .isEqualTo(new Joining(-2, "a=1", members, addresses));
+                .isEqualTo(new JoinInfo(-2, "a=1", members, addresses));
     }
 
     /** The transport is stricter: it rejects groups, and tags or lengths beyond 32 bits. */

@@ -11,7 +11,7 @@ import io.jangada.kv.DeleteRange;
 import io.jangada.kv.Key;
 import io.jangada.kv.Operation;
 import io.jangada.kv.Put;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Txn;
 import io.jangada.kv.Value;
 import io.jangada.node.Image;
@@ -92,7 +92,7 @@ class BackupFileTest {
         put("a", "2");
         put("b", "1");
         database.apply(
-                ++index, Commands.encode(new DeleteRange(Span.of(Key.of("b")), false), QUOTA));
+                ++index, Commands.encode(new DeleteRange(KeyRange.of(Key.of("b")), false), QUOTA));
         return written(header(1), database.snapshot());
     }
 

@@ -19,8 +19,8 @@ import io.jangada.kv.LeaseRevoke;
 import io.jangada.kv.Operation;
 import io.jangada.kv.Put;
 import io.jangada.kv.Range;
-import io.jangada.kv.Rules;
-import io.jangada.kv.Span;
+import io.jangada.kv.RequestValidator;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Txn;
 import io.jangada.kv.auth.AuthCommand;
 import io.jangada.kv.auth.Caller;
@@ -93,11 +93,11 @@ public final class Commands {
     }
 
     /**
-     * Encodes a command that {@link Rules} has accepted.
+     * Encodes a command that {@link RequestValidator} has accepted.
      *
      * @param quotaBytes the storage quota of the proposing member, which all members apply to this
      *     command
-     * @throws IllegalArgumentException if its transactions nest deeper than {@link Rules#DEPTH_MAX}
+     * @throws IllegalArgumentException if its transactions nest deeper than {@link RequestValidator#DEPTH_MAX}
      */
     public static Bytes encode(Command command, long quotaBytes) {
         return encode(Caller.ANONYMOUS, command, quotaBytes);
@@ -253,12 +253,12 @@ public final class Commands {
 
     private static void deleteRange(DeleteRange delete, FieldEncoder to) {
         to.oneByte(delete.prevKv() ? FIRST_FLAG : 0);
-        to.span(delete.span());
+        to.keyRange(delete.keyRange());
     }
 
     private static void txn(Txn txn, int depth, FieldEncoder to) {
-        if (depth > Rules.DEPTH_MAX) {
-            throw new IllegalArgumentException("transactions nest deeper than " + Rules.DEPTH_MAX);
+        if (depth > RequestValidator.DEPTH_MAX) {
+            throw new IllegalArgumentException("transactions nest deeper than " + RequestValidator.DEPTH_MAX);
         }
         to.unsigned(txn.compares().size());
         txn.compares().forEach(compare -> compare(compare, to));
@@ -293,7 +293,7 @@ public final class Commands {
     private static void compare(Compare compare, FieldEncoder to) {
         to.oneByte(TARGETS.indexOf(compare.target()));
         to.oneByte(RELATIONS.indexOf(compare.relation()));
-        to.span(compare.span());
+        to.keyRange(compare.keyRange());
         if (compare.target() == Compare.Target.VALUE) {
             to.value(compare.value());
         } else {
@@ -303,7 +303,7 @@ public final class Commands {
 
     private static void range(Range range, FieldEncoder to) {
         to.oneByte((range.keysOnly() ? FIRST_FLAG : 0) | (range.countOnly() ? SECOND_FLAG : 0));
-        to.span(range.span());
+        to.keyRange(range.keyRange());
         to.signed(range.revision());
         to.signed(range.limit());
         to.oneByte(SORT_ORDERS.indexOf(range.sort().order()));
@@ -385,7 +385,7 @@ public final class Commands {
 
     private static DeleteRange deleteRange(FieldDecoder from) {
         int flags = from.flags(FIRST_FLAG);
-        return new DeleteRange(from.span(), flags != 0);
+        return new DeleteRange(from.keyRange(), flags != 0);
     }
 
     private static LeaseCheckpoint checkpoint(FieldDecoder from) {
@@ -395,8 +395,8 @@ public final class Commands {
     }
 
     private static Txn txn(int depth, FieldDecoder from) {
-        if (depth > Rules.DEPTH_MAX) {
-            throw from.malformed("transactions nest deeper than " + Rules.DEPTH_MAX);
+        if (depth > RequestValidator.DEPTH_MAX) {
+            throw from.malformed("transactions nest deeper than " + RequestValidator.DEPTH_MAX);
         }
         Supplier<Operation> operation = () -> operation(depth, from);
         return new Txn(from.list(() -> compare(from)), from.list(operation), from.list(operation));
@@ -416,15 +416,15 @@ public final class Commands {
     private static Compare compare(FieldDecoder from) {
         Compare.Target target = from.oneOf(TARGETS, "compare target");
         Compare.Relation relation = from.oneOf(RELATIONS, "compare relation");
-        Span span = from.span();
+        KeyRange keyRange = from.keyRange();
         return target == Compare.Target.VALUE
-                ? Compare.of(span, relation, from.value())
-                : Compare.of(span, target, relation, from.signed());
+                ? Compare.of(keyRange, relation, from.value())
+                : Compare.of(keyRange, target, relation, from.signed());
     }
 
     private static Range range(FieldDecoder from) {
         int flags = from.flags(FIRST_FLAG | SECOND_FLAG);
-        Span span = from.span();
+        KeyRange keyRange = from.keyRange();
         long revision = from.signed();
         long limit = from.signed();
         int order = from.oneByte();
@@ -437,6 +437,6 @@ public final class Commands {
                 new Range.Filter(from.signed(), from.signed(), from.signed(), from.signed());
         boolean keysOnly = (flags & FIRST_FLAG) != 0;
         boolean countOnly = (flags & SECOND_FLAG) != 0;
-        return new Range(span, revision, limit, sort, filter, keysOnly, countOnly);
+        return new Range(keyRange, revision, limit, sort, filter, keysOnly, countOnly);
     }
 }

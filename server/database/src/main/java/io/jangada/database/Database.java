@@ -11,7 +11,7 @@ import io.jangada.kv.ResultBudget;
 import io.jangada.kv.Store;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.kv.auth.Caller;
-import io.jangada.kv.auth.Guard;
+import io.jangada.kv.auth.Authorizer;
 import io.jangada.kv.engine.MemoryEngineDirectory;
 import io.jangada.kv.engine.WriteBatch;
 import io.jangada.node.Loader;
@@ -43,7 +43,7 @@ public final class Database implements StateMachine<Result> {
     private volatile Stores stores =
             new Stores(emptyStore(), new AuthStore(AuthStore.State.INITIAL));
 
-    private final Guard guard = new Guard(this::auth);
+    private final Authorizer authorizer = new Authorizer(this::auth);
 
     /** The state that a snapshot restore replaces atomically. */
     private record Stores(Store store, AuthStore auth) {}
@@ -88,7 +88,7 @@ public final class Database implements StateMachine<Result> {
             return refusal != null ? refusal : new Result.Done(current.store.revision());
         }
         DecodedCommand proposed = Commands.decode(encoded);
-        Refusal denied = guard.check(caller, proposed.command(), current.store);
+        Refusal denied = authorizer.check(caller, proposed.command(), current.store);
         if (denied != null) {
             return denied;
         }

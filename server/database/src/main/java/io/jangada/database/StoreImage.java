@@ -1,5 +1,7 @@
 package io.jangada.database;
 
+import io.jangada.kv.StoreSnapshot;
+
 import io.jangada.database.internal.snapshot.StoreSnapshotHeader;
 import io.jangada.database.internal.snapshot.StoreSnapshotWriter;
 import io.jangada.kv.EventOrder;
@@ -32,7 +34,7 @@ public final class StoreImage implements Image {
     /** The size of the numeric fields of a version in the input of {@link #hash}. */
     private static final int HASHED_NUMBER_BYTES = 4 * Long.BYTES + Integer.BYTES;
 
-    private final io.jangada.kv.Image store;
+    private final StoreSnapshot store;
     private final AuthStore.State auth;
     private final StoreSnapshotWriter writer = new StoreSnapshotWriter();
     private final Iterator<Lease> leases;
@@ -46,12 +48,12 @@ public final class StoreImage implements Image {
 
     private int returnedBytes;
 
-    StoreImage(io.jangada.kv.Image store, AuthStore.State auth, boolean withEventOrders) {
+    StoreImage(StoreSnapshot store, AuthStore.State auth, boolean withEventOrders) {
         this(store, auth, withEventOrders, store.isFull());
     }
 
     private StoreImage(
-            io.jangada.kv.Image store,
+            StoreSnapshot store,
             AuthStore.State auth,
             boolean withEventOrders,
             boolean full) {
@@ -102,7 +104,7 @@ public final class StoreImage implements Image {
      * Returns a new reader of the keys and leases, for encoding them in another format. Closing it
      * closes this snapshot.
      */
-    public io.jangada.kv.Image contents() {
+    public StoreSnapshot contents() {
         return store.reopen();
     }
 
@@ -131,7 +133,7 @@ public final class StoreImage implements Image {
     public int hash(long until, Runnable onVersion) {
         CRC32C sum = new CRC32C();
         ByteBuffer numbers = ByteBuffer.allocate(HASHED_NUMBER_BYTES);
-        io.jangada.kv.Image versions = store.reopen();
+        StoreSnapshot versions = store.reopen();
         for (KeyValue kv = versions.next(); kv != null; kv = versions.next()) {
             onVersion.run();
             if (kv.modRevision() <= until) {

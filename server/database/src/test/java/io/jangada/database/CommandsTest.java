@@ -12,8 +12,8 @@ import io.jangada.kv.Key;
 import io.jangada.kv.Operation;
 import io.jangada.kv.Put;
 import io.jangada.kv.Range;
-import io.jangada.kv.Rules;
-import io.jangada.kv.Span;
+import io.jangada.kv.RequestValidator;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Txn;
 import io.jangada.kv.Value;
 import io.jangada.raft.Bytes;
@@ -147,9 +147,9 @@ class CommandsTest {
 
     @Test
     void limitsNestingWhenEncodingAndDecoding() {
-        Txn deepest = nested(Rules.DEPTH_MAX);
+        Txn deepest = nested(RequestValidator.DEPTH_MAX);
         assertThat(Commands.decode(Commands.encode(deepest, 1)).command()).isEqualTo(deepest);
-        assertThatThrownBy(() -> Commands.encode(nested(Rules.DEPTH_MAX + 1), 1))
+        assertThatThrownBy(() -> Commands.encode(nested(RequestValidator.DEPTH_MAX + 1), 1))
                 .isInstanceOf(IllegalArgumentException.class);
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         bytes.writeBytes(new byte[] {1, 3, 0});
@@ -167,16 +167,16 @@ class CommandsTest {
         assertGolden("01 01 ff01 00 01 61 02 6263 00", 255, put("a", "bc"));
         Put flagged = new Put(Key.of("a"), Value.EMPTY, -3, true, true, true);
         assertGolden("01 01 80808001 07 01 61 00 05", 1 << 21, flagged);
-        Span span = Span.of(Key.of("a"), Key.of("c"));
-        assertGolden("01 02 01 00 01 61 01 63", 1, DeleteRange.of(span));
-        assertGolden("01 02 01 01 01 61 00", 1, new DeleteRange(Span.of(Key.of("a")), true));
+        KeyRange keyRange = KeyRange.of(Key.of("a"), Key.of("c"));
+        assertGolden("01 02 01 00 01 61 01 63", 1, DeleteRange.of(keyRange));
+        assertGolden("01 02 01 01 01 61 00", 1, new DeleteRange(KeyRange.of(Key.of("a")), true));
         assertGolden("01 04 01 ac02", 1, new Compact(150));
         assertGolden("01 04 00 01", 0, new Compact(-1));
     }
 
     @Test
     void transactionsMatchGoldenBytes() {
-        Span a = Span.of(Key.of("a"));
+        KeyRange a = KeyRange.of(Key.of("a"));
         assertGolden("01 03 01 00 00 00", 1, new Txn(List.of(), List.of(), List.of()));
         Range plain = Range.of(a);
         Range.Sort sort = new Range.Sort(Range.Order.DESCENDING, Range.Target.VALUE);
@@ -195,7 +195,7 @@ class CommandsTest {
 
     @Test
     void comparesMatchGoldenBytes() {
-        Span a = Span.of(Key.of("a"));
+        KeyRange a = KeyRange.of(Key.of("a"));
         List<Compare> compares =
                 List.of(
                         Compare.of(a, Compare.Target.VERSION, Compare.Relation.EQUAL, 1),

@@ -15,7 +15,7 @@ import io.jangada.kv.LeaseKeeper;
 import io.jangada.kv.LeaseRevoke;
 import io.jangada.kv.Put;
 import io.jangada.kv.Result;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Txn;
 import io.jangada.kv.Value;
 import io.jangada.kv.auth.AuthCommand;
@@ -45,7 +45,7 @@ final class DatabaseDesignPageTest {
     private static final List<Command> COMMANDS =
             List.of(
                     PUT,
-                    DeleteRange.of(Span.ALL),
+                    DeleteRange.of(KeyRange.ALL),
                     new Txn(List.of(), List.of(), List.of()),
                     new Compact(1),
                     new LeaseGrant(1, 1),
@@ -67,8 +67,8 @@ final class DatabaseDesignPageTest {
                     new AuthCommand.AddRole("r"),
                     new AuthCommand.DeleteRole("r"),
                     new AuthCommand.GrantPermission(
-                            "r", new Permission(Span.ALL, Permission.Type.READ)),
-                    new AuthCommand.RevokePermission("r", Span.ALL));
+                            "r", new Permission(KeyRange.ALL, Permission.Type.READ)),
+                    new AuthCommand.RevokePermission("r", KeyRange.ALL));
 
     @Test
     void documentedCommandTagsMatchEncoding() throws IOException {

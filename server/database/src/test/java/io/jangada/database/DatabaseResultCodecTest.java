@@ -17,8 +17,8 @@ import io.jangada.kv.Range;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
 import io.jangada.kv.ResultBudget;
-import io.jangada.kv.Rules;
-import io.jangada.kv.Span;
+import io.jangada.kv.RequestValidator;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Txn;
 import io.jangada.kv.Value;
 import io.jangada.raft.Bytes;
@@ -155,7 +155,7 @@ final class DatabaseResultCodecTest {
         Txn txn =
                 new Txn(
                         List.of(),
-                        List.of(Range.of(Span.ALL), DeleteRange.of(Span.of(Key.of("0")))),
+                        List.of(Range.of(KeyRange.ALL), DeleteRange.of(KeyRange.of(Key.of("0")))),
                         List.of());
         for (int keys : List.of(PAIRS_MAX, PAIRS_MAX + 1)) {
             ResultBudget small = new ResultBudget(Long.MAX_VALUE, PAIRS_MAX, Long.MAX_VALUE);
@@ -182,7 +182,7 @@ final class DatabaseResultCodecTest {
     @Test
     void limitsNestingToThatOfCommands() {
         Result.Answer nested = new Result.PutResult(1, null);
-        for (int depth = 0; depth < Rules.DEPTH_MAX; depth++) {
+        for (int depth = 0; depth < RequestValidator.DEPTH_MAX; depth++) {
             nested = new Result.TxnResult(1, true, List.of(nested));
         }
         assertThat(CODEC.decode(CODEC.encode(nested))).isEqualTo(nested);

@@ -13,7 +13,7 @@ import io.jangada.kv.Put;
 import io.jangada.kv.Range;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Txn;
 import io.jangada.kv.Value;
 import io.jangada.raft.Bytes;
@@ -90,8 +90,8 @@ class DatabaseTest {
                 assertThat(one.store().bytes()).isEqualTo(other.store().bytes());
             }
             assertThat(ones).isEqualTo(others);
-            assertThat(one.store().range(Range.of(Span.ALL)))
-                    .isEqualTo(other.store().range(Range.of(Span.ALL)));
+            assertThat(one.store().range(Range.of(KeyRange.ALL)))
+                    .isEqualTo(other.store().range(Range.of(KeyRange.ALL)));
         }
     }
 
@@ -106,7 +106,7 @@ class DatabaseTest {
             for (int txn = 0; txn < 20; txn++) {
                 apply(puts(txn));
             }
-            apply(DeleteRange.of(Span.ALL));
+            apply(DeleteRange.of(KeyRange.ALL));
             apply(new Compact(database.store().revision()));
             database.applied(1);
         }
@@ -123,7 +123,7 @@ class DatabaseTest {
         for (int txn = 0; txn < 30; txn++) {
             apply(puts(txn));
         }
-        apply(DeleteRange.of(Span.ALL));
+        apply(DeleteRange.of(KeyRange.ALL));
         apply(new Compact(database.store().revision()));
         byte[] large = new byte[100_000];
         for (int i = 0; i < 100; i++) {
@@ -156,6 +156,6 @@ class DatabaseTest {
     }
 
     private static Range read() {
-        return Range.of(Span.of(Key.of("a")));
+        return Range.of(KeyRange.of(Key.of("a")));
     }
 }

@@ -12,7 +12,7 @@ import io.jangada.kv.Pin;
 import io.jangada.kv.Put;
 import io.jangada.kv.Range;
 import io.jangada.kv.Result;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Value;
 import io.jangada.kv.engine.EngineException;
 import io.jangada.kv.engine.StorageEngine;
@@ -293,12 +293,12 @@ final class DurableDatabaseTest {
     void oldEngineStaysOpenUntilItsLastReaderIsDone() {
         log.apply(database, 50);
         try (Pin pin = database.store().pin()) {
-            Result.RangeResult before = pin.range(Range.of(Span.ALL));
+            Result.RangeResult before = pin.range(Range.of(KeyRange.ALL));
 
             restore(snapshotOfPeer(true, 200), 2);
             database.commit(new Position(200, RandomLog.TERM));
 
-            assertThat(pin.range(Range.of(Span.ALL))).isEqualTo(before);
+            assertThat(pin.range(Range.of(KeyRange.ALL))).isEqualTo(before);
             assertThat(directory.openCount()).isEqualTo(2);
         }
         assertThat(directory.openCount()).as("a reader closes no engine").isEqualTo(2);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.database.internal.codec.FieldEncoder;
 import io.jangada.database.internal.snapshot.StoreSnapshotWriter;
-import io.jangada.kv.Assembly;
+import io.jangada.kv.StoreBuilder;
 import io.jangada.kv.Command;
 import io.jangada.kv.Compact;
 import io.jangada.kv.DeleteRange;
@@ -15,7 +15,7 @@ import io.jangada.kv.Key;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Operation;
 import io.jangada.kv.Put;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Txn;
 import io.jangada.kv.Value;
 import io.jangada.kv.Watcher;
@@ -42,7 +42,7 @@ class EventOrderTest {
         for (String key : keys) {
             operations.add(
                     key.startsWith("-")
-                            ? new DeleteRange(Span.of(Key.of(key.substring(1))), false)
+                            ? new DeleteRange(KeyRange.of(Key.of(key.substring(1))), false)
                             : Put.of(Key.of(key), Value.of("v")));
         }
         apply(target, new Txn(List.of(), operations, List.of()));
@@ -83,7 +83,7 @@ class EventOrderTest {
         Watches watches = new Watches(source::store);
         watches.add(
                 new Watcher(
-                        Span.ALL,
+                        KeyRange.ALL,
                         Math.max(1, source.store().compactRevision()),
                         new Watcher.Listener() {
                             @Override
@@ -179,8 +179,8 @@ class EventOrderTest {
                         List.of(),
                         List.of(
                                 Put.of(Key.of("z"), Value.of("v")),
-                                new DeleteRange(Span.of(Key.of("k3")), false),
-                                new DeleteRange(Span.prefix(Key.of("k")), false)),
+                                new DeleteRange(KeyRange.of(Key.of("k3")), false),
+                                new DeleteRange(KeyRange.prefix(Key.of("k")), false)),
                         List.of()));
 
         int firstRecordBytes = pieces(database.snapshot()).getFirst().buffer().getInt();
@@ -250,12 +250,12 @@ class EventOrderTest {
 
     /** Restores a store whose revision 2 wrote key a twice and key b once. */
     private static void assemble(long compactRevision, EventOrder... orders) {
-        Assembly assembly =
-                new Assembly(new MemoryEngineDirectory().create(), 0, 2, compactRevision, false);
-        List.of(orders).forEach(assembly::add);
-        assembly.add(new KeyValue(Key.of("a"), 2, 2, 1, Value.EMPTY, 0));
-        assembly.add(new KeyValue(Key.of("a"), 2, 2, 2, Value.EMPTY, 0));
-        assembly.add(new KeyValue(Key.of("b"), 2, 2, 1, Value.EMPTY, 0));
-        assembly.end();
+        StoreBuilder builder =
+                new StoreBuilder(new MemoryEngineDirectory().create(), 0, 2, compactRevision, false);
+        List.of(orders).forEach(builder::add);
+        builder.add(new KeyValue(Key.of("a"), 2, 2, 1, Value.EMPTY, 0));
+        builder.add(new KeyValue(Key.of("a"), 2, 2, 2, Value.EMPTY, 0));
+        builder.add(new KeyValue(Key.of("b"), 2, 2, 1, Value.EMPTY, 0));
+        builder.end();
     }
 }

@@ -7,7 +7,7 @@ import io.jangada.kv.KeyValue;
 import io.jangada.kv.Put;
 import io.jangada.kv.Range;
 import io.jangada.kv.Result;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Value;
 import io.jangada.node.Config;
 import io.jangada.node.LocalNetwork;
@@ -18,9 +18,9 @@ import io.jangada.node.VersionSupport;
 import io.jangada.node.internal.boot.BootGuard;
 import io.jangada.node.internal.member.NodeRuntime;
 import io.jangada.node.internal.recorder.Recording;
-import io.jangada.node.internal.storage.Opening;
+import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.internal.storage.Recovery;
-import io.jangada.node.internal.thread.PartScheduler;
+import io.jangada.node.internal.thread.AgentScheduler;
 import io.jangada.node.storage.FileDisk;
 import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Limits;
@@ -121,10 +121,10 @@ final class MemberDirectoryCompatibilityTest {
         }
         Files.write(file, bytes);
         switch (open()) {
-            case Opening.Refused(String reason) -> assertThat(reason).contains(name);
-            case Opening.Recovered recovered -> {
+            case RecoveryResult.Refused(String reason) -> assertThat(reason).contains(name);
+            case RecoveryResult.Recovered recovered -> {
                 assertThat(recovered.warnings()).anyMatch(warning -> warning.contains(name));
-                recovered.journal().close();
+                recovered.wal().close();
             }
         }
     }
@@ -154,14 +154,14 @@ final class MemberDirectoryCompatibilityTest {
     }
 
     private Node<Result> start(Database database) throws IOException {
-        Opening opening = open();
-        assertThat(opening).isInstanceOf(Opening.Recovered.class);
-        Opening.Recovered storage = (Opening.Recovered) opening;
-        PartScheduler scheduler = System::nanoTime;
+        RecoveryResult recovery = open();
+        assertThat(recovery).isInstanceOf(RecoveryResult.Recovered.class);
+        RecoveryResult.Recovered storage = (RecoveryResult.Recovered) recovery;
+        AgentScheduler scheduler = System::nanoTime;
         return NodeRuntime.start(
                 Config.of(SELF, Members.of(SELF), Settings.of(20, 200)).withFlightRecorder(1 << 16),
                 storage,
-                BootGuard.open(storage, scheduler.newChance(), scheduler),
+                BootGuard.open(storage, scheduler.newRandomSource(), scheduler),
                 database,
                 new LocalNetwork().transport(SELF),
                 scheduler,
@@ -170,7 +170,7 @@ final class MemberDirectoryCompatibilityTest {
                 VersionSupport.DEFAULT);
     }
 
-    private Opening open() throws IOException {
+    private RecoveryResult open() throws IOException {
         return Recovery.open(
                 FileDisk.open(directory.resolve("member")),
                 Identity.expected(clusterId, SELF, 0x99L, "a"),
@@ -182,7 +182,7 @@ final class MemberDirectoryCompatibilityTest {
     private static String describe(Database database) {
         StringBuilder text = new StringBuilder();
         text.append("revision ").append(database.store().revision()).append('\n');
-        Result.RangeResult all = (Result.RangeResult) database.store().range(Range.of(Span.ALL));
+        Result.RangeResult all = (Result.RangeResult) database.store().range(Range.of(KeyRange.ALL));
         for (KeyValue one : all.kvs()) {
             text.append(
                     "%s %d %d %d %d %s\n"

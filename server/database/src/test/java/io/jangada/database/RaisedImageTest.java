@@ -11,7 +11,7 @@ import io.jangada.kv.Put;
 import io.jangada.kv.Range;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Store;
 import io.jangada.kv.Value;
 import io.jangada.node.Image;
@@ -61,16 +61,16 @@ class RaisedImageTest {
     }
 
     private static Result all(Store store, long revision) {
-        return store.range(Range.of(Span.from(Key.EMPTY)).at(revision));
+        return store.range(Range.of(KeyRange.from(Key.EMPTY)).at(revision));
     }
 
     private void writeSampleData() {
         put("a", "1");
         put("a", "2");
         put("b", "1");
-        apply(new DeleteRange(Span.of(Key.of("b")), false));
+        apply(new DeleteRange(KeyRange.of(Key.of("b")), false));
         put("c", "1");
-        apply(new DeleteRange(Span.of(Key.of("c")), false));
+        apply(new DeleteRange(KeyRange.of(Key.of("c")), false));
         put("c", "2");
     }
 
@@ -101,7 +101,7 @@ class RaisedImageTest {
         Database again = loaded(raised.snapshot());
         assertThat(pieces(again.snapshot())).isEqualTo(pieces(raised.snapshot()));
         for (Database each : List.of(raised, again)) {
-            each.apply(2, Commands.encode(new DeleteRange(Span.of(Key.of("a")), false), QUOTA));
+            each.apply(2, Commands.encode(new DeleteRange(KeyRange.of(Key.of("a")), false), QUOTA));
             each.apply(3, Commands.encode(new Compact(15), QUOTA));
         }
         assertThat(again.store().bytes()).isEqualTo(raised.store().bytes());

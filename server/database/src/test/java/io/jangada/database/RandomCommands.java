@@ -13,7 +13,7 @@ import io.jangada.kv.LeaseRevoke;
 import io.jangada.kv.Operation;
 import io.jangada.kv.Put;
 import io.jangada.kv.Range;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Txn;
 import io.jangada.kv.Value;
 
@@ -68,12 +68,12 @@ final class RandomCommands {
     }
 
     private DeleteRange delete() {
-        return new DeleteRange(span(), random.nextBoolean());
+        return new DeleteRange(keyRange(), random.nextBoolean());
     }
 
     private Range range() {
         return new Range(
-                span(),
+                keyRange(),
                 number(),
                 number(),
                 new Range.Sort(one(Range.Order.values()), one(Range.Target.values())),
@@ -86,8 +86,8 @@ final class RandomCommands {
         Compare.Target target = one(Compare.Target.values());
         Compare.Relation relation = one(Compare.Relation.values());
         return target == Compare.Target.VALUE
-                ? Compare.of(span(), relation, value())
-                : Compare.of(span(), target, relation, number());
+                ? Compare.of(keyRange(), relation, value())
+                : Compare.of(keyRange(), target, relation, number());
     }
 
     private Txn txn(int depth) {
@@ -104,8 +104,8 @@ final class RandomCommands {
         };
     }
 
-    private Span span() {
-        return Span.of(key(), key());
+    private KeyRange keyRange() {
+        return KeyRange.of(key(), key());
     }
 
     private Key key() {

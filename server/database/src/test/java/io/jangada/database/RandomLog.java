@@ -7,7 +7,7 @@ import io.jangada.kv.Key;
 import io.jangada.kv.LeaseGrant;
 import io.jangada.kv.LeaseRevoke;
 import io.jangada.kv.Put;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Txn;
 import io.jangada.kv.Value;
 import io.jangada.kv.auth.AuthCommand;
@@ -51,7 +51,7 @@ final class RandomLog {
             case 0 -> new LeaseGrant(1 + random.nextInt(3), 60);
             case 1 -> new LeaseRevoke(1 + random.nextInt(6), 0);
             case 2 -> new Compact(commands.size() / 4);
-            case 3 -> DeleteRange.of(Span.of(key("a"), key("a")));
+            case 3 -> DeleteRange.of(KeyRange.of(key("a"), key("a")));
             case 4, 5 -> new Txn(List.of(), List.of(put("b"), put("a")), List.of());
             default -> put("a");
         };

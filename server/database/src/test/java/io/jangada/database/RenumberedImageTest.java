@@ -14,7 +14,7 @@ import io.jangada.kv.Put;
 import io.jangada.kv.Range;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Txn;
 import io.jangada.kv.Value;
 import io.jangada.kv.engine.MemoryEngineDirectory;
@@ -55,7 +55,7 @@ class RenumberedImageTest {
     }
 
     private Result read(long revision) {
-        return database.store().range(Range.of(Span.ALL).at(revision));
+        return database.store().range(Range.of(KeyRange.ALL).at(revision));
     }
 
     private List<String> keysAt(long revision, long base) {
@@ -81,7 +81,7 @@ class RenumberedImageTest {
         apply(put("a"));
         apply(put("b"));
         apply(new Txn(List.of(), List.of(put("c"), put("a")), List.of()));
-        apply(DeleteRange.of(Span.of(Key.of("b"))));
+        apply(DeleteRange.of(KeyRange.of(Key.of("b"))));
 
         long first = fork(1, 2) - 2;
 

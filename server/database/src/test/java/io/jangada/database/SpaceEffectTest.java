@@ -10,7 +10,7 @@ import io.jangada.kv.Key;
 import io.jangada.kv.LeaseRevoke;
 import io.jangada.kv.Operation;
 import io.jangada.kv.Put;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Txn;
 import io.jangada.kv.Value;
 import io.jangada.node.SpaceEffect;
@@ -22,7 +22,7 @@ import java.util.List;
 
 /** Which log entries a member with a full disk takes. */
 final class SpaceEffectTest {
-    private static final DeleteRange DELETE = DeleteRange.of(Span.from(Key.of("k")));
+    private static final DeleteRange DELETE = DeleteRange.of(KeyRange.from(Key.of("k")));
 
     @Test
     void onlyCompactionFreesSpace() {

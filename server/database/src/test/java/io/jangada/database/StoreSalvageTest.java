@@ -16,7 +16,7 @@ import io.jangada.kv.Put;
 import io.jangada.kv.Range;
 import io.jangada.kv.Result;
 import io.jangada.kv.ResultBudget;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Txn;
 import io.jangada.kv.Value;
 import io.jangada.kv.engine.EngineException;
@@ -58,7 +58,7 @@ final class StoreSalvageTest {
     }
 
     private Result get(String key) {
-        return database.store().range(Range.of(Span.of(Key.of(key))));
+        return database.store().range(Range.of(KeyRange.of(Key.of(key))));
     }
 
     private void corrupt(Table table, int number) {
@@ -164,7 +164,7 @@ final class StoreSalvageTest {
 
     @Test
     void appliesACommandWhoseResultAloneNeedsTheDamagedValue() {
-        Span damaged = Span.of(Key.of("a"));
+        KeyRange damaged = KeyRange.of(Key.of("a"));
         for (Operation operation :
                 List.<Operation>of(
                         new Put(Key.of("a"), Value.EMPTY, 0, true, false, false),

@@ -16,7 +16,7 @@ import io.jangada.kv.Pin;
 import io.jangada.kv.Put;
 import io.jangada.kv.Range;
 import io.jangada.kv.Result;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Store;
 import io.jangada.kv.Value;
 import io.jangada.node.Image;
@@ -386,10 +386,10 @@ class StoreSnapshotFormatTest {
     }
 
     private static DeleteRange delete(String key) {
-        return DeleteRange.of(Span.of(key(key)));
+        return DeleteRange.of(KeyRange.of(key(key)));
     }
 
     private static Range all() {
-        return Range.of(Span.ALL);
+        return Range.of(KeyRange.ALL);
     }
 }

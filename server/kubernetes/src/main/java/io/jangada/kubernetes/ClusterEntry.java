@@ -8,7 +8,7 @@ import io.jangada.kubernetes.EntryDecision.Resume;
 import io.jangada.kubernetes.EntryDecision.Wait;
 import io.jangada.kubernetes.PodVolume.Data;
 import io.jangada.raft.ServerId;
-import io.jangada.transport.internal.codec.Joining;
+import io.jangada.transport.internal.codec.JoinInfo;
 
 import org.jspecify.annotations.Nullable;
 
@@ -92,7 +92,7 @@ public final class ClusterEntry {
     }
 
     private EntryDecision rejoin(Data data) throws IOException {
-        Map<String, Joining> responses = peers.ask(this::listsPod);
+        Map<String, JoinInfo> responses = peers.ask(this::listsPod);
         MembershipState state = api.update(UnaryOperator.identity());
         if (!state.isFounded() && responses.isEmpty()) {
             // Without a join request, this pod also keeps pod 0 from founding a cluster.
@@ -127,7 +127,7 @@ public final class ClusterEntry {
 
     /** For a volume that is empty, or holds a restored backup on which no member has run. */
     private EntryDecision foundOrJoin(PodVolume volume) throws IOException {
-        Map<String, Joining> responses = peers.ask(this::listsPod);
+        Map<String, JoinInfo> responses = peers.ask(this::listsPod);
         ClusterRecord added = findAdmission(responses);
         if (added != null) {
             // The ID of a restored cluster is derived from the digest of its backup.
@@ -175,11 +175,11 @@ public final class ClusterEntry {
                         : describeMissingQuorum(responses, wanted));
     }
 
-    private boolean listsPod(Joining peer) {
+    private boolean listsPod(JoinInfo peer) {
         return peer.members().all().contains(id);
     }
 
-    private @Nullable ClusterRecord findAdmission(Map<String, Joining> responses) {
+    private @Nullable ClusterRecord findAdmission(Map<String, JoinInfo> responses) {
         return responses.values().stream()
                 .filter(this::listsPod)
                 .map(peer -> ClusterRecord.joined(peer.initialCluster(), id, peer))
@@ -203,11 +203,11 @@ public final class ClusterEntry {
                                 .formatted(String.join(",", set.ownPeerUrls())));
     }
 
-    private static boolean hasQuorum(Map<String, Joining> responses) {
+    private static boolean hasQuorum(Map<String, JoinInfo> responses) {
         return responses.values().stream().anyMatch(one -> SeedClient.hasMajority(one, responses));
     }
 
-    private String describeMissingQuorum(Map<String, Joining> responses, int wanted) {
+    private String describeMissingQuorum(Map<String, JoinInfo> responses, int wanted) {
         // A pod finds its own name in its hosts file, even while DNS is down.
         for (int pod = 0; pod < wanted; pod++) {
             if (!peers.resolves(pod)) {

@@ -3,7 +3,7 @@ package io.jangada.kubernetes;
 import io.jangada.node.ChangeOutcome;
 import io.jangada.node.FollowerStatus;
 import io.jangada.node.internal.runtime.Clock;
-import io.jangada.node.internal.runtime.Part;
+import io.jangada.node.internal.runtime.Agent;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Status;
@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
  * replaces that. While the member leads, it carries out the steps of {@link MembershipPlanner}, one
  * at a time. A turn waits for Kubernetes.
  */
-public final class MembershipReconciler implements Part {
+public final class MembershipReconciler implements Agent {
     private static final System.Logger LOG = System.getLogger(MembershipReconciler.class.getName());
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(2);
 
@@ -54,7 +54,7 @@ public final class MembershipReconciler implements Part {
     }
 
     @Override
-    public boolean turn() {
+    public boolean doWork() {
         try {
             PodVolume.Data data = member.readVolume();
             boolean wasRepaired = member.wasRepaired();

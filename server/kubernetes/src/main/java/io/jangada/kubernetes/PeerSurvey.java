@@ -1,7 +1,7 @@
 package io.jangada.kubernetes;
 
 import io.jangada.embedded.internal.host.SeedClient;
-import io.jangada.transport.internal.codec.Joining;
+import io.jangada.transport.internal.codec.JoinInfo;
 
 import java.util.List;
 import java.util.Map;
@@ -10,12 +10,12 @@ import java.util.function.Predicate;
 /** Asks the members in the other pods for their committed configurations. It blocks. */
 public interface PeerSurvey {
     /** Returns the responses by peer URL. The first one that passes {@code enough} is the last. */
-    Map<String, Joining> ask(Predicate<Joining> enough);
+    Map<String, JoinInfo> ask(Predicate<JoinInfo> enough);
 
     /** Whether a majority of some configuration responds, and none passes {@code listsMember}. */
-    default boolean confirmsAbsence(Predicate<Joining> isRelevant, Predicate<Joining> listsMember) {
-        Map<String, Joining> responses = ask(isRelevant.and(listsMember));
-        List<Joining> relevant = responses.values().stream().filter(isRelevant).toList();
+    default boolean confirmsAbsence(Predicate<JoinInfo> isRelevant, Predicate<JoinInfo> listsMember) {
+        Map<String, JoinInfo> responses = ask(isRelevant.and(listsMember));
+        List<JoinInfo> relevant = responses.values().stream().filter(isRelevant).toList();
         return relevant.stream().noneMatch(listsMember)
                 && relevant.stream().anyMatch(each -> SeedClient.hasMajority(each, responses));
     }

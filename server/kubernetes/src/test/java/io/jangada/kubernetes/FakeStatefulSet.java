@@ -4,7 +4,7 @@ import io.jangada.raft.Malformed;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.transport.Addresses;
-import io.jangada.transport.internal.codec.Joining;
+import io.jangada.transport.internal.codec.JoinInfo;
 
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +26,7 @@ final class FakeStatefulSet implements StatefulSetApi, PeerSurvey {
     @Nullable MembershipState mounted;
     int unresolvedPod = -1;
     @Nullable IOException failure;
-    private final Map<String, Joining> responses = new LinkedHashMap<>();
+    private final Map<String, JoinInfo> responses = new LinkedHashMap<>();
 
     static StatefulSetConfig pod(int ordinal) {
         List<String> urls = List.of("https://db-" + ordinal + ".db-members:2380");
@@ -64,7 +64,7 @@ final class FakeStatefulSet implements StatefulSetApi, PeerSurvey {
         for (int ordinal : ordinals) {
             responses.put(
                     pod(ordinal).ownPeerUrls().getFirst(),
-                    new Joining(CLUSTER, "initial", members, addresses(members)));
+                    new JoinInfo(CLUSTER, "initial", members, addresses(members)));
         }
     }
 
@@ -96,7 +96,7 @@ final class FakeStatefulSet implements StatefulSetApi, PeerSurvey {
     }
 
     @Override
-    public Map<String, Joining> ask(Predicate<Joining> enough) {
+    public Map<String, JoinInfo> ask(Predicate<JoinInfo> enough) {
         return responses;
     }
 }

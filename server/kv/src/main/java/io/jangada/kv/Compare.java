@@ -8,7 +8,7 @@ package io.jangada.kv;
  * @param number the numeric operand; must be 0 if the target is the value
  * @param value the value operand; must be empty unless the target is the value
  */
-public record Compare(Span span, Target target, Relation relation, long number, Value value) {
+public record Compare(KeyRange keyRange, Target target, Relation relation, long number, Value value) {
 
     /** The field of a key that is compared. */
     public enum Target {
@@ -39,12 +39,12 @@ public record Compare(Span span, Target target, Relation relation, long number, 
     }
 
     /** Compares a number: any target but {@link Target#VALUE}. */
-    public static Compare of(Span span, Target target, Relation relation, long number) {
-        return new Compare(span, target, relation, number, Value.EMPTY);
+    public static Compare of(KeyRange keyRange, Target target, Relation relation, long number) {
+        return new Compare(keyRange, target, relation, number, Value.EMPTY);
     }
 
     /** Compares the value. */
-    public static Compare of(Span span, Relation relation, Value value) {
-        return new Compare(span, Target.VALUE, relation, 0, value);
+    public static Compare of(KeyRange keyRange, Relation relation, Value value) {
+        return new Compare(keyRange, Target.VALUE, relation, 0, value);
     }
 }

@@ -6,10 +6,10 @@ package io.jangada.kv;
  *
  * @param prevKv whether to return the deleted key-value pairs
  */
-public record DeleteRange(Span span, boolean prevKv) implements Command, Operation {
+public record DeleteRange(KeyRange keyRange, boolean prevKv) implements Command, Operation {
 
     /** Returns a delete that does not return the deleted pairs. */
-    public static DeleteRange of(Span span) {
-        return new DeleteRange(span, false);
+    public static DeleteRange of(KeyRange keyRange) {
+        return new DeleteRange(keyRange, false);
     }
 }

@@ -36,7 +36,7 @@ public final class KeyTree {
      * @param delimiter one byte, or empty to make every key an entry
      * @param visible sorted and disjoint; no other key has any effect on a page
      */
-    public KeyTree(Store store, Key prefix, Key delimiter, List<Span> visible) {
+    public KeyTree(Store store, Key prefix, Key delimiter, List<KeyRange> visible) {
         if (delimiter.size() > 1) {
             throw new IllegalArgumentException(
                     "delimiter must have at most one byte, had " + delimiter.size());
@@ -45,12 +45,12 @@ public final class KeyTree {
         this.prefix = prefix;
         this.delimiter = delimiter;
         this.visible =
-                intersect(visible.stream().map(KeyInterval::of).toList(), Span.prefix(prefix));
+                intersect(visible.stream().map(KeyInterval::of).toList(), KeyRange.prefix(prefix));
     }
 
-    private static List<KeyInterval> intersect(List<KeyInterval> parts, Span span) {
+    private static List<KeyInterval> intersect(List<KeyInterval> parts, KeyRange keyRange) {
         return parts.stream()
-                .map(KeyInterval.of(span)::intersection)
+                .map(KeyInterval.of(keyRange)::intersection)
                 .filter(part -> !part.isEmpty())
                 .toList();
     }
@@ -64,7 +64,7 @@ public final class KeyTree {
      * @return null if the revision is compacted or in the future
      */
     public @Nullable KeyTreePage list(
-            Span window, long revision, long limit, BooleanSupplier cancelled) {
+            KeyRange window, long revision, long limit, BooleanSupplier cancelled) {
         try (RevisionPin pin = revision == 0 ? history.pin() : history.pin(revision)) {
             if (pin == null) {
                 return null;
@@ -93,7 +93,7 @@ public final class KeyTree {
                 return null;
             }
             if (folder != null) {
-                KeyInterval inside = KeyInterval.of(Span.prefix(folder));
+                KeyInterval inside = KeyInterval.of(KeyRange.prefix(folder));
                 entry.keys += count(view, inside.intersection(keys));
                 Key end = inside.end();
                 return end == null || !keys.reaches(end.successor())
@@ -118,7 +118,7 @@ public final class KeyTree {
      * @param startRevision 0, or the last page's {@link KeyTreePage#nextRevision}
      * @return null if the revision is compacted or in the future
      */
-    public @Nullable KeyTreePage usage(Span window, long revision, long startRevision) {
+    public @Nullable KeyTreePage usage(KeyRange window, long revision, long startRevision) {
         try (RevisionPin oldest = pinCompactRevision()) {
             long compacted = oldest.revision();
             long current = history.revision();

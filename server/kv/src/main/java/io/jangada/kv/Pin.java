@@ -38,8 +38,8 @@ public final class Pin implements AutoCloseable {
      * @param keysOnly whether to return empty values
      * @throws IllegalStateException if the pin is closed
      */
-    public Page page(Span span, long limit, long bytesMax, boolean keysOnly) {
-        return pin.view().page(span, limit, bytesMax, keysOnly);
+    public Page page(KeyRange keyRange, long limit, long bytesMax, boolean keysOnly) {
+        return pin.view().page(keyRange, limit, bytesMax, keysOnly);
     }
 
     /** Releases the revision. Idempotent. */

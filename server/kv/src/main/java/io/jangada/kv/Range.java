@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param countOnly whether to return only the number of keys in the range
  */
 public record Range(
-        Span span,
+        KeyRange keyRange,
         long revision,
         long limit,
         Sort sort,
@@ -22,39 +22,39 @@ public record Range(
         boolean countOnly)
         implements Operation {
 
-    /** Returns a read of all keys in {@code span} at the current revision, in key order. */
-    public static Range of(Span span) {
-        return new Range(span, 0, 0, Sort.BY_KEY, Filter.NONE, false, false);
+    /** Returns a read of all keys in {@code keyRange} at the current revision, in key order. */
+    public static Range of(KeyRange keyRange) {
+        return new Range(keyRange, 0, 0, Sort.BY_KEY, Filter.NONE, false, false);
     }
 
     /** Returns a copy that reads at {@code newRevision}. */
     public Range at(long newRevision) {
-        return new Range(span, newRevision, limit, sort, filter, keysOnly, countOnly);
+        return new Range(keyRange, newRevision, limit, sort, filter, keysOnly, countOnly);
     }
 
     /** Returns a copy with this limit. */
     public Range limit(long newLimit) {
-        return new Range(span, revision, newLimit, sort, filter, keysOnly, countOnly);
+        return new Range(keyRange, revision, newLimit, sort, filter, keysOnly, countOnly);
     }
 
     /** Returns a copy with this sort order. */
     public Range sort(Sort newSort) {
-        return new Range(span, revision, limit, newSort, filter, keysOnly, countOnly);
+        return new Range(keyRange, revision, limit, newSort, filter, keysOnly, countOnly);
     }
 
     /** Returns a copy with this filter. */
     public Range filter(Filter newFilter) {
-        return new Range(span, revision, limit, sort, newFilter, keysOnly, countOnly);
+        return new Range(keyRange, revision, limit, sort, newFilter, keysOnly, countOnly);
     }
 
     /** Returns a copy that omits the values. */
     public Range withKeysOnly() {
-        return new Range(span, revision, limit, sort, filter, true, countOnly);
+        return new Range(keyRange, revision, limit, sort, filter, true, countOnly);
     }
 
     /** Returns a copy that only counts the keys. */
     public Range withCountOnly() {
-        return new Range(span, revision, limit, sort, filter, keysOnly, true);
+        return new Range(keyRange, revision, limit, sort, filter, keysOnly, true);
     }
 
     /** The field to sort by. */

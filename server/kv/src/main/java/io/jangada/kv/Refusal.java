@@ -19,7 +19,7 @@ public enum Refusal implements Result {
     LEASE_EXISTS,
     /** The command comes from a {@link LeaseKeeper} that has been replaced. */
     NOT_KEEPER,
-    /** The requested TTL exceeds {@link Rules#TTL_MAX}. */
+    /** The requested TTL exceeds {@link RequestValidator#TTL_MAX}. */
     LEASE_TTL_TOO_LARGE,
     /** A transaction has too many compares or operations, or nests too deeply. */
     TOO_MANY_OPERATIONS,

@@ -146,7 +146,7 @@ public final class Store {
     }
 
     /**
-     * Runs {@code whenUnused} once, as soon as no read, {@link Pin}, {@link Image} or {@link
+     * Runs {@code whenUnused} once, as soon as no read, {@link Pin}, {@link StoreSnapshot} or {@link
      * StoredPairs} of this store is open: now, or on the thread that closes the last. The owner
      * calls this after it has replaced the store, to close the engine. A read that starts even
      * later may throw {@link EngineException}, and should be repeated on the new store.
@@ -157,7 +157,7 @@ public final class Store {
 
     /**
      * Applies a command atomically. Only the writer may call this. The command must have passed
-     * {@link Rules}; it is then either applied or rejected with a {@link Refusal}, and throws only
+     * {@link RequestValidator}; it is then either applied or rejected with a {@link Refusal}, and throws only
      * if the engine fails.
      *
      * @param quotaBytes the quota of the member that proposed the command, which is stored with it
@@ -329,10 +329,10 @@ public final class Store {
      * Takes a snapshot that another thread may read while commands continue. Only the writer may
      * call this. It copies the leases but no keys. The caller must close the snapshot.
      */
-    public Image snapshot() {
+    public StoreSnapshot snapshot() {
         // The floor is never above the compact revision, so pinning that always succeeds.
         RevisionPin pin = requireNonNull(history.tryPin(history.compactRevision()));
-        return new Image(
+        return new StoreSnapshot(
                 pin,
                 storage.reader(pin),
                 history.keyOrderUntil(),

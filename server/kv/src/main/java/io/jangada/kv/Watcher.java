@@ -58,8 +58,8 @@ public final class Watcher {
      *
      * @param from the first revision to deliver, from 1; may be in the past or the future
      */
-    public Watcher(Span span, long from, Listener listener) {
-        this(new EventFilter(span, true, true, true), from, listener);
+    public Watcher(KeyRange keyRange, long from, Listener listener) {
+        this(new EventFilter(keyRange, true, true, true), from, listener);
     }
 
     private Watcher(EventFilter filter, long from, Listener listener) {
@@ -86,7 +86,7 @@ public final class Watcher {
 
     private Watcher with(boolean puts, boolean deletes, boolean previous) {
         return new Watcher(
-                new EventFilter(subscription.filter.span(), puts, deletes, previous),
+                new EventFilter(subscription.filter.keyRange(), puts, deletes, previous),
                 subscription.nextRevision,
                 subscription.listener);
     }

@@ -70,7 +70,7 @@ class ConcurrentReadersTest {
             Txn txn =
                     txn(
                             Put.of(key(revision), value),
-                            DeleteRange.of(Span.of(key(revision + 4))),
+                            DeleteRange.of(KeyRange.of(key(revision + 4))),
                             Put.of(Key.of("every"), value));
             assertThat(((TxnResult) store.apply(txn, QUOTA)).revision()).isEqualTo(revision);
             if (revision % 50 == 0) {
@@ -100,12 +100,12 @@ class ConcurrentReadersTest {
                 assertThat(pin.revision()).isGreaterThanOrEqualTo(seen);
                 seen = pin.revision();
                 for (int i = random.nextInt(4); i >= 0; i--) {
-                    assertState(pin.range(Range.of(Span.ALL)).kvs(), pin.revision());
+                    assertState(pin.range(Range.of(KeyRange.ALL)).kvs(), pin.revision());
                 }
                 List<KeyValue> oneByOne =
                         new ArrayList<>(pin.range(StoreFixtures.read("every")).kvs());
                 for (int key = 0; key < KEYS; key++) {
-                    oneByOne.addAll(pin.range(Range.of(Span.of(key(key)))).kvs());
+                    oneByOne.addAll(pin.range(Range.of(KeyRange.of(key(key)))).kvs());
                 }
                 assertState(oneByOne, pin.revision());
             }
@@ -117,7 +117,7 @@ class ConcurrentReadersTest {
     }
 
     private void readOld(long revision) {
-        switch (store.range(Range.of(Span.ALL).at(revision))) {
+        switch (store.range(Range.of(KeyRange.ALL).at(revision))) {
             case RangeResult result -> assertState(result.kvs(), revision);
             case Refusal refusal -> assertCompacted(refusal, revision);
             case Result.Answer other -> throw new AssertionError(other);
@@ -125,7 +125,7 @@ class ConcurrentReadersTest {
     }
 
     private void readTxn(long revision) {
-        Range all = Range.of(Span.ALL);
+        Range all = Range.of(KeyRange.ALL);
         switch (store.txn(txn(all, all.at(revision)))) {
             case TxnResult result -> {
                 RangeResult now = (RangeResult) result.results().get(0);

@@ -45,9 +45,9 @@ final class CountedIndexModelTest {
         Arrays.stream(live).forEach(key -> store.apply(StoreFixtures.put("k" + key, "v"), QUOTA));
         CompletableFuture<Void> writer = CompletableFuture.runAsync(() -> moveKeys(store, live));
         do {
-            assertThat(StoreFixtures.read(store, Range.of(Span.ALL).withCountOnly()).count())
+            assertThat(StoreFixtures.read(store, Range.of(KeyRange.ALL).withCountOnly()).count())
                     .isEqualTo(live.length);
-            assertThat(StoreFixtures.read(store, Range.of(Span.ALL)).kvs()).hasSize(live.length);
+            assertThat(StoreFixtures.read(store, Range.of(KeyRange.ALL)).kvs()).hasSize(live.length);
         } while (!writer.isDone());
         writer.join();
     }
@@ -130,14 +130,14 @@ final class CountedIndexModelTest {
             return Key.of("k" + (1000 + number) + "-".repeat(number % 3));
         }
 
-        private Span span(int widthMax) {
+        private KeyRange keyRange(int widthMax) {
             int start = random.nextInt(KEYS);
-            return Span.of(key(start), key(start + 1 + random.nextInt(widthMax)));
+            return KeyRange.of(key(start), key(start + 1 + random.nextInt(widthMax)));
         }
 
         private Range range() {
             Range range =
-                    Range.of(random.nextInt(3) == 0 ? Span.ALL : span(KEYS))
+                    Range.of(random.nextInt(3) == 0 ? KeyRange.ALL : keyRange(KEYS))
                             .limit(1 + random.nextInt(30));
             return switch (random.nextInt(5)) {
                 case 0 -> range.withCountOnly();
@@ -161,9 +161,9 @@ final class CountedIndexModelTest {
             for (int i = 0, count = random.nextInt(14); i < count; i++) {
                 switch (random.nextInt(14)) {
                     case 0 -> {
-                        Span span = span(random.nextInt(10) == 0 ? KEYS : 8);
-                        keys.keySet().removeIf(span::contains);
-                        operations.add(DeleteRange.of(span));
+                        KeyRange keyRange = keyRange(random.nextInt(10) == 0 ? KEYS : 8);
+                        keys.keySet().removeIf(keyRange::contains);
+                        operations.add(DeleteRange.of(keyRange));
                     }
                     case 1, 2 -> {
                         long revision = random.nextInt(4) == 0 ? readableRevision() : 0;
@@ -172,15 +172,15 @@ final class CountedIndexModelTest {
                         operations.add(range);
                         if (revision == 0) {
                             keys.keySet().stream()
-                                    .filter(range.span()::contains)
+                                    .filter(range.keyRange()::contains)
                                     .skip(range.limit() - 1)
                                     .findFirst()
                                     .ifPresent(last ->
                                             nextPages.add(
                                                     Range.of(
-                                                                    Span.of(
+                                                                    KeyRange.of(
                                                                             last.successor(),
-                                                                            range.span().end()))
+                                                                            range.keyRange().end()))
                                                             .limit(1)));
                         }
                     }
@@ -212,7 +212,7 @@ final class CountedIndexModelTest {
                     engine = new ObservedEngine();
                     store =
                             contents.restore(all ->
-                                    new Assembly(
+                                    new StoreBuilder(
                                             engine,
                                             cacheBytes,
                                             all.revision(),
@@ -233,8 +233,8 @@ final class CountedIndexModelTest {
                 Result.RangeResult result = StoreFixtures.read(store, range);
                 check(range, result, Objects.requireNonNull(model.get(range.revision())));
                 if (result.more() && range.sort().isByKey()) {
-                    Span rest =
-                            Span.of(result.kvs().getLast().key().successor(), range.span().end());
+                    KeyRange rest =
+                            KeyRange.of(result.kvs().getLast().key().successor(), range.keyRange().end());
                     range =
                             Range.of(rest)
                                     .limit(range.limit())
@@ -252,7 +252,7 @@ final class CountedIndexModelTest {
             var ordered = range.sort().isByKey() ? keys : keys.descendingMap();
             var inRange =
                     ordered.entrySet().stream()
-                            .filter(each -> range.span().contains(each.getKey()))
+                            .filter(each -> range.keyRange().contains(each.getKey()))
                             .toList();
             var matches =
                     inRange.stream()

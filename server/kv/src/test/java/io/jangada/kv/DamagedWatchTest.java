@@ -28,7 +28,7 @@ final class DamagedWatchTest {
         List<Key> failed = new ArrayList<>();
         List<Key> keys = IntStream.range(0, 50).mapToObj(i -> Key.of("k" + i)).toList();
         keys.forEach(key ->
-                watches.add(new Watcher(Span.of(key), 2, new Outcomes(key, served, failed))));
+                watches.add(new Watcher(KeyRange.of(key), 2, new Outcomes(key, served, failed))));
         boolean _ = synced && watches.doWork();
         for (Key key : keys) {
             Result _ = store.apply(Put.of(key, Value.of("v".repeat(100))), Long.MAX_VALUE);

@@ -118,14 +118,14 @@ final class EngineCorruptionTest {
     @Test
     void readingASnapshotThatWasClosedAndCollectedIsNotCorruption() {
         Store store = Store.open(filledEngine(), 0);
-        Image image = store.snapshot();
-        assertThat(image.next()).isNotNull();
-        image.close();
+        StoreSnapshot snapshot = store.snapshot();
+        assertThat(snapshot.next()).isNotNull();
+        snapshot.close();
         apply(store, new Compact(5));
         store.commit(new WriteBatch());
         collectAllGarbage(store);
 
-        assertThatThrownBy(image::next).isInstanceOf(IllegalStateException.class);
+        assertThatThrownBy(snapshot::next).isInstanceOf(IllegalStateException.class);
         assertThat(store.failure()).isNull();
     }
 

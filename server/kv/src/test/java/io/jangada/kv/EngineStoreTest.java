@@ -30,7 +30,7 @@ final class EngineStoreTest {
 
     private static final long CACHE_BYTES = 64 << 10;
     private static final String LARGE = "v".repeat(200);
-    private static final Range ALL = Range.of(Span.ALL);
+    private static final Range ALL = Range.of(KeyRange.ALL);
 
     private final ObservedEngine engine = new ObservedEngine();
     private Store store = Store.open(engine, CACHE_BYTES);
@@ -80,14 +80,14 @@ final class EngineStoreTest {
         commit();
         restart();
 
-        try (Image image = store.snapshot()) {
+        try (StoreSnapshot snapshot = store.snapshot()) {
             values.forEach(
-                    value -> assertThat(image.nextByRevision()).returns(value, KeyValue::value));
+                    value -> assertThat(snapshot.nextByRevision()).returns(value, KeyValue::value));
             assertThat(engine.batches).isBetween(1, 100);
 
             engine.batches = 0;
             values.reversed()
-                    .forEach(value -> assertThat(image.next()).returns(value, KeyValue::value));
+                    .forEach(value -> assertThat(snapshot.next()).returns(value, KeyValue::value));
             assertThat(engine.batches).isBetween(1, 100);
         }
     }
@@ -108,7 +108,7 @@ final class EngineStoreTest {
     void onlyReturnedOrComparedValuesAreRead() {
         fill(50, 0);
         restart();
-        Compare version = Compare.of(Span.ALL, Target.VERSION, Relation.EQUAL, 1);
+        Compare version = Compare.of(KeyRange.ALL, Target.VERSION, Relation.EQUAL, 1);
         Range newestKeys = ALL.sort(new Range.Sort(Range.Order.DESCENDING, Range.Target.MOD));
 
         store.range(ALL.withCountOnly());
@@ -117,7 +117,7 @@ final class EngineStoreTest {
         store.txn(new Txn(List.of(version), List.of(), List.of()));
         store.txn(new Txn(List.of(version, version, version), List.of(), List.of()));
         assertThat(store.history().changes(2).peekVersion()).isNotNull();
-        apply(store, DeleteRange.of(StoreFixtures.span("k", "k100010")));
+        apply(store, DeleteRange.of(StoreFixtures.keyRange("k", "k100010")));
         assertThat(engine.calls).doesNotContain("get VALUES");
 
         store.range(newestKeys.limit(2));
@@ -166,8 +166,8 @@ final class EngineStoreTest {
         assertThat(SnapshotContents.of(store)).isEqualTo(before);
         assertThat(store.leasedKeys(7)).hasSize(2_000);
 
-        Span upperHalf = Span.from(Key.of("k101000"));
-        apply(store, txn(DeleteRange.of(upperHalf), DeleteRange.of(Span.ALL)));
+        KeyRange upperHalf = KeyRange.from(Key.of("k101000"));
+        apply(store, txn(DeleteRange.of(upperHalf), DeleteRange.of(KeyRange.ALL)));
         assertThat(SnapshotContents.of(store).orders().getFirst().runs())
                 .containsExactly(new EventOrder.Run(1_000, 1_000), new EventOrder.Run(0, 1_000));
         StoreFixtures.sortPastEventsByKey(store);
@@ -185,11 +185,11 @@ final class EngineStoreTest {
         SnapshotContents contents = SnapshotContents.of(store);
         ObservedEngine target = new ObservedEngine();
 
-        contents.restore(all -> new Assembly(target, CACHE_BYTES, all.revision(), -1, false));
+        contents.restore(all -> new StoreBuilder(target, CACHE_BYTES, all.revision(), -1, false));
 
         assertThat(target.largestBatchBytes).isLessThan(CACHE_BYTES / 4);
         assertThat(SnapshotContents.of(Store.open(target, 0))).isEqualTo(contents);
-        assertThatThrownBy(() -> new Assembly(target, 0, 1, -1, false))
+        assertThatThrownBy(() -> new StoreBuilder(target, 0, 1, -1, false))
                 .hasMessage("the engine holds a store already");
     }
 
@@ -198,7 +198,7 @@ final class EngineStoreTest {
         fill(200, 0);
         engine.writesLeft = 1;
 
-        assertThatThrownBy(() -> apply(store, DeleteRange.of(Span.ALL)))
+        assertThatThrownBy(() -> apply(store, DeleteRange.of(KeyRange.ALL)))
                 .isInstanceOf(EngineException.class);
         engine.writesLeft = Integer.MAX_VALUE;
         assertThatThrownBy(this::commit).hasMessageContaining("open the store again");
@@ -287,13 +287,13 @@ final class EngineStoreTest {
     void retiredStoreReportsOnceWhenItsLastPinIsClosed() {
         fill(1, 0);
         Pin pin = store.pin();
-        Image image = store.snapshot();
+        StoreSnapshot snapshot = store.snapshot();
         Result streamed = store.range(ALL, ResultBudget.unlimited().streamAbove(0));
         List<String> ran = new ArrayList<>();
 
         store.retire(() -> ran.add("unused"));
         pin.close();
-        image.close();
+        snapshot.close();
         assertThat(ran).isEmpty();
         StoredPairs.release(streamed);
         store.pin().close();

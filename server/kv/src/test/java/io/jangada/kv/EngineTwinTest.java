@@ -210,17 +210,17 @@ final class EngineTwinTest {
             engine = directory.create();
             disk =
                     ofTwin.restore(all -> {
-                        Assembly assembly =
-                                new Assembly(
+                        StoreBuilder builder =
+                                new StoreBuilder(
                                         engine,
                                         cacheBytes,
                                         all.revision(),
                                         all.compactRevision(),
                                         all.full());
                         if (random.nextBoolean()) {
-                            assembly.useFormat2();
+                            builder.useFormat2();
                         }
-                        return assembly;
+                        return builder;
                     });
             directory.activate(engine);
             same(SnapshotContents.of(disk), base, "snapshot after a restore");
@@ -360,19 +360,19 @@ final class EngineTwinTest {
                             Range range = requests.range();
                             same(ofDisk.range(range), ofTwin.range(range), range);
                             same(
-                                    ofDisk.page(range.span(), 3, 600, range.keysOnly()),
-                                    ofTwin.page(range.span(), 3, 600, range.keysOnly()),
+                                    ofDisk.page(range.keyRange(), 3, 600, range.keysOnly()),
+                                    ofTwin.page(range.keyRange(), 3, 600, range.keysOnly()),
                                     range);
                         };
                 held.add(new Held(compare, () -> List.of(ofDisk, ofTwin).forEach(Pin::close)));
             }
             if (random.nextInt(30) == 0) {
-                Image image = disk.snapshot();
+                StoreSnapshot snapshot = disk.snapshot();
                 SnapshotContents expected = SnapshotContents.of(twin);
                 held.add(
                         new Held(
-                                () -> same(SnapshotContents.of(image), expected, "old snapshot"),
-                                image::close));
+                                () -> same(SnapshotContents.of(snapshot), expected, "old snapshot"),
+                                snapshot::close));
             }
             if (!held.isEmpty() && random.nextInt(3) == 0) {
                 Held old = held.remove(random.nextInt(held.size()));
@@ -391,7 +391,7 @@ final class EngineTwinTest {
         private void checkNothingLeaks() {
             commit();
             disk.apply(new Disarm(), QUOTA);
-            disk.apply(DeleteRange.of(Span.ALL), QUOTA);
+            disk.apply(DeleteRange.of(KeyRange.ALL), QUOTA);
             disk.apply(StoreFixtures.put("last", "v"), QUOTA);
             disk.apply(new Compact(disk.revision()), QUOTA);
             commit();

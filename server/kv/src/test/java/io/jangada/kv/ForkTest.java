@@ -51,7 +51,7 @@ class ForkTest {
     }
 
     private static Result read(Store store, long revision) {
-        return store.range(Range.of(Span.ALL).at(revision));
+        return store.range(Range.of(KeyRange.ALL).at(revision));
     }
 
     /** Notes the revisions of its events, and a cancellation as the negative compact revision. */
@@ -72,7 +72,7 @@ class ForkTest {
 
     private static List<Long> watch(Watches watches, long from) {
         Recorder recorder = new Recorder();
-        watches.add(new Watcher(Span.ALL, from, recorder));
+        watches.add(new Watcher(KeyRange.ALL, from, recorder));
         while (watches.doWork()) {}
         return recorder.seen;
     }
@@ -82,19 +82,19 @@ class ForkTest {
     }
 
     private static Store restore(Store original, Histories histories) {
-        try (Image image = original.snapshot()) {
-            Assembly assembly =
-                    new Assembly(
+        try (StoreSnapshot snapshot = original.snapshot()) {
+            StoreBuilder builder =
+                    new StoreBuilder(
                             new MemoryEngineDirectory().create(),
                             1 << 20,
-                            image.revision(),
-                            image.compactRevision(),
+                            snapshot.revision(),
+                            snapshot.compactRevision(),
                             false);
-            assembly.histories(histories);
-            for (KeyValue version = image.next(); version != null; version = image.next()) {
-                assembly.add(version);
+            builder.histories(histories);
+            for (KeyValue version = snapshot.next(); version != null; version = snapshot.next()) {
+                builder.add(version);
             }
-            return assembly.end();
+            return builder.end();
         }
     }
 

@@ -20,7 +20,7 @@ final class KeyTreeTest {
     private final ObservedEngine engine = new ObservedEngine();
     private Store store = Store.open(engine, 16 << 20);
 
-    private KeyTree tree(Span... visible) {
+    private KeyTree tree(KeyRange... visible) {
         return new KeyTree(store, Key.EMPTY, Key.of("/"), List.of(visible));
     }
 
@@ -32,7 +32,7 @@ final class KeyTreeTest {
         List<KeyTreePage> steps = new ArrayList<>();
         long from = 0;
         for (Key next = Key.EMPTY; next != null; next = steps.getLast().next()) {
-            steps.add(requireNonNull(tree.usage(Span.from(next), revision, from)));
+            steps.add(requireNonNull(tree.usage(KeyRange.from(next), revision, from)));
             from = steps.getLast().nextRevision();
             assertThat(steps).hasSizeLessThan(100);
         }
@@ -63,31 +63,31 @@ final class KeyTreeTest {
                                 ? StoreFixtures.delete(key.toString())
                                 : StoreFixtures.put(key.toString(), "v".repeat(i % 99)));
             }
-            assertThat(bytes(measure(tree(Span.ALL), revision))).isEqualTo(bytes);
-            assertCounts(revision, Span.ALL);
+            assertThat(bytes(measure(tree(KeyRange.ALL), revision))).isEqualTo(bytes);
+            assertCounts(revision, KeyRange.ALL);
             assertCounts(
                     revision,
-                    StoreFixtures.span("/a", "a/0"),
+                    StoreFixtures.keyRange("/a", "a/0"),
                     StoreFixtures.singleKey("a/a"),
-                    Span.from(Key.of("a/b")));
+                    KeyRange.from(Key.of("a/b")));
             StoreFixtures.apply(store, new Compact(revision + 100));
-            assertThat(tree(Span.ALL).usage(Span.ALL, revision, 0)).isNull();
+            assertThat(tree(KeyRange.ALL).usage(KeyRange.ALL, revision, 0)).isNull();
             store.commit(new WriteBatch());
             store.collectGarbage(300);
         }
     }
 
-    private void assertCounts(long revision, Span... visible) {
+    private void assertCounts(long revision, KeyRange... visible) {
         Map<String, Long> expected = new TreeMap<>();
-        for (Span span : visible) {
-            for (KeyValue pair : StoreFixtures.read(store, Range.of(span).at(revision)).kvs()) {
+        for (KeyRange keyRange : visible) {
+            for (KeyValue pair : StoreFixtures.read(store, Range.of(keyRange).at(revision)).kvs()) {
                 expected.merge(pair.key().toString().replaceFirst("/.*", "/"), 1L, Long::sum);
             }
         }
         Map<String, Long> listed = new TreeMap<>();
         for (Key next = Key.EMPTY; next != null; ) {
             KeyTreePage page =
-                    requireNonNull(tree(visible).list(Span.from(next), revision, 3, () -> false));
+                    requireNonNull(tree(visible).list(KeyRange.from(next), revision, 3, () -> false));
             page.entries()
                     .forEach(entry ->
                             assertThat(listed.put(entry.name().toString(), entry.keys())).isNull());
@@ -107,7 +107,7 @@ final class KeyTreeTest {
             StoreFixtures.apply(store, StoreFixtures.delete("hot"));
             put("hot");
         }
-        List<KeyTreePage.Entry> parts = measure(tree(Span.ALL), 0);
+        List<KeyTreePage.Entry> parts = measure(tree(KeyRange.ALL), 0);
         assertThat(parts).extracting(KeyTreePage.Entry::liveBytes).containsExactly(0L, 0L, 260L);
         assertThat(bytes(parts)).isEqualTo(store.bytes());
     }
@@ -119,9 +119,9 @@ final class KeyTreeTest {
             put(i % 4 + "/" + i);
         }
         store.commit(new WriteBatch());
-        tree(Span.ALL).list(Span.ALL, 0, 0, () -> false);
+        tree(KeyRange.ALL).list(KeyRange.ALL, 0, 0, () -> false);
         engine.recordsRead = 0;
-        assertThat(requireNonNull(tree(Span.ALL).list(Span.ALL, 0, 0, () -> false)).entries())
+        assertThat(requireNonNull(tree(KeyRange.ALL).list(KeyRange.ALL, 0, 0, () -> false)).entries())
                 .hasSize(4)
                 .allMatch(entry -> entry.keys() == keys / 4);
         assertThat(engine.recordsRead).isLessThan(4 * 256);
@@ -133,11 +133,11 @@ final class KeyTreeTest {
         for (int i = 1000; i <= 2000; i++) {
             put(i + "x".repeat(keyBytes - 4));
         }
-        KeyTree tree = tree(Span.ALL);
-        assertThat(requireNonNull(tree.list(Span.ALL, 0, Long.MAX_VALUE, () -> false)).entries())
+        KeyTree tree = tree(KeyRange.ALL);
+        assertThat(requireNonNull(tree.list(KeyRange.ALL, 0, Long.MAX_VALUE, () -> false)).entries())
                 .hasSize(keyBytes == 4 ? 1000 : 64)
                 .hasSameSizeAs(steps(tree, 0).getFirst().entries());
-        assertThat(requireNonNull(tree.list(Span.ALL, 0, 0, () -> true)).entries()).isEmpty();
+        assertThat(requireNonNull(tree.list(KeyRange.ALL, 0, 0, () -> true)).entries()).isEmpty();
     }
 
     @Test
@@ -145,10 +145,10 @@ final class KeyTreeTest {
         for (int i = 0; i < 5000; i++) {
             put("a/" + i);
         }
-        StoreFixtures.apply(store, DeleteRange.of(Span.ALL));
+        StoreFixtures.apply(store, DeleteRange.of(KeyRange.ALL));
         put("b");
         StoreFixtures.apply(store, new Compact(store.revision()));
-        assertThat(steps(tree(Span.ALL), 0))
+        assertThat(steps(tree(KeyRange.ALL), 0))
                 .extracting(step -> step.entries().size())
                 .containsExactly(0, 1);
     }

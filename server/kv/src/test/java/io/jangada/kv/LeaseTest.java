@@ -45,7 +45,7 @@ class LeaseTest {
 
         assertThat(apply(store, new LeaseRevoke(7, 0))).isEqualTo(new Done(6));
 
-        assertThat(pairs(store, Range.of(Span.ALL))).containsExactly("b=v", "d=1");
+        assertThat(pairs(store, Range.of(KeyRange.ALL))).containsExactly("b=v", "d=1");
         assertThat(store.leases()).containsExactly(new Lease(8, 2, 10, 10));
         assertThat(apply(store, new LeaseRevoke(7, 0))).isEqualTo(Refusal.LEASE_NOT_FOUND);
     }
@@ -123,8 +123,8 @@ class LeaseTest {
     @Test
     void rejectsTtlAboveMaximum() {
         Limits limits = new Limits(1, 1);
-        assertThat(Rules.check(new LeaseGrant(7, Rules.TTL_MAX), limits)).isNull();
-        assertThat(Rules.check(new LeaseGrant(7, Rules.TTL_MAX + 1), limits))
+        assertThat(RequestValidator.check(new LeaseGrant(7, RequestValidator.TTL_MAX), limits)).isNull();
+        assertThat(RequestValidator.check(new LeaseGrant(7, RequestValidator.TTL_MAX + 1), limits))
                 .isEqualTo(Refusal.LEASE_TTL_TOO_LARGE);
     }
 }

@@ -11,7 +11,7 @@ import java.util.List;
 
 /** The values of a page are fetched together. */
 final class PageValuesTest {
-    private static final Range ALL = Range.of(Span.prefix(Key.of("k")));
+    private static final Range ALL = Range.of(KeyRange.prefix(Key.of("k")));
     private static final int PAIR_BYTES = 256 + 4 + 900;
 
     private final ObservedEngine engine = new ObservedEngine();

@@ -41,7 +41,7 @@ public final class RandomRequests {
         Limits limits = new Limits(Long.MAX_VALUE, 128);
         while (true) {
             Command command = unchecked();
-            if (Rules.check(command, limits) == null) {
+            if (RequestValidator.check(command, limits) == null) {
                 return command;
             }
         }
@@ -80,7 +80,7 @@ public final class RandomRequests {
 
     Range range() {
         return new Range(
-                span(),
+                keyRange(),
                 random.nextInt(3) > 0 ? 0 : someRevision(),
                 random.nextInt(3) - 1L + random.nextInt(3),
                 random.nextInt(3) > 0 ? Sort.BY_KEY : new Sort(one(Order.values()), target()),
@@ -94,7 +94,7 @@ public final class RandomRequests {
         Range any = range();
         Sort sort = new Sort(one(Order.values()), target());
         return new Range(
-                Span.ALL, any.revision(), any.limit(), sort, any.filter(), any.keysOnly(), false);
+                KeyRange.ALL, any.revision(), any.limit(), sort, any.filter(), any.keysOnly(), false);
     }
 
     public Put put() {
@@ -106,7 +106,7 @@ public final class RandomRequests {
     }
 
     DeleteRange delete() {
-        return new DeleteRange(span(), random.nextBoolean());
+        return new DeleteRange(keyRange(), random.nextBoolean());
     }
 
     /** A transaction with at most {@code depth} levels nested in it. */
@@ -134,20 +134,20 @@ public final class RandomRequests {
         Compare.Target target = one(Compare.Target.values());
         Relation relation = one(Relation.values());
         return switch (target) {
-            case VALUE -> Compare.of(span(), relation, value());
-            case VERSION -> Compare.of(span(), target, relation, random.nextInt(4));
-            case CREATE, MOD -> Compare.of(span(), target, relation, someRevision());
+            case VALUE -> Compare.of(keyRange(), relation, value());
+            case VERSION -> Compare.of(keyRange(), target, relation, random.nextInt(4));
+            case CREATE, MOD -> Compare.of(keyRange(), target, relation, someRevision());
             case LEASE ->
-                    Compare.of(span(), target, relation, random.nextBoolean() ? 0 : leaseId());
+                    Compare.of(keyRange(), target, relation, random.nextBoolean() ? 0 : leaseId());
         };
     }
 
-    private Span span() {
+    private KeyRange keyRange() {
         return switch (random.nextInt(6)) {
-            case 0 -> Span.of(key(), key());
-            case 1 -> Span.from(key());
-            case 2 -> random.nextBoolean() ? Span.ALL : Span.prefix(key());
-            default -> Span.of(key());
+            case 0 -> KeyRange.of(key(), key());
+            case 1 -> KeyRange.from(key());
+            case 2 -> random.nextBoolean() ? KeyRange.ALL : KeyRange.prefix(key());
+            default -> KeyRange.of(key());
         };
     }
 

@@ -19,7 +19,7 @@ final class RangeCostTest {
     /** A few blocks of the index. */
     private static final int RECORDS_MAX = 400;
 
-    private static final Range ALL = Range.of(Span.prefix(Key.of("k")));
+    private static final Range ALL = Range.of(KeyRange.prefix(Key.of("k")));
 
     private final ObservedEngine engine = new ObservedEngine();
     private final Store store = Store.open(engine, 16 << 20);
@@ -62,7 +62,7 @@ final class RangeCostTest {
         putEach(keys, 1);
 
         for (long revision : new long[] {0, old}) {
-            Range inner = Range.of(Span.of(key(77), key(keys - 23))).at(revision);
+            Range inner = Range.of(KeyRange.of(key(77), key(keys - 23))).at(revision);
             assertThat(cost(inner.withCountOnly(), keys - 100)).isLessThan(RECORDS_MAX);
             assertThat(cost(inner.limit(10), keys - 100)).isLessThan(RECORDS_MAX);
             assertThat(costOfWrite(StoreFixtures.txn(StoreFixtures.put("x", "v"), inner.limit(10))))
@@ -79,11 +79,11 @@ final class RangeCostTest {
         putEach(keys, 1);
         cost(ALL.at(old).limit(10), keys / 2);
 
-        assertThat(cost(Range.of(Span.of(key(500), Key.of("l"))).at(old).limit(10), keys / 2 - 250))
+        assertThat(cost(Range.of(KeyRange.of(key(500), Key.of("l"))).at(old).limit(10), keys / 2 - 250))
                 .isLessThan(RECORDS_MAX);
 
         cost(ALL.at(old + 2).withCountOnly(), keys / 2 + 1);
-        Range secondPage = Range.of(Span.of(key(18).successor(), Key.of("l"))).at(old).limit(10);
+        Range secondPage = Range.of(KeyRange.of(key(18).successor(), Key.of("l"))).at(old).limit(10);
         assertThat(cost(secondPage, keys / 2 - 10)).isLessThan(RECORDS_MAX);
     }
 
@@ -91,14 +91,14 @@ final class RangeCostTest {
     @ValueSource(ints = {2_000, 20_000})
     void skipsDeletedKeys(int keys) {
         putEach(keys, 1);
-        store.apply(DeleteRange.of(ALL.span()), QUOTA);
+        store.apply(DeleteRange.of(ALL.keyRange()), QUOTA);
         cost(ALL, 0);
 
         Range owner = ALL.sort(new Range.Sort(Range.Order.ASCENDING, Range.Target.CREATE)).limit(1);
         assertThat(costOfWrite(StoreFixtures.txn(Put.of(key(999), Value.EMPTY), owner)))
                 .isLessThan(RECORDS_MAX);
         assertThat(cost(ALL, 1)).isLessThan(RECORDS_MAX);
-        assertThat(costOfWrite(DeleteRange.of(ALL.span()))).isLessThan(RECORDS_MAX);
+        assertThat(costOfWrite(DeleteRange.of(ALL.keyRange()))).isLessThan(RECORDS_MAX);
     }
 
     @Test
@@ -107,7 +107,7 @@ final class RangeCostTest {
         cost(ALL.withCountOnly(), 2_000);
         engine.calls.clear();
 
-        assertThat(cost(() -> store.range(Range.of(Span.of(key(70), key(570))).limit(500))))
+        assertThat(cost(() -> store.range(Range.of(KeyRange.of(key(70), key(570))).limit(500))))
                 .isEqualTo(500);
         assertThat(engine.calls).containsOnlyOnce("scan KEYS");
     }
@@ -115,7 +115,7 @@ final class RangeCostTest {
     @Test
     void transactionScansTheKeysThatItDeletedOnlyOnce() {
         putEach(2_000, 1);
-        List<Operation> operations = new ArrayList<>(List.of(DeleteRange.of(ALL.span())));
+        List<Operation> operations = new ArrayList<>(List.of(DeleteRange.of(ALL.keyRange())));
         operations.addAll(Collections.nCopies(50, ALL));
 
         assertThat(costOfWrite(new Txn(List.of(), operations, List.of()))).isLessThan(3 * 2_000);
@@ -124,7 +124,7 @@ final class RangeCostTest {
     @Test
     void scanLimitBoundsTheDeletedKeysBetweenLiveOnes() {
         putEach(2_000, 1);
-        store.apply(DeleteRange.of(ALL.span()), QUOTA);
+        store.apply(DeleteRange.of(ALL.keyRange()), QUOTA);
         putEach(2_000, 50);
         Txn lists = new Txn(List.of(), Collections.nCopies(100, ALL), List.of());
         ResultBudget budget =

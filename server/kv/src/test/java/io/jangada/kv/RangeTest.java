@@ -6,7 +6,7 @@ import static io.jangada.kv.StoreFixtures.pairs;
 import static io.jangada.kv.StoreFixtures.puts;
 import static io.jangada.kv.StoreFixtures.read;
 import static io.jangada.kv.StoreFixtures.singleKey;
-import static io.jangada.kv.StoreFixtures.span;
+import static io.jangada.kv.StoreFixtures.keyRange;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -30,7 +30,7 @@ class RangeTest {
         assertThat(store.revision()).isEqualTo(1);
         assertThat(store.compactRevision()).isEqualTo(-1);
         assertThat(store.bytes()).isZero();
-        assertThat(pairs(store, Range.of(Span.ALL))).isEmpty();
+        assertThat(pairs(store, Range.of(KeyRange.ALL))).isEmpty();
     }
 
     @Test
@@ -45,32 +45,32 @@ class RangeTest {
         puts(store, "a", "1");
         puts(store, "b", "2");
         puts(store, "c", "3");
-        assertThat(pairs(store, Range.of(Span.from(Key.of("b"))))).containsExactly("b=2", "c=3");
-        assertThat(pairs(store, Range.of(Span.ALL))).containsExactly("a=1", "b=2", "c=3");
+        assertThat(pairs(store, Range.of(KeyRange.from(Key.of("b"))))).containsExactly("b=2", "c=3");
+        assertThat(pairs(store, Range.of(KeyRange.ALL))).containsExactly("a=1", "b=2", "c=3");
     }
 
     @Test
     void rangeEndIsExclusive() {
         puts(store, "a", "1");
         puts(store, "b", "2");
-        assertThat(pairs(store, Range.of(span("a", "b")))).containsExactly("a=1");
+        assertThat(pairs(store, Range.of(keyRange("a", "b")))).containsExactly("a=1");
     }
 
     @Test
     void endAtOrBelowKeyIsEmptyRange() {
         puts(store, "a", "1");
-        assertThat(pairs(store, Range.of(span("a", "a")))).isEmpty();
-        assertThat(pairs(store, Range.of(span("b", "a")))).isEmpty();
+        assertThat(pairs(store, Range.of(keyRange("a", "a")))).isEmpty();
+        assertThat(pairs(store, Range.of(keyRange("b", "a")))).isEmpty();
     }
 
     @Test
     void prefixEndIncrementsLastByteBelowMaximum() {
-        assertThat(Span.prefix(Key.of("ab"))).isEqualTo(span("ab", "ac"));
+        assertThat(KeyRange.prefix(Key.of("ab"))).isEqualTo(keyRange("ab", "ac"));
         Key high = Key.copyOf(ByteBuffer.wrap(new byte[] {'a', (byte) 0xff}));
-        assertThat(Span.prefix(high)).isEqualTo(Span.of(high, Key.of("b")));
+        assertThat(KeyRange.prefix(high)).isEqualTo(KeyRange.of(high, Key.of("b")));
         Key highest = Key.copyOf(ByteBuffer.wrap(new byte[] {(byte) 0xff}));
-        assertThat(Span.prefix(highest)).isEqualTo(Span.from(highest));
-        assertThat(Span.prefix(Key.EMPTY)).isEqualTo(Span.ALL);
+        assertThat(KeyRange.prefix(highest)).isEqualTo(KeyRange.from(highest));
+        assertThat(KeyRange.prefix(Key.EMPTY)).isEqualTo(KeyRange.ALL);
     }
 
     @Test
@@ -78,7 +78,7 @@ class RangeTest {
         Key high = Key.copyOf(ByteBuffer.wrap(new byte[] {(byte) 0x80}));
         apply(store, Put.of(high, Value.of("1")));
         puts(store, "a", "2");
-        assertThat(read(store, Range.of(Span.ALL)).kvs())
+        assertThat(read(store, Range.of(KeyRange.ALL)).kvs())
                 .extracting(KeyValue::key)
                 .containsExactly(Key.of("a"), high);
     }
@@ -127,19 +127,19 @@ class RangeTest {
         puts(store, "a", "1");
         puts(store, "b", "2");
         puts(store, "c", "3");
-        RangeResult cut = read(store, Range.of(Span.ALL).limit(2));
+        RangeResult cut = read(store, Range.of(KeyRange.ALL).limit(2));
         assertThat(pairs(cut.kvs())).containsExactly("a=1", "b=2");
         assertThat(cut.more()).isTrue();
         assertThat(cut.count()).isEqualTo(3);
-        assertThat(read(store, Range.of(Span.ALL).limit(3)).more()).isFalse();
-        assertThat(read(store, Range.of(Span.ALL).limit(-1)).kvs()).hasSize(3);
+        assertThat(read(store, Range.of(KeyRange.ALL).limit(3)).more()).isFalse();
+        assertThat(read(store, Range.of(KeyRange.ALL).limit(-1)).kvs()).hasSize(3);
     }
 
     @Test
     void countOnlyReturnsNoKeys() {
         puts(store, "a", "1");
         puts(store, "b", "2");
-        RangeResult counted = read(store, Range.of(Span.ALL).limit(1).withCountOnly());
+        RangeResult counted = read(store, Range.of(KeyRange.ALL).limit(1).withCountOnly());
         assertThat(counted.kvs()).isEmpty();
         assertThat(counted.count()).isEqualTo(2);
         assertThat(counted.more()).isFalse();
@@ -160,7 +160,7 @@ class RangeTest {
         puts(store, "b", "2");
         puts(store, "c", "3");
         puts(store, "a", "4");
-        Range all = Range.of(Span.ALL);
+        Range all = Range.of(KeyRange.ALL);
         assertThat(pairs(store, all.filter(new Filter(4, 0, 0, 0)))).containsExactly("a=4", "c=3");
         assertThat(pairs(store, all.filter(new Filter(0, 4, 0, 0)))).containsExactly("b=2", "c=3");
         assertThat(pairs(store, all.filter(new Filter(0, 0, 3, 0)))).containsExactly("b=2", "c=3");
@@ -173,10 +173,10 @@ class RangeTest {
         puts(store, "a", "1");
         puts(store, "b", "2");
         puts(store, "c", "3");
-        RangeResult cut = read(store, Range.of(Span.ALL).filter(new Filter(3, 0, 0, 0)).limit(1));
+        RangeResult cut = read(store, Range.of(KeyRange.ALL).filter(new Filter(3, 0, 0, 0)).limit(1));
         assertThat(pairs(cut.kvs())).containsExactly("b=2");
         assertThat(cut.more()).isTrue();
-        RangeResult whole = read(store, Range.of(Span.ALL).filter(new Filter(3, 0, 0, 0)).limit(2));
+        RangeResult whole = read(store, Range.of(KeyRange.ALL).filter(new Filter(3, 0, 0, 0)).limit(2));
         assertThat(whole.more()).isFalse();
     }
 
@@ -207,7 +207,7 @@ class RangeTest {
         puts(store, "b", "2");
         puts(store, "c", "3");
         Sort byValue = new Sort(Order.DESCENDING, Target.VALUE);
-        RangeResult cut = read(store, Range.of(Span.ALL).sort(byValue).limit(1));
+        RangeResult cut = read(store, Range.of(KeyRange.ALL).sort(byValue).limit(1));
         assertThat(pairs(cut.kvs())).containsExactly("c=3");
         assertThat(cut.more()).isTrue();
     }
@@ -223,7 +223,7 @@ class RangeTest {
     }
 
     private String sorted(Order order, Target target) {
-        Range range = Range.of(Span.ALL).sort(new Sort(order, target));
+        Range range = Range.of(KeyRange.ALL).sort(new Sort(order, target));
         StringBuilder keys = new StringBuilder();
         read(store, range).kvs().forEach(kv -> keys.append(kv.key()));
         return keys.toString();

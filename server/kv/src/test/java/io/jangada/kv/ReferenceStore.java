@@ -137,7 +137,7 @@ final class ReferenceStore {
             return Refusal.LEASE_NOT_FOUND;
         }
         for (Key key : leased(id)) {
-            delete(DeleteRange.of(Span.of(key)));
+            delete(DeleteRange.of(KeyRange.of(key)));
         }
         return new Done(currentRevision());
     }
@@ -212,7 +212,7 @@ final class ReferenceStore {
     }
 
     private static boolean holds(Compare compare, NavigableMap<Key, KeyValue> before) {
-        List<KeyValue> kvs = in(before, compare.span());
+        List<KeyValue> kvs = in(before, compare.keyRange());
         if (kvs.isEmpty() && compare.target() == Compare.Target.VALUE) {
             return false;
         }
@@ -242,8 +242,8 @@ final class ReferenceStore {
         return true;
     }
 
-    private static List<KeyValue> in(NavigableMap<Key, KeyValue> state, Span span) {
-        return state.values().stream().filter(kv -> span.contains(kv.key())).toList();
+    private static List<KeyValue> in(NavigableMap<Key, KeyValue> state, KeyRange keyRange) {
+        return state.values().stream().filter(kv -> keyRange.contains(kv.key())).toList();
     }
 
     private PutResult put(Put put) {
@@ -263,7 +263,7 @@ final class ReferenceStore {
     }
 
     private DeleteResult delete(DeleteRange delete) {
-        List<KeyValue> kvs = in(now, delete.span());
+        List<KeyValue> kvs = in(now, delete.keyRange());
         changed |= !kvs.isEmpty();
         for (KeyValue kv : kvs) {
             now.remove(kv.key());
@@ -284,7 +284,7 @@ final class ReferenceStore {
     }
 
     private RangeResult rangeOf(Range range, NavigableMap<Key, KeyValue> state) {
-        List<KeyValue> all = in(state, range.span());
+        List<KeyValue> all = in(state, range.keyRange());
         List<KeyValue> kvs = new ArrayList<>(all);
         Range.Filter filter = range.filter();
         kvs.removeIf(
@@ -343,7 +343,7 @@ final class ReferenceStore {
     private static boolean writes(Operation operation, Key key) {
         return switch (operation) {
             case Put put -> put.key().equals(key);
-            case DeleteRange delete -> delete.span().contains(key);
+            case DeleteRange delete -> delete.keyRange().contains(key);
             case Range _, Txn _ -> false;
         };
     }

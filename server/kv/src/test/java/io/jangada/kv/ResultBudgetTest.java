@@ -18,7 +18,7 @@ import java.util.Random;
 /** Tests that a result budget limits results and never changes the effect of a command. */
 final class ResultBudgetTest {
     private static final long ANY = Long.MAX_VALUE;
-    private static final Range ALL = Range.of(Span.ALL);
+    private static final Range ALL = Range.of(KeyRange.ALL);
 
     /** One-byte key, one-byte value. */
     private static final long PAIR = 258;
@@ -86,7 +86,7 @@ final class ResultBudgetTest {
                 txn(
                         new Put(Key.of("a"), Value.of("2"), 0, true, false, false),
                         ALL,
-                        new DeleteRange(Span.from(Key.of("b")), true));
+                        new DeleteRange(KeyRange.from(Key.of("b")), true));
         Result result = threeKeys().apply(txn, QUOTA, ResultBudget.none());
         assertThat(ResultBudget.bytesOf(result)).isZero();
         assertThat(ResultBudget.bytesOf(threeKeys().apply(txn, QUOTA))).isEqualTo(6 * PAIR);
@@ -94,7 +94,7 @@ final class ResultBudgetTest {
 
     @Test
     void operationsShareInclusiveLimits() {
-        Txn txn = txn(ALL, txn(ALL), new DeleteRange(Span.ALL, true));
+        Txn txn = txn(ALL, txn(ALL), new DeleteRange(KeyRange.ALL, true));
         assertThat(exceeds(txn, new ResultBudget(9 * PAIR, ANY, ANY))).isFalse();
         assertThat(exceeds(txn, new ResultBudget(9 * PAIR - 1, ANY, ANY))).isTrue();
         long payload = 9 * (PAIR - SizeAccounting.OVERHEAD);

@@ -38,7 +38,7 @@ final class RetainedVersions {
         List<KeyValue> versions = new ArrayList<>();
         try (RevisionPin pin = store.history().pin()) {
             VersionReader reader = pin.view().versions();
-            for (KeyVersions history : reader.in(Span.from(Key.EMPTY))) {
+            for (KeyVersions history : reader.in(KeyRange.from(Key.EMPTY))) {
                 StoredVersion head = (StoredVersion) history.newest();
                 Key key = head.key();
                 List<KeyValue> kept = new ArrayList<>();

@@ -154,8 +154,8 @@ final class SharedRecordsTest {
     private static List<List<KeyValue>> readEachRevision(Store from) {
         List<List<KeyValue>> results = new ArrayList<>();
         for (long past = Math.max(1, from.compactRevision()); past <= from.revision(); past++) {
-            for (Span span : List.of(Span.ALL, StoreFixtures.singleKey("k0"))) {
-                results.add(StoreFixtures.read(from, Range.of(span).at(past)).kvs());
+            for (KeyRange keyRange : List.of(KeyRange.ALL, StoreFixtures.singleKey("k0"))) {
+                results.add(StoreFixtures.read(from, Range.of(keyRange).at(past)).kvs());
             }
         }
         return results;

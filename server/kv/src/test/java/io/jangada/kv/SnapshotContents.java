@@ -28,19 +28,19 @@ record SnapshotContents(
         List<EventOrder> orders) {
 
     static SnapshotContents of(Store store) {
-        try (Image image = store.snapshot()) {
+        try (StoreSnapshot image = store.snapshot()) {
             return of(image);
         }
     }
 
-    static SnapshotContents of(Image snapshot) {
-        Image image = snapshot.reopen();
+    static SnapshotContents of(StoreSnapshot snapshot) {
+        StoreSnapshot image = snapshot.reopen();
         List<List<KeyValue>> revisions = new ArrayList<>();
         for (var next = image.nextRevision(); !next.isEmpty(); next = image.nextRevision()) {
             revisions.add(List.copyOf(next));
         }
         List<EventOrder> orders = new ArrayList<>();
-        Image again = snapshot.reopen();
+        StoreSnapshot again = snapshot.reopen();
         for (var order = again.nextEventOrder(); order != null; order = again.nextEventOrder()) {
             orders.add(order);
         }
@@ -60,13 +60,13 @@ record SnapshotContents(
 
     /** The walk by revision and the walks for measuring follow from the others. */
     private static void checkOtherWalks(
-            Image snapshot, List<KeyValue> versions, List<List<KeyValue>> revisions) {
+            StoreSnapshot snapshot, List<KeyValue> versions, List<List<KeyValue>> revisions) {
         List<KeyValue> byRevision = new ArrayList<>(versions);
         byRevision.removeIf(version -> version.modRevision() >= snapshot.compactRevision());
         byRevision.sort(Comparator.comparingLong(KeyValue::modRevision));
         revisions.forEach(byRevision::addAll);
         assertThat(all(snapshot.reopen()::nextByRevision)).isEqualTo(byRevision);
-        Image measured = snapshot.reopenForMeasuring();
+        StoreSnapshot measured = snapshot.reopenForMeasuring();
         assertThat(sizes(all(measured::nextByRevision))).isEqualTo(sizes(byRevision));
         assertThat(sizes(all(measured::next))).isEqualTo(sizes(versions));
     }
@@ -81,19 +81,19 @@ record SnapshotContents(
                 .toList();
     }
 
-    Store restore(Function<SnapshotContents, Assembly> start) {
-        Assembly assembly = start.apply(this);
-        assembly.leaseKeeper(leaseKeeper);
-        assembly.leaseGrants(leaseGrants);
-        orders.forEach(assembly::add);
-        leases.forEach(assembly::add);
-        versions.forEach(assembly::add);
-        return assembly.end();
+    Store restore(Function<SnapshotContents, StoreBuilder> start) {
+        StoreBuilder builder = start.apply(this);
+        builder.leaseKeeper(leaseKeeper);
+        builder.leaseGrants(leaseGrants);
+        orders.forEach(builder::add);
+        leases.forEach(builder::add);
+        versions.forEach(builder::add);
+        return builder.end();
     }
 
     Store restoreInMemory() {
         return restore(_ ->
-                new Assembly(
+                new StoreBuilder(
                         new MemoryEngineDirectory().create(),
                         Store.MEMORY_CACHE_BYTES,
                         revision,

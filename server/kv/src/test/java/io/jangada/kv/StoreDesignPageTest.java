@@ -25,8 +25,8 @@ final class StoreDesignPageTest {
                                 "bytes counted per version",
                                 bytesAfter(Put.of(Key.of("k"), Value.EMPTY)) - 1),
                         row("bytes counted per lease", bytesAfter(new LeaseGrant(1, 1))),
-                        row("maximum transaction depth", Rules.DEPTH_MAX),
-                        row("maximum lease TTL in seconds", Rules.TTL_MAX));
+                        row("maximum transaction depth", RequestValidator.DEPTH_MAX),
+                        row("maximum lease TTL in seconds", RequestValidator.TTL_MAX));
     }
 
     @Test

@@ -22,12 +22,12 @@ public final class StoreFixtures {
 
     private StoreFixtures() {}
 
-    static Span singleKey(String key) {
-        return Span.of(Key.of(key));
+    static KeyRange singleKey(String key) {
+        return KeyRange.of(Key.of(key));
     }
 
-    static Span span(String key, String end) {
-        return Span.of(Key.of(key), Key.of(end));
+    static KeyRange keyRange(String key, String end) {
+        return KeyRange.of(Key.of(key), Key.of(end));
     }
 
     public static Put put(String key, String value) {
@@ -126,13 +126,13 @@ public final class StoreFixtures {
     }
 
     /** Starts a restore of the snapshot into a new engine in memory. */
-    static Assembly assemblyOf(Image image) {
-        return new Assembly(
+    static StoreBuilder builderOf(StoreSnapshot snapshot) {
+        return new StoreBuilder(
                 new MemoryEngineDirectory().create(),
                 Store.MEMORY_CACHE_BYTES,
-                image.revision(),
-                image.compactRevision(),
-                image.isFull());
+                snapshot.revision(),
+                snapshot.compactRevision(),
+                snapshot.isFull());
     }
 
     /** Does what the raise to cluster version 2 does to the events so far. */

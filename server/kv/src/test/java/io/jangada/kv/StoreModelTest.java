@@ -64,7 +64,7 @@ class StoreModelTest {
             assertSame(store.compactRevision(), reference.compactRevision(), command);
             assertSame(store.bytes(), reference.bytes(), command);
             assertSame(store.leases(), reference.leases(), command);
-            Range all = Range.of(Span.ALL);
+            Range all = Range.of(KeyRange.ALL);
             assertSame(store.keys(), reference.rangeAt(all, reference.revision()).count(), command);
             for (Lease lease : reference.leases()) {
                 assertSame(store.lease(lease.id()), lease, command);

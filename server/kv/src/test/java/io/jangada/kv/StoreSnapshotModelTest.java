@@ -77,13 +77,13 @@ class StoreSnapshotModelTest {
         }
 
         private Store restoreWhileCommandsContinue() {
-            try (Image image = store.snapshot();
-                    Image same = twin.snapshot()) {
-                assertSame(image.isFull(), same.isFull(), "full");
-                assertSame(image.leases(), same.leases(), "leases");
-                assertSame(image.leaseKeeper(), same.leaseKeeper(), "lease keeper");
+            try (StoreSnapshot snapshot = store.snapshot();
+                    StoreSnapshot same = twin.snapshot()) {
+                assertSame(snapshot.isFull(), same.isFull(), "full");
+                assertSame(snapshot.leases(), same.leases(), "leases");
+                assertSame(snapshot.leaseKeeper(), same.leaseKeeper(), "lease keeper");
                 List<KeyValue> versions = new ArrayList<>();
-                KeyValue next = image.next();
+                KeyValue next = snapshot.next();
                 while (next != null) {
                     versions.add(next);
                     for (int i = random.nextInt(3); i > 0; i--) {
@@ -91,15 +91,15 @@ class StoreSnapshotModelTest {
                         requests.around(store.revision());
                         store.collectGarbage(random.nextInt(8));
                     }
-                    next = image.next();
+                    next = snapshot.next();
                 }
                 assertSame(versions, StoreSnapshotTest.remainingVersions(same), "snapshot");
-                Assembly assembly = StoreFixtures.assemblyOf(image);
-                assembly.leaseKeeper(image.leaseKeeper());
-                assembly.leaseGrants(image.leaseGrants());
-                image.leases().forEach(assembly::add);
-                versions.forEach(assembly::add);
-                return assembly.end();
+                StoreBuilder builder = StoreFixtures.builderOf(snapshot);
+                builder.leaseKeeper(snapshot.leaseKeeper());
+                builder.leaseGrants(snapshot.leaseGrants());
+                snapshot.leases().forEach(builder::add);
+                versions.forEach(builder::add);
+                return builder.end();
             }
         }
 
@@ -113,7 +113,7 @@ class StoreSnapshotModelTest {
                 assertSame(copy.leasedKeys(lease.id()), other.leasedKeys(lease.id()), lease);
             }
             for (long at = other.compactRevision() - 1; at <= other.revision() + 1; at++) {
-                Range all = Range.of(Span.ALL).at(at);
+                Range all = Range.of(KeyRange.ALL).at(at);
                 assertSame(copy.range(all), other.range(all), all);
             }
             assertSame(

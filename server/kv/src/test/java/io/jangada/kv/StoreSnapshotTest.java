@@ -25,27 +25,27 @@ class StoreSnapshotTest {
 
     private final Store store = Store.inMemory();
 
-    static List<KeyValue> remainingVersions(Image image) {
+    static List<KeyValue> remainingVersions(StoreSnapshot snapshot) {
         List<KeyValue> versions = new ArrayList<>();
-        KeyValue next = image.next();
+        KeyValue next = snapshot.next();
         while (next != null) {
             versions.add(next);
-            next = image.next();
+            next = snapshot.next();
         }
         return versions;
     }
 
     static List<KeyValue> versions(Store store) {
-        try (Image image = store.snapshot()) {
-            return remainingVersions(image);
+        try (StoreSnapshot snapshot = store.snapshot()) {
+            return remainingVersions(snapshot);
         }
     }
 
     static Store copyOf(Store store) {
-        try (Image image = store.snapshot()) {
-            Assembly assembly = StoreFixtures.assemblyOf(image);
-            remainingVersions(image).forEach(assembly::add);
-            return assembly.end();
+        try (StoreSnapshot snapshot = store.snapshot()) {
+            StoreBuilder builder = StoreFixtures.builderOf(snapshot);
+            remainingVersions(snapshot).forEach(builder::add);
+            return builder.end();
         }
     }
 
@@ -82,16 +82,16 @@ class StoreSnapshotTest {
     void isUnaffectedByLaterWritesAndCompaction() {
         puts(store, "a", "1", "2", "3");
         apply(store, new Compact(3));
-        try (Image image = store.snapshot()) {
+        try (StoreSnapshot snapshot = store.snapshot()) {
             puts(store, "0", "9");
             puts(store, "a", "4");
             apply(store, delete("a"));
             puts(store, "b", "1");
             apply(store, new Compact(8));
             collectAllGarbage(store);
-            assertThat(pairs(remainingVersions(image))).containsExactly("a=2", "a=3");
-            assertThat(image.revision()).isEqualTo(4);
-            assertThat(image.compactRevision()).isEqualTo(3);
+            assertThat(pairs(remainingVersions(snapshot))).containsExactly("a=2", "a=3");
+            assertThat(snapshot.revision()).isEqualTo(4);
+            assertThat(snapshot.compactRevision()).isEqualTo(3);
         }
         collectAllGarbage(store);
         assertThat(pairs(RetainedVersions.versions(store))).containsExactly("0=9", "b=1");
@@ -100,10 +100,10 @@ class StoreSnapshotTest {
     @Test
     void closingEarlyReleasesVersions() {
         puts(store, "a", "1", "2");
-        Image image = store.snapshot();
-        image.next();
-        image.close();
-        image.close();
+        StoreSnapshot snapshot = store.snapshot();
+        snapshot.next();
+        snapshot.close();
+        snapshot.close();
         apply(store, new Compact(3));
         collectAllGarbage(store);
         assertThat(pairs(RetainedVersions.versions(store))).containsExactly("a=2");
@@ -181,15 +181,15 @@ class StoreSnapshotTest {
         try (ExecutorService walkers = Executors.newThreadPerTaskExecutor(Thread::new)) {
             List<Future<Long>> walks = new ArrayList<>();
             for (long revision = 2; revision <= 20_000; revision++) {
-                Span other = Span.of(key(revision + 4));
+                KeyRange other = KeyRange.of(key(revision + 4));
                 Put put = Put.of(key(revision), Value.of("" + revision));
                 store.apply(txn(put, DeleteRange.of(other)), QUOTA);
                 if (revision % 50 == 0) {
                     store.apply(new Compact(revision - 20), QUOTA);
                 }
                 if (revision % 500 == 30) {
-                    Image image = store.snapshot();
-                    walks.add(walkers.submit(() -> walk(image)));
+                    StoreSnapshot snapshot = store.snapshot();
+                    walks.add(walkers.submit(() -> walk(snapshot)));
                 }
                 store.collectGarbage(7);
             }
@@ -205,15 +205,15 @@ class StoreSnapshotTest {
         return Key.of("k" + revision % 8);
     }
 
-    private static long walk(Image image) {
-        Assembly assembly = StoreFixtures.assemblyOf(image);
-        try (image) {
-            remainingVersions(image).forEach(assembly::add);
+    private static long walk(StoreSnapshot snapshot) {
+        StoreBuilder builder = StoreFixtures.builderOf(snapshot);
+        try (snapshot) {
+            remainingVersions(snapshot).forEach(builder::add);
         }
-        Store copy = assembly.end();
+        Store copy = builder.end();
         for (long at = Math.max(1, copy.compactRevision()); at <= copy.revision(); at++) {
             List<String> values =
-                    StoreFixtures.read(copy, Range.of(Span.ALL).at(at)).kvs().stream()
+                    StoreFixtures.read(copy, Range.of(KeyRange.ALL).at(at)).kvs().stream()
                             .map(kv -> kv.value().toString())
                             .sorted()
                             .toList();

@@ -28,7 +28,7 @@ import java.util.function.Function;
 /** Large results of a store on an engine: sorted and returned without holding keys or values. */
 final class StoredPairsTest {
 
-    private static final Range ALL = Range.of(Span.ALL);
+    private static final Range ALL = Range.of(KeyRange.ALL);
 
     private final ObservedEngine engine = new ObservedEngine();
     private final Store disk = Store.open(engine, 256 << 10);
@@ -94,7 +94,7 @@ final class StoredPairsTest {
         Txn txn =
                 txn(
                         StoreFixtures.put("new", "v".repeat(99)),
-                        txn(ALL, new DeleteRange(Span.ALL, true)));
+                        txn(ALL, new DeleteRange(KeyRange.ALL, true)));
         TxnResult result = (TxnResult) disk.apply(txn, QUOTA, streaming());
         TxnResult nested = (TxnResult) result.results().getLast();
         List<KeyValue> deleted = ((DeleteResult) nested.results().getLast()).prevs();
@@ -125,7 +125,7 @@ final class StoredPairsTest {
         Range range = ALL.filter(new Range.Filter(100, 0, 0, 550));
         List<KeyValue> expected = ((RangeResult) unstreamed.range(range)).kvs();
         StoredPairs pairs = pairsOf(disk.range(range, rescanning()));
-        apply(disk, DeleteRange.of(Span.ALL));
+        apply(disk, DeleteRange.of(KeyRange.ALL));
         apply(disk, new Compact(disk.revision()));
         disk.commit(new WriteBatch());
         collectAllGarbage(disk);
@@ -174,9 +174,9 @@ final class StoredPairsTest {
                         ALL,
                         StoreFixtures.put("new", "first"),
                         ALL,
-                        new DeleteRange(Span.prefix(Key.of("k1")), true),
+                        new DeleteRange(KeyRange.prefix(Key.of("k1")), true),
                         ALL,
-                        new DeleteRange(Span.prefix(Key.of("k")), true),
+                        new DeleteRange(KeyRange.prefix(Key.of("k")), true),
                         StoreFixtures.put("newer", "second"));
         TxnResult result = (TxnResult) disk.apply(txn, QUOTA, rescanning());
         apply(disk, StoreFixtures.put("new", "later"));

@@ -78,11 +78,11 @@ class TxnTest {
     void rangeCompareNeedsAllKeysAndTreatsEmptyRangeAsMissingKey() {
         puts(store, "a1", "1");
         puts(store, "a2", "1", "1");
-        Span range = Span.prefix(Key.of("a"));
+        KeyRange range = KeyRange.prefix(Key.of("a"));
         assertHolds(Compare.of(range, Target.VERSION, Relation.GREATER, 0), true);
         assertHolds(Compare.of(range, Target.VERSION, Relation.EQUAL, 1), false);
         assertHolds(Compare.of(range, Relation.EQUAL, Value.of("1")), true);
-        Span empty = Span.prefix(Key.of("b"));
+        KeyRange empty = KeyRange.prefix(Key.of("b"));
         assertHolds(Compare.of(empty, Target.VERSION, Relation.EQUAL, 0), true);
         assertHolds(Compare.of(empty, Relation.NOT_EQUAL, Value.of("1")), false);
     }
@@ -161,7 +161,7 @@ class TxnTest {
         apply(store, new Compact(3));
         assertThat(apply(store, txn(put("a", "3"), read("a").at(2)))).isEqualTo(Refusal.COMPACTED);
         assertThat(store.revision()).isEqualTo(3);
-        assertThat(pairs(store, Range.of(Span.ALL))).containsExactly("a=2");
+        assertThat(pairs(store, Range.of(KeyRange.ALL))).containsExactly("a=2");
     }
 
     @Test

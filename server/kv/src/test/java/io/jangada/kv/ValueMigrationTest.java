@@ -26,7 +26,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /** A store of format 1 moves its values into key order while it serves. */
 final class ValueMigrationTest {
 
-    private static final Range ALL = Range.of(Span.ALL);
+    private static final Range ALL = Range.of(KeyRange.ALL);
     private static final int[] SIZES = {
         ValueRecords.ORDERED_BYTES_MIN - 1,
         ValueRecords.ORDERED_BYTES_MIN,
@@ -205,8 +205,8 @@ final class ValueMigrationTest {
         List<KeyValue> pairs = StoreFixtures.read(store, ALL).kvs();
         assertThat(engine.adjacentBatches)
                 .containsExactly(engine.keys(Table.ORDERED_VALUES).size());
-        try (Image image = store.snapshot()) {
-            pairs.forEach(pair -> assertThat(image.next()).isEqualTo(pair));
+        try (StoreSnapshot snapshot = store.snapshot()) {
+            pairs.forEach(pair -> assertThat(snapshot.next()).isEqualTo(pair));
         }
         assertThat(engine.adjacentBatches).containsExactly(100, 100);
     }

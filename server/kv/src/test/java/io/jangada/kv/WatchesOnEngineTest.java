@@ -5,7 +5,7 @@ import static io.jangada.kv.StoreFixtures.collectAllGarbage;
 import static io.jangada.kv.StoreFixtures.put;
 import static io.jangada.kv.StoreFixtures.puts;
 import static io.jangada.kv.StoreFixtures.singleKey;
-import static io.jangada.kv.StoreFixtures.span;
+import static io.jangada.kv.StoreFixtures.keyRange;
 import static io.jangada.kv.StoreFixtures.txn;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -14,7 +14,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.kv.auth.Caller;
-import io.jangada.kv.auth.Guard;
+import io.jangada.kv.auth.Authorizer;
 import io.jangada.kv.engine.EngineException;
 import io.jangada.kv.engine.EngineReader;
 import io.jangada.kv.engine.MemoryEngineDirectory;
@@ -41,7 +41,7 @@ import java.util.function.UnaryOperator;
 /** What watches read from a store on disk, and how they deliver a revision of any size. */
 @Tag("long")
 final class WatchesOnEngineTest {
-    private static final Span KEYS = Span.prefix(Key.of("k"));
+    private static final KeyRange KEYS = KeyRange.prefix(Key.of("k"));
     private static final String VALUE = "v".repeat(100);
 
     /** Sixty of these exceed what a batch loads. */
@@ -99,8 +99,8 @@ final class WatchesOnEngineTest {
         boolean full;
         boolean compacted;
 
-        Recorder(Watches watches, Span span, long from, UnaryOperator<Watcher> options) {
-            watcher = options.apply(new Watcher(span, from, this));
+        Recorder(Watches watches, KeyRange keyRange, long from, UnaryOperator<Watcher> options) {
+            watcher = options.apply(new Watcher(keyRange, from, this));
             watches.add(watcher);
         }
 
@@ -122,12 +122,12 @@ final class WatchesOnEngineTest {
         }
     }
 
-    private Recorder watch(Span span) {
-        return watch(span, store.revision() + 1, UnaryOperator.identity());
+    private Recorder watch(KeyRange keyRange) {
+        return watch(keyRange, store.revision() + 1, UnaryOperator.identity());
     }
 
-    private Recorder watch(Span span, long from, UnaryOperator<Watcher> options) {
-        Recorder recorder = new Recorder(watches, span, from, options);
+    private Recorder watch(KeyRange keyRange, long from, UnaryOperator<Watcher> options) {
+        Recorder recorder = new Recorder(watches, keyRange, from, options);
         dispatchAll();
         return recorder;
     }
@@ -182,7 +182,7 @@ final class WatchesOnEngineTest {
         assertThat(readsOfDispatch()).containsEntry(Table.VALUES, 10).doesNotContainKey(Table.KEYS);
 
         Recorder prefix = watch(KEYS);
-        Recorder all = watch(Span.ALL);
+        Recorder all = watch(KeyRange.ALL);
         fill(10, VALUE);
         assertThat(readsOfDispatch()).containsEntry(Table.VALUES, 20);
         assertThat(plain.events).hasSize(20).allMatch(event -> event.prev() == null);
@@ -208,7 +208,7 @@ final class WatchesOnEngineTest {
     void largeRevisionIsReadOnDemandAndOutlivesItsCompaction() {
         fill(60, LARGE_VALUE);
         Recorder all = watch(KEYS);
-        Recorder few = watch(span(key(10), key(13)));
+        Recorder few = watch(keyRange(key(10), key(13)));
         apply(store, DeleteRange.of(KEYS));
         puts(store, key(10), "again");
         dispatchAll();
@@ -291,7 +291,7 @@ final class WatchesOnEngineTest {
     private Store copyToEngine(Store from) {
         return SnapshotContents.of(from)
                 .restore(image ->
-                        new Assembly(
+                        new StoreBuilder(
                                 newEngine(),
                                 0,
                                 image.revision(),
@@ -317,11 +317,11 @@ final class WatchesOnEngineTest {
                 store = copyToEngine(store);
             }
             if (random.nextInt(8) == 0) {
-                Span span = randomSpan(random);
+                KeyRange keyRange = randomSpan(random);
                 long from = Math.max(1, store.revision() + 1 - random.nextInt(30));
                 UnaryOperator<Watcher> options = randomOptions(random);
-                expected.add(new Recorder(referenceWatches, span, from, options));
-                actual.add(new Recorder(watches, span, from, options));
+                expected.add(new Recorder(referenceWatches, keyRange, from, options));
+                actual.add(new Recorder(watches, keyRange, from, options));
                 expected.getLast().loadsLarge = true;
             } else {
                 Command command = randomCommand(random);
@@ -366,11 +366,11 @@ final class WatchesOnEngineTest {
         recorder.large.clear();
     }
 
-    private static Span randomSpan(Random random) {
+    private static KeyRange randomSpan(Random random) {
         int first = random.nextInt(40);
         return switch (random.nextInt(4)) {
             case 0 -> singleKey(key(first));
-            case 1 -> span(key(first), key(first + 1 + random.nextInt(40)));
+            case 1 -> keyRange(key(first), key(first + 1 + random.nextInt(40)));
             default -> KEYS;
         };
     }
@@ -412,7 +412,7 @@ final class WatchesOnEngineTest {
 
     @Test
     void largeEventsKeepTheirOrderWhenPastRevisionsAreSorted() {
-        Recorder recorder = watch(span(key(0), key(50)));
+        Recorder recorder = watch(keyRange(key(0), key(50)));
         Operation[] puts = new Operation[60];
         for (int i = 0; i < puts.length; i++) {
             puts[i] = put(key(puts.length - 1 - i), LARGE_VALUE);
@@ -423,7 +423,7 @@ final class WatchesOnEngineTest {
 
         List<Event> written = recorder.large.getFirst().load();
         List<Event> sorted =
-                watch(span(key(10), key(60)), 2, UnaryOperator.identity()).large.getFirst().load();
+                watch(keyRange(key(10), key(60)), 2, UnaryOperator.identity()).large.getFirst().load();
         assertThat(written).hasSize(50);
         assertThat(written.getFirst().kv().key()).isEqualTo(Key.of(key(49)));
         assertThat(sorted).hasSize(50).extracting(event -> event.kv().key()).isSorted();
@@ -445,8 +445,8 @@ final class WatchesOnEngineTest {
         assertThat(store.leaseCount()).isOne();
 
         reads.clear();
-        Guard guard = new Guard(() -> new AuthStore(AuthStore.State.INITIAL));
-        assertThat(guard.checkOperation(Caller.ANONYMOUS, leased, store)).isNull();
+        Authorizer authorizer = new Authorizer(() -> new AuthStore(AuthStore.State.INITIAL));
+        assertThat(authorizer.checkOperation(Caller.ANONYMOUS, leased, store)).isNull();
         assertThat(reads).as("a user with full write access needs no key").isEmpty();
     }
 }

@@ -43,12 +43,12 @@ final class WatchesTest {
         boolean full;
         long compacted = -2;
 
-        RecordingListener(Span span, long from) {
-            this(span, from, true);
+        RecordingListener(KeyRange keyRange, long from) {
+            this(keyRange, from, true);
         }
 
-        RecordingListener(Span span, long from, boolean dispatchNow) {
-            watcher = new Watcher(span, from, this);
+        RecordingListener(KeyRange keyRange, long from, boolean dispatchNow) {
+            watcher = new Watcher(keyRange, from, this);
             watches.add(watcher);
             if (dispatchNow) {
                 dispatchAll();
@@ -127,9 +127,9 @@ final class WatchesTest {
 
     @Test
     void deliversTransactionInOneBatchToMatchingWatchers() {
-        RecordingListener all = new RecordingListener(Span.ALL, 2);
-        RecordingListener prefix = new RecordingListener(Span.prefix(Key.of("a")), 2);
-        RecordingListener range = new RecordingListener(Span.of(Key.of("ab"), Key.of("c")), 2);
+        RecordingListener all = new RecordingListener(KeyRange.ALL, 2);
+        RecordingListener prefix = new RecordingListener(KeyRange.prefix(Key.of("a")), 2);
+        RecordingListener range = new RecordingListener(KeyRange.of(Key.of("ab"), Key.of("c")), 2);
         apply(store, txn(put("b", "1"), put("a", "2"), put("abc", "3"), put("c", "4")));
         dispatchAll();
         assertThat(all.received).containsExactly("2:b=1", "2:a=2", "2:abc=3", "2:c=4");
@@ -167,14 +167,14 @@ final class WatchesTest {
 
     @Test
     void neverSplitsRevision() {
-        RecordingListener live = new RecordingListener(Span.ALL, 5002);
+        RecordingListener live = new RecordingListener(KeyRange.ALL, 5002);
         for (int i = 0; i < 5000; i++) {
             puts(store, "k" + i, "");
         }
         dispatchAll();
-        apply(store, DeleteRange.of(Span.prefix(Key.of("k"))));
+        apply(store, DeleteRange.of(KeyRange.prefix(Key.of("k"))));
         dispatchAll();
-        RecordingListener late = new RecordingListener(Span.ALL, 5002);
+        RecordingListener late = new RecordingListener(KeyRange.ALL, 5002);
         assertThat(live.batches).containsExactly(5000);
         assertThat(late.batches).containsExactly(5000);
     }
@@ -182,12 +182,12 @@ final class WatchesTest {
     /** A message that is too large for a client would end its watch. */
     @Test
     void limitsBatchesByBytes() {
-        RecordingListener live = new RecordingListener(Span.ALL, 2);
+        RecordingListener live = new RecordingListener(KeyRange.ALL, 2);
         for (int i = 0; i < 10; i++) {
             puts(store, "k" + i, "v".repeat(300_000));
         }
         dispatchAll();
-        RecordingListener late = new RecordingListener(Span.ALL, 2);
+        RecordingListener late = new RecordingListener(KeyRange.ALL, 2);
         assertThat(live.batches).containsExactly(4, 4, 2);
         assertThat(late.batches).containsExactly(4, 4, 2);
     }
@@ -331,19 +331,19 @@ final class WatchesTest {
     }
 
     private Store restoredCopy(Store from) {
-        try (Image image = from.snapshot()) {
-            Assembly assembly = StoreFixtures.assemblyOf(image);
-            for (KeyValue kv = image.next(); kv != null; kv = image.next()) {
-                assembly.add(kv);
+        try (StoreSnapshot snapshot = from.snapshot()) {
+            StoreBuilder builder = StoreFixtures.builderOf(snapshot);
+            for (KeyValue kv = snapshot.next(); kv != null; kv = snapshot.next()) {
+                builder.add(kv);
             }
-            return assembly.end();
+            return builder.end();
         }
     }
 
     @Test
     void deliversAllEventsWithConcurrentWriter() throws Exception {
         int puts = 10_000;
-        RecordingListener listener = new RecordingListener(Span.prefix(Key.of("k")), 2);
+        RecordingListener listener = new RecordingListener(KeyRange.prefix(Key.of("k")), 2);
         Thread writer =
                 Thread.ofPlatform()
                         .start(() -> {
@@ -375,17 +375,17 @@ final class WatchesTest {
         Random random = new Random(seed);
         List<RecordingListener> listeners = new ArrayList<>();
         List<Long> begins = new ArrayList<>();
-        RecordingListener witness = new RecordingListener(Span.ALL, 2);
+        RecordingListener witness = new RecordingListener(KeyRange.ALL, 2);
         for (int step = 0; step < 1000; step++) {
             switch (random.nextInt(12)) {
                 case 0 -> {
                     long from = Math.max(1, store.revision() + 1 - random.nextInt(50));
-                    Span span = span(random);
+                    KeyRange keyRange = keyRange(random);
                     begins.add(from);
-                    listeners.add(new RecordingListener(span, from));
+                    listeners.add(new RecordingListener(keyRange, from));
                 }
                 case 1 -> apply(store, new Compact(store.revision() - random.nextInt(20)));
-                case 2 -> apply(store, DeleteRange.of(span(random)));
+                case 2 -> apply(store, DeleteRange.of(keyRange(random)));
                 case 3 -> dispatchAll();
                 case 4 ->
                         listeners.forEach(listener -> {
@@ -408,7 +408,7 @@ final class WatchesTest {
             List<String> expected =
                     witness.received.stream()
                             .filter(text ->
-                                    isOf(text, listener.watcher.subscription.filter.span(), from))
+                                    isOf(text, listener.watcher.subscription.filter.keyRange(), from))
                             .toList();
             List<String> received = keysOf(listener.received);
             if (listener.compacted == -2) {
@@ -419,11 +419,11 @@ final class WatchesTest {
         }
     }
 
-    private static boolean isOf(String text, Span span, long from) {
+    private static boolean isOf(String text, KeyRange keyRange, long from) {
         int end = Math.max(text.indexOf('='), text.indexOf('-'));
         String key = text.substring(text.indexOf(':') + 1, end);
         long revision = Long.parseLong(text.substring(0, text.indexOf(':')));
-        return revision >= from && span.contains(Key.of(key));
+        return revision >= from && keyRange.contains(Key.of(key));
     }
 
     /** Drops the previous values, which may have been compacted for an unsynced watcher. */
@@ -437,12 +437,12 @@ final class WatchesTest {
         return "abc".substring(random.nextInt(3)) + random.nextInt(4);
     }
 
-    private static Span span(Random random) {
+    private static KeyRange keyRange(Random random) {
         return switch (random.nextInt(4)) {
             case 0 -> singleKey(key(random));
-            case 1 -> Span.prefix(Key.of("abc".substring(random.nextInt(3))));
-            case 2 -> Span.of(Key.of("abc1"), Key.of("bc3"));
-            default -> Span.from(Key.of(key(random)));
+            case 1 -> KeyRange.prefix(Key.of("abc".substring(random.nextInt(3))));
+            case 2 -> KeyRange.of(Key.of("abc1"), Key.of("bc3"));
+            default -> KeyRange.from(Key.of(key(random)));
         };
     }
 

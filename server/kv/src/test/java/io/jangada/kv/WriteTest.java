@@ -8,7 +8,7 @@ import static io.jangada.kv.StoreFixtures.put;
 import static io.jangada.kv.StoreFixtures.puts;
 import static io.jangada.kv.StoreFixtures.read;
 import static io.jangada.kv.StoreFixtures.singleKey;
-import static io.jangada.kv.StoreFixtures.span;
+import static io.jangada.kv.StoreFixtures.keyRange;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -93,18 +93,18 @@ class WriteTest {
         puts(store, "a", "1");
         puts(store, "b", "2");
         puts(store, "c", "3");
-        assertThat(applyDelete(store, DeleteRange.of(span("a", "c"))))
+        assertThat(applyDelete(store, DeleteRange.of(keyRange("a", "c"))))
                 .isEqualTo(new DeleteResult(5, 2, List.of()));
         assertThat(store.revision()).isEqualTo(5);
-        assertThat(pairs(store, Range.of(Span.ALL))).containsExactly("c=3");
-        assertThat(pairs(store, Range.of(Span.ALL).at(4))).containsExactly("a=1", "b=2", "c=3");
+        assertThat(pairs(store, Range.of(KeyRange.ALL))).containsExactly("c=3");
+        assertThat(pairs(store, Range.of(KeyRange.ALL).at(4))).containsExactly("a=1", "b=2", "c=3");
     }
 
     @Test
     void deleteReturnsPreviousPairsInKeyOrder() {
         puts(store, "b", "2");
         puts(store, "a", "1");
-        DeleteResult result = applyDelete(store, new DeleteRange(Span.ALL, true));
+        DeleteResult result = applyDelete(store, new DeleteRange(KeyRange.ALL, true));
         assertThat(pairs(result.prevs())).containsExactly("a=1", "b=2");
     }
 

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.util.Objects.requireNonNull;
 
-import io.jangada.kv.Assembly;
+import io.jangada.kv.StoreBuilder;
 import io.jangada.kv.Command;
 import io.jangada.kv.Compact;
 import io.jangada.kv.Compare;
 import io.jangada.kv.DeleteRange;
 import io.jangada.kv.EventOrder;
-import io.jangada.kv.Image;
+import io.jangada.kv.StoreSnapshot;
 import io.jangada.kv.Key;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Lease;
@@ -22,7 +22,7 @@ import io.jangada.kv.Put;
 import io.jangada.kv.Range;
 import io.jangada.kv.Result;
 import io.jangada.kv.ResultBudget;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Store;
 import io.jangada.kv.StoredPairs;
 import io.jangada.kv.Txn;
@@ -146,8 +146,8 @@ final class StoreOnRocksDbTest {
     private static void readWhile(AtomicBoolean writing, Store store) {
         while (writing.get()) {
             try (Pin pin = store.pin()) {
-                for (KeyValue pair : pin.range(Range.of(Span.ALL)).kvs()) {
-                    assertThat(pin.range(Range.of(Span.of(pair.key()))).kvs())
+                for (KeyValue pair : pin.range(Range.of(KeyRange.ALL)).kvs()) {
+                    assertThat(pin.range(Range.of(KeyRange.of(pair.key()))).kvs())
                             .isEqualTo(List.of(pair));
                 }
             }
@@ -165,14 +165,14 @@ final class StoreOnRocksDbTest {
 
     private static List<Object> contents(Store store) {
         List<Object> all = new ArrayList<>(List.of(store.revision(), store.bytes(), store.keys()));
-        try (Image image = store.snapshot()) {
-            image.leases().forEach(lease -> all.add(List.of(lease, store.leasedKeys(lease.id()))));
-            for (KeyValue version = image.next(); version != null; version = image.next()) {
+        try (StoreSnapshot snapshot = store.snapshot()) {
+            snapshot.leases().forEach(lease -> all.add(List.of(lease, store.leasedKeys(lease.id()))));
+            for (KeyValue version = snapshot.next(); version != null; version = snapshot.next()) {
                 all.add(version);
             }
-            for (var events = image.nextRevision();
+            for (var events = snapshot.nextRevision();
                     !events.isEmpty();
-                    events = image.nextRevision()) {
+                    events = snapshot.nextRevision()) {
                 all.add(List.copyOf(events));
             }
         }
@@ -180,23 +180,23 @@ final class StoreOnRocksDbTest {
     }
 
     private Store restore(Store source, long cacheBytes) {
-        try (Image image = source.snapshot()) {
-            Assembly assembly =
-                    new Assembly(
-                            engine, cacheBytes, image.revision(), image.compactRevision(), false);
-            assembly.leaseGrants(image.leaseGrants());
-            for (EventOrder order = image.nextEventOrder();
+        try (StoreSnapshot snapshot = source.snapshot()) {
+            StoreBuilder builder =
+                    new StoreBuilder(
+                            engine, cacheBytes, snapshot.revision(), snapshot.compactRevision(), false);
+            builder.leaseGrants(snapshot.leaseGrants());
+            for (EventOrder order = snapshot.nextEventOrder();
                     order != null;
-                    order = image.nextEventOrder()) {
-                assembly.add(order);
+                    order = snapshot.nextEventOrder()) {
+                builder.add(order);
             }
-            for (Lease lease : image.leases()) {
-                assembly.add(lease);
+            for (Lease lease : snapshot.leases()) {
+                builder.add(lease);
             }
-            for (KeyValue version = image.next(); version != null; version = image.next()) {
-                assembly.add(version);
+            for (KeyValue version = snapshot.next(); version != null; version = snapshot.next()) {
+                builder.add(version);
             }
-            return assembly.end();
+            return builder.end();
         }
     }
 
@@ -207,7 +207,7 @@ final class StoreOnRocksDbTest {
             case 3 -> new LeaseRevoke(lease(), 0);
             case 4, 5 -> delete();
             case 6, 7, 8, 9 -> {
-                Compare compare = Compare.of(span(), Compare.Relation.NOT_EQUAL, value());
+                Compare compare = Compare.of(keyRange(), Compare.Relation.NOT_EQUAL, value());
                 Supplier<Operation> operation =
                         () ->
                                 switch (random.nextInt(8)) {
@@ -234,21 +234,21 @@ final class StoreOnRocksDbTest {
     }
 
     private DeleteRange delete() {
-        return new DeleteRange(span(), random.nextBoolean());
+        return new DeleteRange(keyRange(), random.nextBoolean());
     }
 
     private Range range(long revision) {
-        return Range.of(span())
+        return Range.of(keyRange())
                 .at(random.nextBoolean() ? 0 : revision - random.nextInt(30))
                 .limit(random.nextInt(20))
                 .sort(requireNonNull(Range.Sort.of(random.nextInt(3), random.nextInt(5))));
     }
 
-    private Span span() {
+    private KeyRange keyRange() {
         return switch (random.nextInt(5)) {
-            case 0 -> Span.of(key(), key());
-            case 1, 2 -> Span.prefix(key());
-            default -> Span.of(key());
+            case 0 -> KeyRange.of(key(), key());
+            case 1, 2 -> KeyRange.prefix(key());
+            default -> KeyRange.of(key());
         };
     }
 
@@ -283,13 +283,13 @@ final class StoreOnRocksDbTest {
         engine.flush().join();
         assertThat(directoryBytes()).isGreaterThan(16_000_000);
 
-        store.apply(DeleteRange.of(Span.from(Key.of("k1100"))), QUOTA);
+        store.apply(DeleteRange.of(KeyRange.from(Key.of("k1100"))), QUOTA);
         store.apply(new Compact(store.revision()), QUOTA);
         store.commit(new WriteBatch());
         while (store.collectGarbage(100)) {}
 
         assertThat(reclaims).hasSize(1).allSatisfy(CompletableFuture::join);
-        assertThat(((Result.RangeResult) store.range(Range.of(Span.ALL))).kvs()).hasSize(100);
+        assertThat(((Result.RangeResult) store.range(Range.of(KeyRange.ALL))).kvs()).hasSize(100);
         directory.close(); // waits until RocksDB has deleted the replaced files
         assertThat(directoryBytes()).isLessThan(3_000_000);
     }

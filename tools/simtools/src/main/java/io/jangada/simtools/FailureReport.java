@@ -16,7 +16,7 @@ import io.jangada.sim.internal.seed.SeedRunner;
 import io.jangada.sim.internal.seed.SeedSelection;
 import io.jangada.sim.internal.seed.WorkloadKind;
 import io.jangada.sim.internal.world.ConfiguredWorld;
-import io.jangada.sim.internal.world.Trouble;
+import io.jangada.sim.internal.world.Fault;
 import io.jangada.sim.world.World;
 
 import java.util.ArrayList;
@@ -74,8 +74,8 @@ public final class FailureReport {
                                 minimal.load().clients(),
                                 minimal.setup().members(),
                                 shrunk.runs()));
-        for (Trouble trouble : minimal.troubles()) {
-            lines.add("%12.6f ! %s".formatted(trouble.at() / 1e9, trouble));
+        for (Fault fault : minimal.troubles()) {
+            lines.add("%12.6f ! %s".formatted(fault.at() / 1e9, fault));
         }
         ScriptRecorder recording =
                 new ScriptRecorder(minimal.setup().members(), minimal.setup().core());

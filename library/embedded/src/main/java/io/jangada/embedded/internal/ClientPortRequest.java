@@ -2,7 +2,7 @@ package io.jangada.embedded.internal;
 
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
-import io.jangada.transport.internal.connection.Answerer;
+import io.jangada.transport.internal.connection.PeerRpcHandler;
 
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +15,7 @@ public final class ClientPortRequest {
     private ClientPortRequest() {}
 
     /** Answers the peers' question for this member's port, and passes their other requests on. */
-    public static Answerer answering(@Nullable ClientPortSettings port, Answerer others) {
+    public static PeerRpcHandler answering(@Nullable ClientPortSettings port, PeerRpcHandler others) {
         return (ServerId from, Bytes request, Consumer<@Nullable Bytes> callback) -> {
             if (request.equals(QUESTION)) {
                 callback.accept(port == null ? Bytes.EMPTY : Bytes.utf8(port.address()));

@@ -1,6 +1,6 @@
 package io.jangada.node.storage;
 
-import io.jangada.node.internal.storage.Journal;
+import io.jangada.node.internal.storage.WriteAheadLog;
 import io.jangada.raft.internal.Check;
 
 /**
@@ -12,7 +12,7 @@ import io.jangada.raft.internal.Check;
  * @param identifierBytes the part of a segment that holds record identifiers; a positive multiple
  *     of 4096
  * @param payloadBytesMax the largest payload of an entry; less than 16 MiB
- * @param queueBytesMax queued bytes above which {@link Journal#full} is true; positive
+ * @param queueBytesMax queued bytes above which {@link WriteAheadLog#full} is true; positive
  * @param batchBytesMax the largest write, unless a single entry is larger; at least 4096
  * @param recentBytesMax the most payload bytes of written entries that are cached in memory
  * @param fetchesMax the number of fetches that may be queued; positive

@@ -143,7 +143,7 @@ public final class HeapDisk implements Disk {
     }
 
     /** Completes the writes whose latency has elapsed. */
-    boolean turn() {
+    boolean doWork() {
         boolean worked = false;
         for (InFlightWrite next = inFlight.peek();
                 next != null && clock.getAsLong() - next.since >= writeNanos;

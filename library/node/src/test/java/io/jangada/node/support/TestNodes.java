@@ -7,8 +7,8 @@ import io.jangada.node.Transport;
 import io.jangada.node.VersionSupport;
 import io.jangada.node.internal.boot.BootGuard;
 import io.jangada.node.internal.member.NodeRuntime;
-import io.jangada.node.internal.storage.Opening;
-import io.jangada.node.internal.thread.PartScheduler;
+import io.jangada.node.internal.storage.RecoveryResult;
+import io.jangada.node.internal.thread.AgentScheduler;
 import io.jangada.raft.ServerId;
 
 import java.io.IOException;
@@ -20,10 +20,10 @@ public final class TestNodes {
 
     public static <R> NodeRuntime<R> start(
             Config config,
-            Opening.Recovered storage,
+            RecoveryResult.Recovered storage,
             StateMachine<R> machine,
             Transport transport,
-            PartScheduler scheduler,
+            AgentScheduler scheduler,
             Stop stop)
             throws IOException {
         return start(config, storage, machine, transport, scheduler, stop, _ -> "");
@@ -31,17 +31,17 @@ public final class TestNodes {
 
     public static <R> NodeRuntime<R> start(
             Config config,
-            Opening.Recovered storage,
+            RecoveryResult.Recovered storage,
             StateMachine<R> machine,
             Transport transport,
-            PartScheduler scheduler,
+            AgentScheduler scheduler,
             Stop stop,
             Function<ServerId, String> names)
             throws IOException {
         return NodeRuntime.start(
                 config,
                 storage,
-                BootGuard.open(storage, scheduler.newChance(), scheduler),
+                BootGuard.open(storage, scheduler.newRandomSource(), scheduler),
                 machine,
                 transport,
                 scheduler,

@@ -11,11 +11,11 @@ import io.jangada.node.VersionSupport;
 import io.jangada.node.internal.boot.BootGuard;
 import io.jangada.node.internal.budget.HostBudget;
 import io.jangada.node.internal.member.Member;
-import io.jangada.node.internal.runtime.Chance;
+import io.jangada.node.internal.runtime.RandomSource;
 import io.jangada.node.internal.runtime.Clock;
 import io.jangada.node.internal.storage.Lane;
 import io.jangada.node.internal.storage.NewCluster;
-import io.jangada.node.internal.storage.Opening;
+import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.internal.storage.Recovery;
 import io.jangada.node.internal.wire.PeerCodec;
 import io.jangada.node.internal.wire.PeerMessage;
@@ -67,7 +67,7 @@ public final class VirtualCluster {
         public final DurableCounter machine;
 
         public final DurableCounter.Storage storage;
-        public final SimulatedPartThread driver = new SimulatedPartThread();
+        public final SimulatedAgentThread driver = new SimulatedAgentThread();
         public final Member<Long> member;
         public final BootGuard guard;
         public final List<String> fatal = new ArrayList<>();
@@ -109,7 +109,7 @@ public final class VirtualCluster {
             this.disk = disk;
             counter.codec = codec;
             disk.reopen(() -> now);
-            Opening.Recovered storage = recover(disk, id, machine);
+            RecoveryResult.Recovered storage = recover(disk, id, machine);
             Clock clock = new VirtualClock(id);
             this.guard = openGuard(storage);
             this.member =
@@ -134,7 +134,7 @@ public final class VirtualCluster {
             }
         }
 
-        private BootGuard openGuard(Opening.Recovered storage) {
+        private BootGuard openGuard(RecoveryResult.Recovered storage) {
             try {
                 return BootGuard.open(disk, storage.identity(), bootIds::nextLong, () -> now);
             } catch (IOException failure) {
@@ -147,20 +147,20 @@ public final class VirtualCluster {
             member.receiver().advertised(peer.id, peer.member.receiver().versionSupport());
         }
 
-        public boolean turn() {
-            boolean worked = disk.turn();
-            worked |= driver.turn(member.driver(), now);
+        public boolean doWork() {
+            boolean worked = disk.doWork();
+            worked |= driver.doWork(member.driver(), now);
             for (Lane lane : Lane.values()) {
                 boolean stalled =
                         (lane == Lane.APPEND && !writing)
                                 || (lane == Lane.VOTE && !voting)
                                 || (lane == Lane.FETCH && !reading);
-                worked |= !stalled && member.disk(lane).turn();
+                worked |= !stalled && member.disk(lane).doWork();
             }
-            worked |= applying && member.applier().turn();
-            worked |= servingSnapshots && member.snapshotWorker().turn();
+            worked |= applying && member.applier().doWork();
+            worked |= servingSnapshots && member.snapshotWorker().doWork();
             if (!recorderStalled) {
-                worked |= member.flightRecorder().turn();
+                worked |= member.flightRecorder().doWork();
             }
             return worked;
         }
@@ -316,7 +316,7 @@ public final class VirtualCluster {
         public void close() {}
     }
 
-    private final class SeededRandomSource implements Chance {
+    private final class SeededRandomSource implements RandomSource {
         @Override
         public long bits() {
             return random.nextLong() | 1;
@@ -545,21 +545,21 @@ public final class VirtualCluster {
         return priorities.getOrDefault(id, 0);
     }
 
-    private Opening.Recovered recover(HeapDisk disk, ServerId id, DurableCounter machine) {
+    private RecoveryResult.Recovered recover(HeapDisk disk, ServerId id, DurableCounter machine) {
         Identity identity = Identity.expected(7, id, 1 + random.nextLong(1000), "test");
         boolean alone = members.voters().size() == 1;
-        Opening opening;
+        RecoveryResult recovery;
         if (forcing) {
             NewCluster next = new NewCluster(8, _ -> Members.of(id));
-            opening = Recovery.forceNewCluster(disk, identity, next, limits, machine::open);
+            recovery = Recovery.forceNewCluster(disk, identity, next, limits, machine::open);
         } else if (durable) {
-            opening = Recovery.open(disk, identity, alone, limits, machine::open);
+            recovery = Recovery.open(disk, identity, alone, limits, machine::open);
         } else {
-            opening = Recovery.open(disk, identity, alone, limits);
+            recovery = Recovery.open(disk, identity, alone, limits);
         }
-        return switch (opening) {
-            case Opening.Refused(String reason) -> throw new AssertionError(reason);
-            case Opening.Recovered recovered -> recovered;
+        return switch (recovery) {
+            case RecoveryResult.Refused(String reason) -> throw new AssertionError(reason);
+            case RecoveryResult.Recovered recovered -> recovered;
         };
     }
 
@@ -687,7 +687,7 @@ public final class VirtualCluster {
         while (worked) {
             worked = false;
             for (VirtualMember one : running.values()) {
-                worked |= one.turn();
+                worked |= one.doWork();
             }
         }
     }

@@ -42,12 +42,12 @@ public final class Raft {
     /**
      * Creates a server, initially a follower, from its recovered state.
      *
-     * @param start the durable state found at startup
+     * @param recovered the durable state found at startup
      * @param timeouts the source of randomized election timeouts
      * @param probes the coverage counters; {@link Probes#NONE} outside tests
      */
-    public Raft(Start start, Settings settings, Timeouts timeouts, Probes probes) {
-        this(new RaftState(start, settings, timeouts, probes));
+    public Raft(RecoveredState recovered, Settings settings, Timeouts timeouts, Probes probes) {
+        this(new RaftState(recovered, settings, timeouts, probes));
         state.timers.restartElection();
     }
 

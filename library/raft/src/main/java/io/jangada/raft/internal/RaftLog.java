@@ -24,7 +24,7 @@ import java.util.TreeMap;
  * covers, and truncation lowers that index. The completion of a write whose entries have since been
  * overwritten therefore proves nothing, even if the same index holds an entry again.
  *
- * <p>Suspect entries (see {@link Start}) count towards the last index and term, but are not durable
+ * <p>Suspect entries (see {@link RecoveredState}) count towards the last index and term, but are not durable
  * until a leader has resent them.
  *
  * <p>Compaction drops a prefix that a snapshot covers. Only the index and term of the last dropped

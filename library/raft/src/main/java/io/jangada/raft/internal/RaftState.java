@@ -121,22 +121,22 @@ final class RaftState {
     /** A leadership transfer to {@code target}, whose ticket is answered when it ends. */
     record PendingTransfer(long ticket, ServerId target) {}
 
-    RaftState(Start start, Settings settings, Timeouts timeouts, Probes probes) {
-        this.self = start.self();
-        this.snapshot = start.snapshot();
+    RaftState(RecoveredState recovered, Settings settings, Timeouts timeouts, Probes probes) {
+        this.self = recovered.self();
+        this.snapshot = recovered.snapshot();
         this.log =
-                new RaftLog(snapshot.members(), start.prevTerm(), start.log(), start.suspectFrom());
+                new RaftLog(snapshot.members(), recovered.prevTerm(), recovered.log(), recovered.suspectFrom());
         this.members = log.members();
         this.settings = settings;
         this.probes = probes;
         this.quorum = new Quorum(members);
         this.position = quorum.positionOf(self);
         this.timers = new RaftTimers(settings, timeouts, quorum.serverCount());
-        this.commitIndex = Math.min(snapshot.lastIncludedIndex(), start.suspectFrom() - 1);
-        this.hardState = start.hardState();
+        this.commitIndex = Math.min(snapshot.lastIncludedIndex(), recovered.suspectFrom() - 1);
+        this.hardState = recovered.hardState();
         this.requestedHardState = hardState;
         this.durableHardState = hardState;
-        this.nextReadToken = start.firstReadToken();
+        this.nextReadToken = recovered.firstReadToken();
         this.reportedRole = currentRole();
     }
 
@@ -488,8 +488,8 @@ final class RaftState {
         ServerId self = from.readServerId();
         Snapshot snapshot = from.readSnapshot();
         HardState hardState = from.readHardState();
-        Start start = Start.of(self, snapshot.members(), hardState, Entries.none(1), 1, 0);
-        RaftState state = new RaftState(start, settings, timeouts, probes);
+        RecoveredState recovered = RecoveredState.of(self, snapshot.members(), hardState, Entries.none(1), 1, 0);
+        RaftState state = new RaftState(recovered, settings, timeouts, probes);
         state.snapshot = snapshot;
         state.durableHardState = from.readHardState();
         state.nextReadToken = from.readVarint();

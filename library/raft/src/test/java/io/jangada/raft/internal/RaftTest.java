@@ -35,9 +35,9 @@ final class RaftTest {
                 ids[i] = new ServerId(i + 1);
             }
             for (ServerId id : ids) {
-                Start start =
-                        Start.of(id, Members.of(ids), HardState.INITIAL, Entries.none(1), 1, 1000);
-                servers.put(id, new Raft(start, SETTINGS, (min, _) -> min, Probes.NONE));
+                RecoveredState recovered =
+                        RecoveredState.of(id, Members.of(ids), HardState.INITIAL, Entries.none(1), 1, 1000);
+                servers.put(id, new Raft(recovered, SETTINGS, (min, _) -> min, Probes.NONE));
             }
         }
 

@@ -33,8 +33,8 @@ public final class RandomElection {
     private RandomElection(int seed) {
         random = new SplittableRandom(seed);
         for (int id = 1; id <= 5; id++) {
-            Start start = TestServer.start(new ServerId(id), 5, HardState.INITIAL);
-            servers.add(TestServer.of(start, TestServer.SETTINGS, random::nextLong));
+            RecoveredState recovered = TestServer.start(new ServerId(id), 5, HardState.INITIAL);
+            servers.add(TestServer.of(recovered, TestServer.SETTINGS, random::nextLong));
         }
     }
 

@@ -61,7 +61,7 @@ final class RandomServer {
         configurations.put(snapshot.lastIncludedIndex(), snapshot.members());
         configurations.putAll(log.configurations());
         return new Raft(
-                new Start(self, snapshot, durableState, prevTerm, log, suspect, boot << 32),
+                new RecoveredState(self, snapshot, durableState, prevTerm, log, suspect, boot << 32),
                 RandomSimulation.SETTINGS,
                 world::timeout,
                 world::hit);

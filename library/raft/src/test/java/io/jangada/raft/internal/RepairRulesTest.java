@@ -34,8 +34,8 @@ final class RepairRulesTest {
     }
 
     private static Raft server(Entries log, long suspectFrom) {
-        Start start = Start.of(new ServerId(1), THREE, new HardState(1, null), log, suspectFrom, 1);
-        return new Raft(start, Settings.of(30, 150), (min, _) -> min, Probes.NONE);
+        RecoveredState recovered = RecoveredState.of(new ServerId(1), THREE, new HardState(1, null), log, suspectFrom, 1);
+        return new Raft(recovered, Settings.of(30, 150), (min, _) -> min, Probes.NONE);
     }
 
     /** Returns server 1 as the leader of term 2, whose no-op is entry 4. */

@@ -173,8 +173,8 @@ final class Scenario {
     private void servers(String[] words) {
         int count = Integer.parseInt(words[0]);
         for (int id = 1; id <= count; id++) {
-            Start start = TestServer.start(new ServerId(id), count, HardState.INITIAL);
-            cluster.add(TestServer.of(start, settings, TestServer.SHORTEST));
+            RecoveredState recovered = TestServer.start(new ServerId(id), count, HardState.INITIAL);
+            cluster.add(TestServer.of(recovered, settings, TestServer.SHORTEST));
         }
     }
 
@@ -187,16 +187,16 @@ final class Scenario {
         long vote = number(list, "vote", 0);
         HardState hardState =
                 new HardState(number(list, "term", 0), vote == 0 ? null : new ServerId(vote));
-        Start whole = TestServer.start(id(words[0]), (int) number(list, "of", 0), hardState, log);
-        Start start =
-                Start.of(
+        RecoveredState whole = TestServer.start(id(words[0]), (int) number(list, "of", 0), hardState, log);
+        RecoveredState recovered =
+                RecoveredState.of(
                         whole.self(),
                         whole.snapshot().members(),
                         hardState,
                         whole.log(),
                         number(list, "suspect", log.length + 1L),
                         whole.firstReadToken());
-        cluster.add(TestServer.of(start, settings, TestServer.SHORTEST));
+        cluster.add(TestServer.of(recovered, settings, TestServer.SHORTEST));
     }
 
     private static long number(List<String> words, String name, long otherwise) {

@@ -24,11 +24,11 @@ final class SteppedServer {
     final Raft raft;
 
     SteppedServer(HardState hardState, Entries log, long suspectFrom, Settings settings) {
-        this(Start.of(SELF, MEMBERS, hardState, log, suspectFrom, 500), settings);
+        this(RecoveredState.of(SELF, MEMBERS, hardState, log, suspectFrom, 500), settings);
     }
 
-    private SteppedServer(Start start, Settings settings) {
-        raft = new Raft(start, settings, (min, _) -> min, Probes.NONE);
+    private SteppedServer(RecoveredState recovered, Settings settings) {
+        raft = new Raft(recovered, settings, (min, _) -> min, Probes.NONE);
     }
 
     /**
@@ -40,7 +40,7 @@ final class SteppedServer {
         Snapshot snapshot = new Snapshot(index, 1, MEMBERS);
         HardState state = new HardState(1, null);
         return new SteppedServer(
-                new Start(SELF, snapshot, state, 1, log, index, 500), Settings.of(100, 1000));
+                new RecoveredState(SELF, snapshot, state, 1, log, index, 500), Settings.of(100, 1000));
     }
 
     SteppedServer() {

@@ -95,19 +95,19 @@ public final class TestServer {
         }
     }
 
-    private TestServer(Start start, Settings settings, Timeouts timeouts) {
+    private TestServer(RecoveredState recovered, Settings settings, Timeouts timeouts) {
         this.settings = settings;
         this.timeouts = timeouts;
-        this.members = start.snapshot().members();
+        this.members = recovered.snapshot().members();
         this.disk = new Disk();
-        disk.hardState = start.hardState();
-        disk.log.append(start.log());
+        disk.hardState = recovered.hardState();
+        disk.log.append(recovered.log());
         this.log = disk.log.copy();
-        this.raft = new Raft(start, settings, timeouts, Probes.NONE);
+        this.raft = new Raft(recovered, settings, timeouts, Probes.NONE);
     }
 
-    public static TestServer of(Start start, Settings settings, Timeouts timeouts) {
-        return new TestServer(start, settings, timeouts);
+    public static TestServer of(RecoveredState recovered, Settings settings, Timeouts timeouts) {
+        return new TestServer(recovered, settings, timeouts);
     }
 
     /** Returns S1 of {@code servers} voters at its first start. */
@@ -130,7 +130,7 @@ public final class TestServer {
 
     public static TestServer of(ServerId self, Members members, HardState hardState, Entries log) {
         return of(
-                Start.of(self, members, hardState, log, log.last() + 1, self.value()),
+                RecoveredState.of(self, members, hardState, log, log.last() + 1, self.value()),
                 SETTINGS,
                 SHORTEST);
     }
@@ -139,8 +139,8 @@ public final class TestServer {
         return of(start(S1, servers, hardState, log), SETTINGS, SHORTEST);
     }
 
-    public static Start start(ServerId self, int servers, HardState hardState, long... log) {
-        return Start.of(
+    public static RecoveredState start(ServerId self, int servers, HardState hardState, long... log) {
+        return RecoveredState.of(
                 self, voters(servers), hardState, entries(1, log), log.length + 1L, self.value());
     }
 
@@ -256,7 +256,7 @@ public final class TestServer {
         }
         raft =
                 new Raft(
-                        Start.of(
+                        RecoveredState.of(
                                 self(),
                                 members,
                                 disk.hardState,

@@ -20,7 +20,7 @@ import io.jangada.raft.Standing;
 import io.jangada.raft.internal.HardState;
 import io.jangada.raft.internal.Input;
 import io.jangada.raft.internal.Output;
-import io.jangada.raft.internal.Start;
+import io.jangada.raft.internal.RecoveredState;
 import io.jangada.raft.internal.TestServer;
 
 import org.junit.jupiter.api.DisplayName;
@@ -170,9 +170,9 @@ class CommitPaperTest {
         TreeSet<ServerId> learners = new TreeSet<>();
         learners.add(S4);
         Members members = new Members(TestServer.voters(3).voters(), new TreeSet<>(), learners);
-        Start start = Start.of(TestServer.S1, members, HardState.INITIAL, Entries.none(1), 1, 1);
+        RecoveredState recovered = RecoveredState.of(TestServer.S1, members, HardState.INITIAL, Entries.none(1), 1, 1);
         TestServer leader =
-                TestServer.of(start, TestServer.SETTINGS, TestServer.SHORTEST).lead().persist();
+                TestServer.of(recovered, TestServer.SETTINGS, TestServer.SHORTEST).lead().persist();
 
         leader.acknowledge(S4, 1);
         assertThat(committed(leader)).isZero();
@@ -188,9 +188,9 @@ class CommitPaperTest {
         outgoing.add(S4);
         outgoing.add(S5);
         Members members = new Members(TestServer.voters(3).voters(), outgoing, new TreeSet<>());
-        Start start = Start.of(TestServer.S1, members, HardState.INITIAL, Entries.none(1), 1, 1);
+        RecoveredState recovered = RecoveredState.of(TestServer.S1, members, HardState.INITIAL, Entries.none(1), 1, 1);
         TestServer leader =
-                TestServer.of(start, TestServer.SETTINGS, TestServer.SHORTEST).campaign();
+                TestServer.of(recovered, TestServer.SETTINGS, TestServer.SHORTEST).campaign();
         leader.receive(S2, new Message.RequestVoteReply(1, true));
         leader.receive(S3, new Message.RequestVoteReply(1, true));
         assertThat(leader.role()).isEqualTo(Standing.CANDIDATE);

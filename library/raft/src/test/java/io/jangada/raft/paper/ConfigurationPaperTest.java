@@ -27,7 +27,7 @@ import io.jangada.raft.internal.MembersNotation;
 import io.jangada.raft.internal.Output;
 import io.jangada.raft.internal.Probes;
 import io.jangada.raft.internal.Raft;
-import io.jangada.raft.internal.Start;
+import io.jangada.raft.internal.RecoveredState;
 import io.jangada.raft.internal.TestServer;
 
 import org.junit.jupiter.api.DisplayName;
@@ -325,8 +325,8 @@ class ConfigurationPaperTest {
                     TestServer.entries(1, 1, 1, 1, 1, 1, 1)
                             .with(new TreeMap<>(Map.of(2L, FOUR, 5L, TWO)));
             Snapshot snapshot = new Snapshot(3, 1, FOUR);
-            Start start = new Start(S1, snapshot, new HardState(1, null), 0, log, 7, 1);
-            TestServer server = TestServer.of(start, TestServer.SETTINGS, TestServer.SHORTEST);
+            RecoveredState recovered = new RecoveredState(S1, snapshot, new HardState(1, null), 0, log, 7, 1);
+            TestServer server = TestServer.of(recovered, TestServer.SETTINGS, TestServer.SHORTEST);
 
             assertThat(server.members()).isEqualTo(TWO);
             assertThat(server.raft().members(4)).isEqualTo(FOUR);
@@ -337,9 +337,9 @@ class ConfigurationPaperTest {
         @Test
         void usesSnapshotConfigurationIfTheLogHasNone() {
             Snapshot snapshot = new Snapshot(3, 1, FOUR);
-            Start start =
-                    new Start(S1, snapshot, new HardState(1, null), 1, TestServer.entries(4), 4, 1);
-            Raft raft = new Raft(start, TestServer.SETTINGS, TestServer.SHORTEST, Probes.NONE);
+            RecoveredState recovered =
+                    new RecoveredState(S1, snapshot, new HardState(1, null), 1, TestServer.entries(4), 4, 1);
+            Raft raft = new Raft(recovered, TestServer.SETTINGS, TestServer.SHORTEST, Probes.NONE);
 
             assertThat(raft.members()).isEqualTo(FOUR);
             assertThat(raft.members(3)).isEqualTo(FOUR);

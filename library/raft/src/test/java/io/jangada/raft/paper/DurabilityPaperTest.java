@@ -20,7 +20,7 @@ import io.jangada.raft.Message.RequestVoteReply;
 import io.jangada.raft.Standing;
 import io.jangada.raft.internal.HardState;
 import io.jangada.raft.internal.Output;
-import io.jangada.raft.internal.Start;
+import io.jangada.raft.internal.RecoveredState;
 import io.jangada.raft.internal.TestServer;
 
 import org.junit.jupiter.api.DisplayName;
@@ -37,15 +37,15 @@ class DurabilityPaperTest {
 
     /** Returns a server with five entries, of which recovery found the last two corrupt. */
     private static TestServer suspect() {
-        Start start =
-                Start.of(
+        RecoveredState recovered =
+                RecoveredState.of(
                         S1,
                         TestServer.voters(3),
                         new HardState(2, null),
                         entries(1, 1, 1, 2, 2, 2),
                         4,
                         1);
-        return TestServer.of(start, TestServer.SETTINGS, TestServer.SHORTEST);
+        return TestServer.of(recovered, TestServer.SETTINGS, TestServer.SHORTEST);
     }
 
     // Term and vote. Known bugs 1, 2 and 24, M1.

@@ -21,7 +21,7 @@ import io.jangada.raft.Sizes;
 import io.jangada.raft.internal.HardState;
 import io.jangada.raft.internal.Input;
 import io.jangada.raft.internal.Output;
-import io.jangada.raft.internal.Start;
+import io.jangada.raft.internal.RecoveredState;
 import io.jangada.raft.internal.TestServer;
 
 import org.junit.jupiter.api.DisplayName;
@@ -196,9 +196,9 @@ class ReadPaperTest {
         TreeSet<ServerId> learners = new TreeSet<>();
         learners.add(S4);
         Members members = new Members(TestServer.voters(3).voters(), new TreeSet<>(), learners);
-        Start start = Start.of(S1, members, HardState.INITIAL, Entries.none(1), 1, 1);
+        RecoveredState recovered = RecoveredState.of(S1, members, HardState.INITIAL, Entries.none(1), 1, 1);
         TestServer leader =
-                TestServer.of(start, TestServer.SETTINGS, TestServer.SHORTEST).leadAndCommit();
+                TestServer.of(recovered, TestServer.SETTINGS, TestServer.SHORTEST).leadAndCommit();
         long round = round(read(leader, 7), S2);
 
         confirm(leader, S4, round);

@@ -20,7 +20,7 @@ import io.jangada.raft.internal.Input;
 import io.jangada.raft.internal.MembersNotation;
 import io.jangada.raft.internal.MembershipTestSupport;
 import io.jangada.raft.internal.Output;
-import io.jangada.raft.internal.Start;
+import io.jangada.raft.internal.RecoveredState;
 import io.jangada.raft.internal.TestServer;
 
 import org.junit.jupiter.api.Test;
@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class ShortcutPaperTest {
     private static TestServer server(String members) {
         return TestServer.of(
-                Start.of(
+                RecoveredState.of(
                         TestServer.S1,
                         MembersNotation.parse(members),
                         HardState.INITIAL,

@@ -16,7 +16,7 @@ import io.jangada.raft.internal.Input;
 import io.jangada.raft.internal.Output;
 import io.jangada.raft.internal.Probes;
 import io.jangada.raft.internal.Raft;
-import io.jangada.raft.internal.Start;
+import io.jangada.raft.internal.RecoveredState;
 import io.jangada.raft.internal.TestServer;
 
 import org.junit.jupiter.api.Nested;
@@ -37,8 +37,8 @@ class SnapshotPaperTest {
     /** Returns S1 of three in {@code term}, with a snapshot and the entries after it. */
     private static Raft server(long term, Snapshot snapshot, long... logTerms) {
         Entries log = TestServer.entries(snapshot.lastIncludedIndex() + 1, logTerms);
-        Start start =
-                new Start(
+        RecoveredState recovered =
+                new RecoveredState(
                         TestServer.S1,
                         snapshot,
                         new HardState(term, null),
@@ -46,7 +46,7 @@ class SnapshotPaperTest {
                         log,
                         log.last() + 1,
                         1);
-        return new Raft(start, TestServer.SETTINGS, TestServer.SHORTEST, Probes.NONE);
+        return new Raft(recovered, TestServer.SETTINGS, TestServer.SHORTEST, Probes.NONE);
     }
 
     private static List<Output> receive(Raft raft, ServerId from, Message message) {
@@ -182,7 +182,7 @@ class SnapshotPaperTest {
         @Test
         void rejectsALogThatEndsBeforeTheSnapshot() {
             assertThatThrownBy(() ->
-                            new Start(
+                            new RecoveredState(
                                     TestServer.S1,
                                     snapshot(7, 4),
                                     new HardState(5, null),
@@ -428,15 +428,15 @@ class SnapshotPaperTest {
 
         @Test
         void isNoLongerSuspectAfterASnapshotCoversAllSuspectEntries() {
-            Start start =
-                    Start.of(
+            RecoveredState recovered =
+                    RecoveredState.of(
                             TestServer.S1,
                             THREE,
                             new HardState(3, null),
                             TestServer.entries(1, 1, 1, 2, 2),
                             3,
                             1);
-            Raft raft = new Raft(start, TestServer.SETTINGS, TestServer.SHORTEST, Probes.NONE);
+            Raft raft = new Raft(recovered, TestServer.SETTINGS, TestServer.SHORTEST, Probes.NONE);
             receive(raft, S2, OFFER);
             List<Output> outputs = raft.step(new Input.SnapshotReceived(snapshot(5, 2)));
             assertThat(outputs).contains(new Output.Restore(1, snapshot(5, 2)));
@@ -450,15 +450,15 @@ class SnapshotPaperTest {
 
         @Test
         void keepsSuspectEntriesAfterTheSnapshotUntilALaterOne() {
-            Start start =
-                    Start.of(
+            RecoveredState recovered =
+                    RecoveredState.of(
                             TestServer.S1,
                             THREE,
                             new HardState(3, null),
                             TestServer.entries(1, 1, 1, 2, 2, 2, 2, 2),
                             3,
                             1);
-            Raft raft = new Raft(start, TestServer.SETTINGS, TestServer.SHORTEST, Probes.NONE);
+            Raft raft = new Raft(recovered, TestServer.SETTINGS, TestServer.SHORTEST, Probes.NONE);
             receive(raft, S2, OFFER);
             assertThat(raft.step(new Input.SnapshotReceived(snapshot(5, 2)))).isEmpty();
             assertThat(raft.status().lastLogIndex()).isEqualTo(7);

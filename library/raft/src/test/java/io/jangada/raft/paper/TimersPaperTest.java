@@ -18,7 +18,7 @@ import io.jangada.raft.Standing;
 import io.jangada.raft.internal.HardState;
 import io.jangada.raft.internal.Input;
 import io.jangada.raft.internal.RandomElection;
-import io.jangada.raft.internal.Start;
+import io.jangada.raft.internal.RecoveredState;
 import io.jangada.raft.internal.TestServer;
 import io.jangada.raft.internal.Timeouts;
 
@@ -212,8 +212,8 @@ class TimersPaperTest {
     }
 
     private TestServer withSilentLeader(int servers, Timeouts timeouts) {
-        Start start = TestServer.start(S1, servers, new HardState(3, S3), 3, 3);
-        TestServer server = TestServer.of(start, TestServer.SETTINGS, timeouts);
+        RecoveredState recovered = TestServer.start(S1, servers, new HardState(3, S3), 3, 3);
+        TestServer server = TestServer.of(recovered, TestServer.SETTINGS, timeouts);
         now = 0;
         return advance(server.step(new Input.Tick(now)), 1025);
     }

@@ -23,7 +23,7 @@ import io.jangada.raft.Standing;
 import io.jangada.raft.internal.HardState;
 import io.jangada.raft.internal.Input;
 import io.jangada.raft.internal.Output;
-import io.jangada.raft.internal.Start;
+import io.jangada.raft.internal.RecoveredState;
 import io.jangada.raft.internal.TestServer;
 
 import org.junit.jupiter.api.DisplayName;
@@ -172,8 +172,8 @@ class TransferPaperTest {
         TreeSet<ServerId> learners = new TreeSet<>();
         learners.add(S1);
         Members members = new Members(voters, new TreeSet<>(), learners);
-        Start start = Start.of(S1, members, HardState.INITIAL, Entries.none(1), 1, 1);
-        return TestServer.of(start, TestServer.SETTINGS, TestServer.SHORTEST);
+        RecoveredState recovered = RecoveredState.of(S1, members, HardState.INITIAL, Entries.none(1), 1, 1);
+        return TestServer.of(recovered, TestServer.SETTINGS, TestServer.SHORTEST);
     }
 
     @Test
@@ -227,8 +227,8 @@ class TransferPaperTest {
         TreeSet<ServerId> learners = new TreeSet<>();
         learners.add(S4);
         Members members = new Members(TestServer.voters(3).voters(), new TreeSet<>(), learners);
-        Start start = Start.of(S1, members, HardState.INITIAL, Entries.none(1), 1, 1);
-        TestServer leader = TestServer.of(start, TestServer.SETTINGS, TestServer.SHORTEST);
+        RecoveredState recovered = RecoveredState.of(S1, members, HardState.INITIAL, Entries.none(1), 1, 1);
+        TestServer leader = TestServer.of(recovered, TestServer.SETTINGS, TestServer.SHORTEST);
         assertThat(refusal(transfer(leader.leadAndCommit(), S4))).isEqualTo(Refusal.BAD_TRANSFEREE);
     }
 }

@@ -7,7 +7,7 @@ import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.chance.KeyedRandom;
 import io.jangada.sim.internal.disk.SimDisk;
 import io.jangada.sim.internal.world.Setup;
-import io.jangada.sim.internal.world.Trouble;
+import io.jangada.sim.internal.world.Fault;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -20,7 +20,7 @@ import java.util.stream.IntStream;
  * has frequent snapshots and every kind of fault, so that a short run reaches both kinds of
  * restore: at a restart, and over the old state of a member that fell behind.
  */
-record Scenario(long seed, Setup setup, List<Trouble> faults) {
+record Scenario(long seed, Setup setup, List<Fault> faults) {
     private static final long MS = 1_000_000;
     private static final long SECOND = 1000 * MS;
     private static final Settings RAFT = Settings.of(50, 200);
@@ -50,7 +50,7 @@ record Scenario(long seed, Setup setup, List<Trouble> faults) {
         long slots = Math.max(all.size(), (nanos - QUIET_NANOS) / SECOND);
         long slotNanos = (nanos - QUIET_NANOS) / slots;
         List<Episode> remaining = new ArrayList<>(all);
-        List<Trouble> faults = new ArrayList<>();
+        List<Fault> faults = new ArrayList<>();
         boolean joined = false;
         for (int slot = 0; slot < slots; slot++) {
             if (remaining.isEmpty()) {
@@ -66,7 +66,7 @@ record Scenario(long seed, Setup setup, List<Trouble> faults) {
             long at = QUIET_NANOS + slot * slotNanos + random.between(0, slotNanos / 2);
             faults.add(fault(episode, at, random.between(slotNanos / 2, slotNanos), setup, random));
         }
-        faults.sort(Comparator.comparingLong(Trouble::at));
+        faults.sort(Comparator.comparingLong(Fault::at));
         return new Scenario(seed, setup, faults);
     }
 
@@ -87,30 +87,30 @@ record Scenario(long seed, Setup setup, List<Trouble> faults) {
                 voters + 1, voters, RAFT, limits, 5_000, 1024, nanos, false, snapshots, pace);
     }
 
-    private static Trouble fault(
+    private static Fault fault(
             Episode episode, long at, long length, Setup setup, Choice random) {
         int leader = 0;
         int voter = 1 + random.below(setup.voters());
         int target = random.happens(0.5) ? leader : voter;
         return switch (episode) {
-            case CRASH -> new Trouble.Crash(at, target, length);
+            case CRASH -> new Fault.Crash(at, target, length);
             case POWER_CUT ->
-                    new Trouble.PowerCut(
+                    new Fault.PowerCut(
                             at,
                             random.happens(0.5) ? everyMember(setup) : List.of(target),
                             length / 4);
             case PARTITION -> isolate(voter, at, length, setup);
             case LEADER_PARTITION -> isolate(leader, at, length, setup);
             case DISK_ERROR ->
-                    new Trouble.DiskFault(
+                    new Fault.DiskFault(
                             at,
                             target,
                             random.happens(0.5) ? SimDisk.Kind.WRITE : SimDisk.Kind.FORCE,
                             "",
                             SimDisk.Fault.IO_ERROR);
-            case LOSSY_NETWORK -> new Trouble.Storm(at, length, 0.1, 0.1, 0.1);
-            case JOIN -> new Trouble.Change(at, leader, Trouble.What.JOIN, voter, voter);
-            case REMOVE -> new Trouble.Change(at, leader, Trouble.What.REMOVE, voter, voter);
+            case LOSSY_NETWORK -> new Fault.Storm(at, length, 0.1, 0.1, 0.1);
+            case JOIN -> new Fault.Change(at, leader, Fault.What.JOIN, voter, voter);
+            case REMOVE -> new Fault.Change(at, leader, Fault.What.REMOVE, voter, voter);
         };
     }
 
@@ -118,12 +118,12 @@ record Scenario(long seed, Setup setup, List<Trouble> faults) {
         return IntStream.rangeClosed(1, setup.members()).boxed().toList();
     }
 
-    private static Trouble isolate(int member, long at, long length, Setup setup) {
-        List<Trouble.Link> links = new ArrayList<>();
+    private static Fault isolate(int member, long at, long length, Setup setup) {
+        List<Fault.Link> links = new ArrayList<>();
         for (int other : everyMember(setup)) {
-            links.add(new Trouble.Link(member, other));
-            links.add(new Trouble.Link(other, member));
+            links.add(new Fault.Link(member, other));
+            links.add(new Fault.Link(other, member));
         }
-        return new Trouble.Cut(at, length, links, "isolate");
+        return new Fault.Cut(at, length, links, "isolate");
     }
 }

@@ -9,7 +9,7 @@ import io.jangada.node.Loader;
 import io.jangada.node.StateMachine;
 import io.jangada.node.session.ResultCodec;
 import io.jangada.raft.Bytes;
-import io.jangada.sim.internal.world.Trouble;
+import io.jangada.sim.internal.world.Fault;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -683,7 +683,7 @@ final class DiagnosisTest {
     @Test
     void violationOfTheClusterIsBlamedOnJangada() {
         Scenario usual = Scenario.of(1, 1, 5_000_000_000L, 100);
-        Trouble endless = new Trouble.Pause(2_000_000_000L, 1, Long.MAX_VALUE / 2);
+        Fault endless = new Fault.Pause(2_000_000_000L, 1, Long.MAX_VALUE / 2);
         SeedRun run =
                 new SeedRun(
                         new Subject(_ -> new Ledger(), null, List.of(), _ -> null),

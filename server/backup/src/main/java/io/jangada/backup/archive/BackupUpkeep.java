@@ -1,7 +1,7 @@
 package io.jangada.backup.archive;
 
 import io.jangada.backup.archive.BackupFailures.Task;
-import io.jangada.node.internal.runtime.Part;
+import io.jangada.node.internal.runtime.Agent;
 import io.jangada.transport.internal.text.ExceptionMessages;
 
 import org.jspecify.annotations.Nullable;
@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * Schedules the leader's work that no upload may wait for: retention, and reading the files back.
  * Its turns may block, and run beside those of the {@link BackupUploader}.
  */
-final class BackupUpkeep implements Part {
+final class BackupUpkeep implements Agent {
     private static final System.Logger LOG = System.getLogger(BackupUpkeep.class.getName());
     private static final long STEP_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -92,7 +92,7 @@ final class BackupUpkeep implements Part {
     }
 
     @Override
-    public boolean turn() {
+    public boolean doWork() {
         Stored current = stored;
         if (current == null) {
             endPass();

@@ -5,7 +5,7 @@ import io.jangada.backup.archive.TimelineSelector.Continuation;
 import io.jangada.backup.archive.TimelineWriter.Uploaded;
 import io.jangada.backup.archive.WriterFence.Access;
 import io.jangada.node.internal.runtime.Clock;
-import io.jangada.node.internal.runtime.Part;
+import io.jangada.node.internal.runtime.Agent;
 import io.jangada.transport.internal.text.ExceptionMessages;
 
 import org.jspecify.annotations.Nullable;
@@ -29,7 +29,7 @@ import java.util.function.IntSupplier;
  * <p>A turn may block on the target. {@link SnapshotJobs} and the {@link #upkeep} run beside the
  * turns.
  */
-public final class BackupUploader implements Part, AutoCloseable {
+public final class BackupUploader implements Agent, AutoCloseable {
     private static final System.Logger LOG = System.getLogger(BackupUploader.class.getName());
 
     static final long UPLOAD_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -132,13 +132,13 @@ public final class BackupUploader implements Part, AutoCloseable {
         this.progress = new Progress(false, null, null, 0, now);
     }
 
-    /** The part that deletes, verifies and probes. It may block, and needs turns of its own. */
-    public Part upkeep() {
-        return new Part() {
+    /** The agent that deletes, verifies and probes. It may block, and needs turns of its own. */
+    public Agent upkeep() {
+        return new Agent() {
             @Override
-            public boolean turn() {
+            public boolean doWork() {
                 takeover.runIfDue();
-                return upkeep.turn();
+                return upkeep.doWork();
             }
 
             @Override
@@ -173,7 +173,7 @@ public final class BackupUploader implements Part, AutoCloseable {
     }
 
     @Override
-    public boolean turn() {
+    public boolean doWork() {
         long now = environment.clock().now();
         observe();
         followRole(now);

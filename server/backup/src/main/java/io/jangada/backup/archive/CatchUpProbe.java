@@ -1,7 +1,7 @@
 package io.jangada.backup.archive;
 
 import io.jangada.node.ReadOutcome;
-import io.jangada.node.internal.runtime.Part;
+import io.jangada.node.internal.runtime.Agent;
 
 import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
@@ -12,7 +12,7 @@ import java.util.function.Supplier;
  * Makes a linearizable read each second. Whatever the member applies after one was committed after
  * it began, which tells the spool whether its times are those of the commits or of a catch-up.
  */
-public final class CatchUpProbe implements Part {
+public final class CatchUpProbe implements Agent {
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final Supplier<CompletableFuture<ReadOutcome>> reads;
@@ -30,7 +30,7 @@ public final class CatchUpProbe implements Part {
     }
 
     @Override
-    public boolean turn() {
+    public boolean doWork() {
         if (read.isDone()) {
             long startMillis = wallClock.millis();
             read =

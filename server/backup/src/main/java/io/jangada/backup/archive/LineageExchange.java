@@ -1,7 +1,7 @@
 package io.jangada.backup.archive;
 
 import io.jangada.node.internal.runtime.Clock;
-import io.jangada.node.internal.runtime.Part;
+import io.jangada.node.internal.runtime.Agent;
 
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
  * meets a peer, or finds or loses its leader, and then at doubling intervals. A turn may block on
  * the peers and the disk, but never on the target.
  */
-public final class LineageExchange implements Part {
+public final class LineageExchange implements Agent {
     private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long PAUSE_MAX_NANOS = TimeUnit.MINUTES.toNanos(1);
 
@@ -34,7 +34,7 @@ public final class LineageExchange implements Part {
     }
 
     @Override
-    public boolean turn() {
+    public boolean doWork() {
         Contacts current = new Contacts(source.memberIncarnations(), source.knowsLeader());
         if (!current.equals(contacts)) {
             contacts = current;

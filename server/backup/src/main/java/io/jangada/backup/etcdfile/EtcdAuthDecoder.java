@@ -8,7 +8,7 @@ import io.jangada.api.authpb.Role;
 import io.jangada.api.authpb.User;
 import io.jangada.backup.bbolt.BboltReader.Entry;
 import io.jangada.kv.Key;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.kv.auth.Permission;
 
@@ -30,8 +30,8 @@ final class EtcdAuthDecoder {
     /** Matches no password. Unlike an empty hash, it can be replaced by {@code user passwd}. */
     private static final byte[] UNMATCHABLE_HASH = {'!'};
 
-    private static final Comparator<Span> BY_SPAN =
-            Comparator.<Span, Key>comparing(Span::key).thenComparing(Span::end);
+    private static final Comparator<KeyRange> BY_SPAN =
+            Comparator.<KeyRange, Key>comparing(KeyRange::key).thenComparing(KeyRange::end);
 
     private final SortedMap<String, AuthStore.User> users = new TreeMap<>();
     private final SortedMap<String, List<Permission>> roles = new TreeMap<>();
@@ -83,24 +83,24 @@ final class EtcdAuthDecoder {
 
     private void addRole(Entry entry) {
         Role role = EtcdRecords.parse(Role.parser(), entry.value(), "a role");
-        SortedMap<Span, Permission> permissions = new TreeMap<>(BY_SPAN);
+        SortedMap<KeyRange, Permission> permissions = new TreeMap<>(BY_SPAN);
         for (io.jangada.api.authpb.Permission granted : role.getKeyPermissionList()) {
             if (granted.getKey().isEmpty()) {
                 // It grants nothing in etcd, which sorts the empty key last. Here it sorts first.
                 continue;
             }
-            Span span =
-                    new Span(
+            KeyRange keyRange =
+                    new KeyRange(
                             EtcdRecords.key(granted.getKey()),
                             EtcdRecords.key(granted.getRangeEnd()));
             // etcd can hold two permissions for one range, and then grants both.
             permissions.merge(
-                    span,
-                    new Permission(span, type(granted)),
+                    keyRange,
+                    new Permission(keyRange, type(granted)),
                     (one, other) ->
                             one.equals(other)
                                     ? one
-                                    : new Permission(span, Permission.Type.READWRITE));
+                                    : new Permission(keyRange, Permission.Type.READWRITE));
         }
         roles.put(name(role.getName(), entry, "a role"), List.copyOf(permissions.values()));
     }

@@ -10,7 +10,7 @@ import io.jangada.database.ImportedImage;
 import io.jangada.kv.Histories;
 import io.jangada.kv.History;
 import io.jangada.kv.Lease;
-import io.jangada.kv.Rules;
+import io.jangada.kv.RequestValidator;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -174,7 +174,7 @@ final class EtcdContents implements AutoCloseable {
     ImportedImage.State state() {
         List<Lease> granted = new ArrayList<>();
         leases.forEach((id, lease) -> {
-            long ttl = Math.clamp(lease.getTTL(), 1, Rules.TTL_MAX);
+            long ttl = Math.clamp(lease.getTTL(), 1, RequestValidator.TTL_MAX);
             granted.add(new Lease(id, granted.size() + 1, ttl, remainingSeconds(lease, ttl)));
         });
         return new ImportedImage.State(

@@ -15,7 +15,7 @@ import io.jangada.backup.bbolt.BboltFormat;
 import io.jangada.backup.bbolt.BboltWriter;
 import io.jangada.backup.bbolt.BboltWriter.Bucket;
 import io.jangada.backup.bbolt.BboltWriter.Entry;
-import io.jangada.kv.Image;
+import io.jangada.kv.StoreSnapshot;
 import io.jangada.kv.Lease;
 import io.jangada.kv.auth.AuthStore;
 
@@ -55,7 +55,7 @@ public final class EtcdSnapshotWriter {
      * @param onRecord runs for each record of the layout, and may throw to give up
      */
     public static BboltWriter database(
-            Image store, AuthStore.State auth, long noSpaceMemberId, Runnable onRecord) {
+            StoreSnapshot store, AuthStore.State auth, long noSpaceMemberId, Runnable onRecord) {
         List<Bucket> buckets =
                 new ArrayList<>(
                         List.of(
@@ -124,7 +124,7 @@ public final class EtcdSnapshotWriter {
     }
 
     /** Negative IDs come last, because the keys are compared as unsigned bytes. */
-    private static Iterable<Entry> leases(Image store) {
+    private static Iterable<Entry> leases(StoreSnapshot store) {
         return sorted(
                 store.leases(),
                 Comparator.comparing(Lease::id, Long::compareUnsigned),
@@ -194,8 +194,8 @@ public final class EtcdSnapshotWriter {
         Role.Builder record = Role.newBuilder().setName(ByteString.copyFromUtf8(name));
         for (io.jangada.kv.auth.Permission permission : permissions) {
             record.addKeyPermissionBuilder()
-                    .setKey(ByteString.copyFrom(permission.span().key().buffer()))
-                    .setRangeEnd(ByteString.copyFrom(permission.span().end().buffer()))
+                    .setKey(ByteString.copyFrom(permission.keyRange().key().buffer()))
+                    .setRangeEnd(ByteString.copyFrom(permission.keyRange().end().buffer()))
                     .setPermType(Permission.Type.valueOf(permission.type().name()));
         }
         return entry(name, record.build().toByteArray());

@@ -5,7 +5,7 @@ import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.WireFormat;
 
 import io.jangada.backup.bbolt.BboltWriter.Entry;
-import io.jangada.kv.Image;
+import io.jangada.kv.StoreSnapshot;
 import io.jangada.kv.Key;
 import io.jangada.kv.KeyValue;
 
@@ -23,14 +23,14 @@ import java.util.List;
  * revision in the order of their events. No watch can start before the compact revision, so key
  * order serves there.
  */
-record KeyBucketEntries(Image snapshot) implements Iterable<Entry> {
+record KeyBucketEntries(StoreSnapshot snapshot) implements Iterable<Entry> {
     @Override
     public Iterator<Entry> iterator() {
         return new EntryIterator();
     }
 
     private final class EntryIterator extends AbstractIterator<Entry> {
-        private final Image versions = snapshot.reopen();
+        private final StoreSnapshot versions = snapshot.reopen();
 
         /** The revision of the last entry, and its position there. An empty store is at 1. */
         private long revision = 1;

@@ -16,11 +16,11 @@ import io.jangada.backup.bbolt.BboltFormat;
 import io.jangada.backup.bbolt.DamagedFileException;
 import io.jangada.backup.etcdfile.EtcdSnapshotFile.HashCheck;
 import io.jangada.database.RaisedImage;
-import io.jangada.kv.Image;
+import io.jangada.kv.StoreSnapshot;
 import io.jangada.kv.Key;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Lease;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Store;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.kv.auth.Permission;
@@ -62,7 +62,7 @@ final class EtcdSnapshotFileTest {
 
     private static List<String> versions(Store store) {
         List<String> versions = new ArrayList<>();
-        try (Image image = store.snapshot()) {
+        try (StoreSnapshot image = store.snapshot()) {
             for (KeyValue kv = image.next(); kv != null; kv = image.next()) {
                 versions.add(
                         (kv.isTombstone() ? "-" : "")
@@ -74,7 +74,7 @@ final class EtcdSnapshotFileTest {
     }
 
     private static List<String> keysOfFirstEvents(Store store) {
-        try (Image image = store.snapshot()) {
+        try (StoreSnapshot image = store.snapshot()) {
             return image.nextRevision().stream().map(kv -> kv.key().toString()).toList();
         }
     }
@@ -185,7 +185,7 @@ final class EtcdSnapshotFileTest {
                         .state()
                         .auth();
         assertThat(auth.permissions().get("n"))
-                .containsExactly(new Permission(Span.of(Key.of("n")), Permission.Type.READWRITE));
+                .containsExactly(new Permission(KeyRange.of(Key.of("n")), Permission.Type.READWRITE));
         assertThat(auth.users().values()).extracting(AuthStore.User::hash).containsExactly("");
     }
 
@@ -198,7 +198,7 @@ final class EtcdSnapshotFileTest {
         AuthStore.State auth =
                 read(file().record("authRoles", "r", role.build().toByteArray())).state().auth();
         assertThat(auth.permissions().get("r"))
-                .containsExactly(new Permission(Span.of(Key.of("k")), Permission.Type.READ));
+                .containsExactly(new Permission(KeyRange.of(Key.of("k")), Permission.Type.READ));
     }
 
     @Test

@@ -20,7 +20,7 @@ import io.jangada.kv.LeaseGrant;
 import io.jangada.kv.LeaseKeeper;
 import io.jangada.kv.Operation;
 import io.jangada.kv.Put;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Txn;
 import io.jangada.kv.Value;
 import io.jangada.kv.auth.AuthCommand;
@@ -110,7 +110,7 @@ final class EtcdSnapshotWriterTest {
             for (Key key : keys.subList(0, 1 + random.nextInt(4))) {
                 writes.add(
                         random.nextInt(3) == 0
-                                ? new DeleteRange(Span.of(key), false)
+                                ? new DeleteRange(KeyRange.of(key), false)
                                 : Put.of(key, Value.of("v".repeat(random.nextInt(300)))));
             }
             apply(new Txn(List.of(), writes, List.of()));

@@ -5,7 +5,7 @@ import io.jangada.raft.Members;
 
 /**
  * The member in which a {@link ConsistencyChecker} runs. The thread that calls {@link
- * ConsistencyChecker#turn} calls these methods.
+ * ConsistencyChecker#doWork} calls these methods.
  */
 public interface CheckHost {
     /** The latest configuration in the member's log. */

@@ -26,7 +26,7 @@ import java.util.function.Supplier;
  * about its own store.
  *
  * <p>The checker is passive. The apply thread calls {@link #apply} and {@link #restored}, and one
- * other thread calls {@link #turn} after them and when the time that it returned has passed.
+ * other thread calls {@link #doWork} after them and when the time that it returned has passed.
  */
 public final class ConsistencyChecker implements AutoCloseable {
     /** The cluster version from which the log may hold the commands of a check. */
@@ -87,7 +87,7 @@ public final class ConsistencyChecker implements AutoCloseable {
 
     /**
      * @param alarmIndex the last argument of {@link CheckHost#saveAlarm}, or 0
-     * @param nowNanos the time on the monotonic clock that {@link #turn} is given
+     * @param nowNanos the time on the monotonic clock that {@link #doWork} is given
      */
     public ConsistencyChecker(ServerId self, CheckPolicy policy, long alarmIndex, long nowNanos) {
         this.self = self;
@@ -151,7 +151,7 @@ public final class ConsistencyChecker implements AutoCloseable {
     }
 
     /** Does a bounded amount of work. Returns the nanoseconds until the next call is due. */
-    public long turn(CheckHost host, long nowNanos) {
+    public long doWork(CheckHost host, long nowNanos) {
         Members members = host.members();
         for (CheckInbox.Event event = inbox.poll(); event != null; event = inbox.poll()) {
             switch (event) {

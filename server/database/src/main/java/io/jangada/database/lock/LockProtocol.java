@@ -7,7 +7,7 @@ import io.jangada.kv.KeyValue;
 import io.jangada.kv.Put;
 import io.jangada.kv.Range;
 import io.jangada.kv.Result;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Store;
 import io.jangada.kv.Txn;
 import io.jangada.kv.Value;
@@ -83,7 +83,7 @@ public final class LockProtocol {
         DONE
     }
 
-    private final Span queue;
+    private final KeyRange queue;
     private final Key key;
     private final long lease;
     private final @Nullable Value value;
@@ -111,7 +111,7 @@ public final class LockProtocol {
      * @param clusterVersion the cluster version at the start of the call
      */
     public LockProtocol(
-            Span queue, Key key, long lease, @Nullable Value value, int clusterVersion) {
+            KeyRange queue, Key key, long lease, @Nullable Value value, int clusterVersion) {
         this.queue = queue;
         this.key = key;
         this.lease = lease;
@@ -251,7 +251,7 @@ public final class LockProtocol {
         if (!mayWithdraw) {
             return finish(new None());
         }
-        Span own = Span.of(key);
+        KeyRange own = KeyRange.of(key);
         Compare unclaimed =
                 Compare.of(own, Compare.Target.MOD, Compare.Relation.EQUAL, claimRevision);
         Txn delete = new Txn(List.of(unclaimed), List.of(DeleteRange.of(own)), List.of());
@@ -270,10 +270,10 @@ public final class LockProtocol {
     }
 
     private Range readKey() {
-        return Range.of(Span.of(key)).withKeysOnly();
+        return Range.of(KeyRange.of(key)).withKeysOnly();
     }
 
     private Compare createdAt(long revision) {
-        return Compare.of(Span.of(key), Compare.Target.CREATE, Compare.Relation.EQUAL, revision);
+        return Compare.of(KeyRange.of(key), Compare.Target.CREATE, Compare.Relation.EQUAL, revision);
     }
 }

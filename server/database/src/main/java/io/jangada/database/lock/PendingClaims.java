@@ -3,7 +3,7 @@ package io.jangada.database.lock;
 import io.jangada.database.Commands;
 import io.jangada.kv.Compare;
 import io.jangada.kv.Result;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Txn;
 import io.jangada.raft.Bytes;
 
@@ -56,7 +56,7 @@ public final class PendingClaims {
         long tag = nextTag.getAndIncrement();
         Txn txn = write.txn();
         Compare condition = txn.compares().getFirst();
-        Span key = condition.span();
+        KeyRange key = condition.keyRange();
         Compare tagged = Compare.of(key, Compare.Target.MOD, Compare.Relation.LESS, tag);
         CompletableFuture<Result.TxnResult> applied = new CompletableFuture<>();
         pending.put(tag, applied);

@@ -75,7 +75,7 @@ final class CheckedMember implements CheckHost {
 
     /** Gives the checker turns until it has to wait. */
     void settle() {
-        while (checker.turn(this, nowNanos) == 0) {}
+        while (checker.doWork(this, nowNanos) == 0) {}
     }
 
     List<CheckCommand.Report> reports() {

@@ -2,7 +2,7 @@ package io.jangada.frontend.admission;
 
 import io.jangada.frontend.memory.CallMemory;
 import io.jangada.node.internal.runtime.Clock;
-import io.jangada.node.internal.runtime.Part;
+import io.jangada.node.internal.runtime.Agent;
 import io.netty.util.concurrent.EventExecutor;
 
 import org.jspecify.annotations.Nullable;
@@ -106,12 +106,12 @@ public final class AdmissionController {
     }
 
     /**
-     * Returns the part that adapts the limit to the lag of {@code loops}. Until it runs, the limit
-     * is at its maximum. The part never blocks, and is {@link AutoCloseable}.
+     * Returns the agent that adapts the limit to the lag of {@code loops}. Until it runs, the limit
+     * is at its maximum. The agent never blocks, and is {@link AutoCloseable}.
      *
-     * @param wake asks for a turn of the part
+     * @param wake asks for a turn of the agent
      */
-    public Part monitor(Iterable<EventExecutor> loops, Clock clock, Runnable wake) {
+    public Agent monitor(Iterable<EventExecutor> loops, Clock clock, Runnable wake) {
         LagSampler started =
                 new LagSampler(
                         loops,

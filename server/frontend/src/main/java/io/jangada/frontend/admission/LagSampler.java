@@ -1,7 +1,7 @@
 package io.jangada.frontend.admission;
 
 import io.jangada.node.internal.runtime.Clock;
-import io.jangada.node.internal.runtime.Part;
+import io.jangada.node.internal.runtime.Agent;
 import io.jangada.node.internal.thread.CoalescingTimer;
 import io.netty.util.concurrent.EventExecutor;
 
@@ -12,9 +12,9 @@ import java.util.function.LongPredicate;
 
 /**
  * Reports the lag of event loops at a fixed interval while calls arrive. A member without calls has
- * no probes and no samples, so its loops and this part sleep.
+ * no probes and no samples, so its loops and this agent sleep.
  */
-final class LagSampler implements Part, AutoCloseable {
+final class LagSampler implements Agent, AutoCloseable {
     private final Iterable<EventExecutor> loops;
     private final LongPredicate listener;
     private final CoalescingTimer timer;
@@ -47,12 +47,12 @@ final class LagSampler implements Part, AutoCloseable {
     }
 
     @Override
-    public boolean turn() {
+    public boolean doWork() {
         if (probes == null && timer.isRequested()) {
             busy = false;
             probes = new EventLoopLag(loops);
         }
-        return timer.turn();
+        return timer.doWork();
     }
 
     private void sample() {

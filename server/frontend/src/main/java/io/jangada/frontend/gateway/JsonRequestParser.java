@@ -13,7 +13,7 @@ import com.google.protobuf.Value;
 import io.grpc.StatusRuntimeException;
 import io.jangada.frontend.admission.RequestCost;
 import io.jangada.frontend.admission.RequestErrors;
-import io.jangada.kv.Rules;
+import io.jangada.kv.RequestValidator;
 
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +30,7 @@ import java.nio.charset.StandardCharsets;
  */
 final class JsonRequestParser {
     /** Each level of a transaction is an operation and the request in it. */
-    private static final int DEPTH_MAX = 2 * Rules.DEPTH_MAX;
+    private static final int DEPTH_MAX = 2 * RequestValidator.DEPTH_MAX;
 
     /** etcd rejects a byte order mark too, and Gson can loop forever after several of them. */
     private static final ByteString BYTE_ORDER_MARK = ByteString.copyFromUtf8("\uFEFF");

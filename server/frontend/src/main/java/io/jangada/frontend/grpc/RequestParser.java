@@ -16,7 +16,7 @@ import io.jangada.api.etcdserverpb.StatusRequest;
 import io.jangada.api.etcdserverpb.TxnRequest;
 import io.jangada.frontend.admission.RequestCost;
 import io.jangada.frontend.admission.RequestErrors;
-import io.jangada.kv.Rules;
+import io.jangada.kv.RequestValidator;
 
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +30,7 @@ import java.io.InputStream;
 final class RequestParser {
 
     /** Each level is a RequestOp and the request in it. Protobuf's default is 100 messages. */
-    private static final int TXN_RECURSION_LIMIT = 2 * Rules.DEPTH_MAX;
+    private static final int TXN_RECURSION_LIMIT = 2 * RequestValidator.DEPTH_MAX;
 
     /** Protobuf has no exception type for its recursion limit. */
     private static final String TOO_DEEP = "too many levels of nesting";

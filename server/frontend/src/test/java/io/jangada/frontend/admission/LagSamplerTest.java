@@ -32,7 +32,7 @@ final class LagSamplerTest {
 
     private void runUntil(long end) {
         while (now < end) {
-            if (!sampler.turn()) {
+            if (!sampler.doWork()) {
                 now += sampler.patience(end - now);
             }
         }

@@ -1,6 +1,6 @@
 package io.jangada.kv.auth;
 
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 
 /** A command that changes an {@link AuthStore}. Passwords appear only as hashes. */
 public sealed interface AuthCommand {
@@ -41,5 +41,5 @@ public sealed interface AuthCommand {
     record GrantPermission(String role, Permission permission) implements AuthCommand {}
 
     /** Revokes a role's permission for exactly this key range. */
-    record RevokePermission(String role, Span span) implements AuthCommand {}
+    record RevokePermission(String role, KeyRange keyRange) implements AuthCommand {}
 }

@@ -2,7 +2,7 @@ package io.jangada.kv.auth;
 
 import io.jangada.kv.Key;
 import io.jangada.kv.Refusal;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 
 import org.jspecify.annotations.Nullable;
 
@@ -75,14 +75,14 @@ public final class AuthStore {
         }
 
         private static PermittedRanges allowed(List<Permission> granted) {
-            List<Span> toRead = new ArrayList<>();
-            List<Span> toWrite = new ArrayList<>();
+            List<KeyRange> toRead = new ArrayList<>();
+            List<KeyRange> toWrite = new ArrayList<>();
             for (Permission one : granted) {
                 if (one.type().reads()) {
-                    toRead.add(one.span());
+                    toRead.add(one.keyRange());
                 }
                 if (one.type().writes()) {
-                    toWrite.add(one.span());
+                    toWrite.add(one.keyRange());
                 }
             }
             return new PermittedRanges(new KeyRangeSet(toRead), new KeyRangeSet(toWrite));
@@ -90,8 +90,8 @@ public final class AuthStore {
     }
 
     private static final Comparator<Permission> BY_SPAN =
-            Comparator.<Permission, Key>comparing(one -> one.span().key())
-                    .thenComparing(one -> one.span().end());
+            Comparator.<Permission, Key>comparing(one -> one.keyRange().key())
+                    .thenComparing(one -> one.keyRange().end());
 
     private volatile IndexedState current;
 
@@ -165,24 +165,24 @@ public final class AuthStore {
         return checkCaller(current, caller);
     }
 
-    @Nullable Refusal checkRead(Caller caller, Span span) {
-        return check(caller, allowed -> allowed.toRead.covers(span));
+    @Nullable Refusal checkRead(Caller caller, KeyRange keyRange) {
+        return check(caller, allowed -> allowed.toRead.covers(keyRange));
     }
 
-    List<Span> readableParts(Caller caller, Span span) {
+    List<KeyRange> readableParts(Caller caller, KeyRange keyRange) {
         IndexedState now = current;
         if (checkCaller(now, caller) != null) {
             return List.of();
         }
         if (!now.state.enabled || isRoot(now, caller)) {
-            return List.of(span);
+            return List.of(keyRange);
         }
         PermittedRanges allowed = now.allowed.get(caller.name());
-        return allowed == null ? List.of() : allowed.toRead.partsOf(span);
+        return allowed == null ? List.of() : allowed.toRead.partsOf(keyRange);
     }
 
-    @Nullable Refusal checkWrite(Caller caller, Span span) {
-        return check(caller, allowed -> allowed.toWrite.covers(span));
+    @Nullable Refusal checkWrite(Caller caller, KeyRange keyRange) {
+        return check(caller, allowed -> allowed.toWrite.covers(keyRange));
     }
 
     /** Checks a sorted set of keys, given as in {@link KeyRangeSet#coversAll}. */
@@ -292,7 +292,7 @@ public final class AuthStore {
                 case AuthCommand.DeleteRole(String role) -> deleteRole(role);
                 case AuthCommand.GrantPermission(String role, Permission permission) ->
                         grant(role, permission);
-                case AuthCommand.RevokePermission(String role, Span span) -> revoke(role, span);
+                case AuthCommand.RevokePermission(String role, KeyRange keyRange) -> revoke(role, keyRange);
             };
         }
 
@@ -358,25 +358,25 @@ public final class AuthStore {
             if (old == null) {
                 return Refusal.ROLE_NOT_FOUND;
             }
-            Span span = permission.span();
+            KeyRange keyRange = permission.keyRange();
             boolean emptyRange =
-                    !span.isSingleKey() && !span.isOpen() && span.end().compareTo(span.key()) <= 0;
-            if (emptyRange || span.key().isEmpty()) {
+                    !keyRange.isSingleKey() && !keyRange.isOpen() && keyRange.end().compareTo(keyRange.key()) <= 0;
+            if (emptyRange || keyRange.key().isEmpty()) {
                 return Refusal.INVALID_AUTH_MANAGEMENT;
             }
-            List<Permission> next = without(old, span);
+            List<Permission> next = without(old, keyRange);
             next.add(permission);
             next.sort(BY_SPAN);
             permissions.put(role, List.copyOf(next));
             return null;
         }
 
-        private @Nullable Refusal revoke(String role, Span span) {
+        private @Nullable Refusal revoke(String role, KeyRange keyRange) {
             List<Permission> old = permissions.get(role);
             if (old == null) {
                 return Refusal.ROLE_NOT_FOUND;
             }
-            List<Permission> next = without(old, span);
+            List<Permission> next = without(old, keyRange);
             if (next.size() == old.size()) {
                 return Refusal.PERMISSION_NOT_GRANTED;
             }
@@ -384,8 +384,8 @@ public final class AuthStore {
             return null;
         }
 
-        private static List<Permission> without(Collection<Permission> all, Span span) {
-            return new ArrayList<>(all.stream().filter(one -> !one.span().equals(span)).toList());
+        private static List<Permission> without(Collection<Permission> all, KeyRange keyRange) {
+            return new ArrayList<>(all.stream().filter(one -> !one.keyRange().equals(keyRange)).toList());
         }
     }
 }

@@ -1,7 +1,7 @@
 package io.jangada.kv.auth;
 
 import io.jangada.kv.Key;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 
 import org.jspecify.annotations.Nullable;
 
@@ -20,15 +20,15 @@ final class KeyRangeSet {
      * bound.
      */
     private record Interval(Key start, @Nullable Key end) {
-        private static Interval of(Span span) {
-            if (span.isSingleKey()) {
-                return new Interval(span.key(), span.key().successor());
+        private static Interval of(KeyRange keyRange) {
+            if (keyRange.isSingleKey()) {
+                return new Interval(keyRange.key(), keyRange.key().successor());
             }
-            return new Interval(span.key(), span.isOpen() ? null : span.end());
+            return new Interval(keyRange.key(), keyRange.isOpen() ? null : keyRange.end());
         }
 
-        private Span toSpan() {
-            return end == null ? Span.from(start) : Span.of(start, end);
+        private KeyRange toSpan() {
+            return end == null ? KeyRange.from(start) : KeyRange.of(start, end);
         }
 
         private boolean isEmpty() {
@@ -52,11 +52,11 @@ final class KeyRangeSet {
         return union;
     }
 
-    KeyRangeSet(List<Span> spans) {
+    KeyRangeSet(List<KeyRange> keyRanges) {
         List<Interval> intervals = new ArrayList<>();
         lists.add(intervals);
         List<Interval> sorted =
-                spans.stream()
+                keyRanges.stream()
                         .map(Interval::of)
                         .filter(interval -> !interval.isEmpty())
                         .sorted(Comparator.comparing(Interval::start))
@@ -72,12 +72,12 @@ final class KeyRangeSet {
     }
 
     /**
-     * Whether every key of {@code span} is covered. For an empty range, its start key is checked.
+     * Whether every key of {@code keyRange} is covered. For an empty range, its start key is checked.
      */
-    boolean covers(Span span) {
-        Interval wanted = Interval.of(span);
+    boolean covers(KeyRange keyRange) {
+        Interval wanted = Interval.of(keyRange);
         if (wanted.isEmpty()) {
-            wanted = Interval.of(Span.of(span.key()));
+            wanted = Interval.of(KeyRange.of(keyRange.key()));
         }
         Interval found = farthestContaining(wanted.start);
         while (found != null && found.end != null && !found.reaches(wanted.end)) {
@@ -104,10 +104,10 @@ final class KeyRangeSet {
         return true;
     }
 
-    /** Returns the covered parts of {@code span}, sorted and disjoint. */
-    List<Span> partsOf(Span span) {
-        Interval wanted = Interval.of(span);
-        List<Span> parts = new ArrayList<>();
+    /** Returns the covered parts of {@code keyRange}, sorted and disjoint. */
+    List<KeyRange> partsOf(KeyRange keyRange) {
+        Interval wanted = Interval.of(keyRange);
+        List<KeyRange> parts = new ArrayList<>();
         for (List<Interval> intervals : lists) {
             for (Interval each : intervals) {
                 Interval part =

@@ -1,6 +1,6 @@
 /**
  * Role-based access control for the store. {@link AuthStore} holds the replicated users, roles and
- * permissions, and {@link Guard} authorizes each command against them when it is applied.
+ * permissions, and {@link Authorizer} authorizes each command against them when it is applied.
  */
 @NullMarked
 package io.jangada.kv.auth;

@@ -12,7 +12,7 @@ import io.jangada.kv.LeaseRevoke;
 import io.jangada.kv.Put;
 import io.jangada.kv.Range;
 import io.jangada.kv.Refusal;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Store;
 import io.jangada.kv.Txn;
 import io.jangada.kv.Value;
@@ -26,7 +26,7 @@ import java.util.Objects;
 /** Tests authorization, and the commands that change users and roles. */
 final class AuthStoreTest {
     private final AuthStore auth = new AuthStore(AuthStore.State.INITIAL);
-    private final Guard guard = new Guard(() -> auth);
+    private final Authorizer authorizer = new Authorizer(() -> auth);
     private final Store store = Store.inMemory();
 
     private void applyAll(AuthCommand... commands) {
@@ -42,16 +42,16 @@ final class AuthStoreTest {
                 new AuthCommand.GrantRole("root", "root"),
                 new AuthCommand.AddRole("some"),
                 new AuthCommand.GrantPermission(
-                        "some", new Permission(span("a", "c"), Permission.Type.READ)),
+                        "some", new Permission(keyRange("a", "c"), Permission.Type.READ)),
                 new AuthCommand.GrantPermission(
-                        "some", new Permission(span("b", "d"), Permission.Type.WRITE)),
+                        "some", new Permission(keyRange("b", "d"), Permission.Type.WRITE)),
                 new AuthCommand.AddUser("ann", "h"),
                 new AuthCommand.GrantRole("ann", "some"),
                 new AuthCommand.Enable());
     }
 
-    private static Span span(String from, String to) {
-        return Span.of(Key.of(from), Key.of(to));
+    private static KeyRange keyRange(String from, String to) {
+        return KeyRange.of(Key.of(from), Key.of(to));
     }
 
     private Caller caller(String name) {
@@ -59,7 +59,7 @@ final class AuthStoreTest {
     }
 
     private @Nullable Refusal check(String user, Command command) {
-        return guard.check(caller(user), command, store);
+        return authorizer.check(caller(user), command, store);
     }
 
     private static Put put(String key) {
@@ -68,7 +68,7 @@ final class AuthStoreTest {
 
     @Test
     void permitsEverythingWhileAuthIsDisabled() {
-        assertThat(guard.check(Caller.ANONYMOUS, put("a"), store)).isNull();
+        assertThat(authorizer.check(Caller.ANONYMOUS, put("a"), store)).isNull();
         assertThat(auth.checkRoot(Caller.ANONYMOUS)).isNull();
     }
 
@@ -82,13 +82,13 @@ final class AuthStoreTest {
         assertThat(check("ann", reading))
                 .as("reading the previous value")
                 .isEqualTo(Refusal.PERMISSION_DENIED);
-        assertThat(check("ann", DeleteRange.of(span("b", "d")))).isNull();
-        assertThat(check("ann", DeleteRange.of(span("b", "e")))).isNotNull();
-        assertThat(check("ann", new DeleteRange(span("b", "d"), true))).isNotNull();
-        assertThat(guard.checkOperation(caller("ann"), Range.of(span("a", "c")), store)).isNull();
-        assertThat(guard.checkOperation(caller("ann"), Range.of(span("a", "d")), store))
+        assertThat(check("ann", DeleteRange.of(keyRange("b", "d")))).isNull();
+        assertThat(check("ann", DeleteRange.of(keyRange("b", "e")))).isNotNull();
+        assertThat(check("ann", new DeleteRange(keyRange("b", "d"), true))).isNotNull();
+        assertThat(authorizer.checkOperation(caller("ann"), Range.of(keyRange("a", "c")), store)).isNull();
+        assertThat(authorizer.checkOperation(caller("ann"), Range.of(keyRange("a", "d")), store))
                 .isNotNull();
-        assertThat(guard.checkWatch(caller("ann"), span("a", "d"))).isNotNull();
+        assertThat(authorizer.checkWatch(caller("ann"), keyRange("a", "d"))).isNotNull();
         assertThat(check("ann", new Compact(1))).isEqualTo(Refusal.PERMISSION_DENIED);
         assertThat(check("root", new Compact(1))).isNull();
         assertThat(check("root", put("z"))).isNull();
@@ -100,7 +100,7 @@ final class AuthStoreTest {
     void checksEveryPartOfTransaction() {
         enableAuth();
         Compare compared =
-                Compare.of(Span.of(Key.of("c")), Compare.Target.MOD, Compare.Relation.EQUAL, 0);
+                Compare.of(KeyRange.of(Key.of("c")), Compare.Target.MOD, Compare.Relation.EQUAL, 0);
         assertThat(check("ann", new Txn(List.of(compared), List.of(), List.of()))).isNotNull();
         assertThat(check("ann", new Txn(List.of(), List.of(put("b")), List.of()))).isNull();
         assertThat(check("ann", new Txn(List.of(), List.of(), List.of(put("a"))))).isNotNull();
@@ -117,7 +117,7 @@ final class AuthStoreTest {
         assertThat(check("ann", attached)).isEqualTo(Refusal.PERMISSION_DENIED);
         assertThat(check("ann", new LeaseRevoke(7, 0))).isEqualTo(Refusal.PERMISSION_DENIED);
         assertThat(check("root", new LeaseRevoke(7, 0))).isNull();
-        assertThat(guard.check(Caller.ANONYMOUS, new LeaseRevoke(7, 3), store))
+        assertThat(authorizer.check(Caller.ANONYMOUS, new LeaseRevoke(7, 3), store))
                 .as("a member revokes an expired lease")
                 .isNull();
     }
@@ -126,9 +126,9 @@ final class AuthStoreTest {
     void rejectsCallerAuthenticatedBeforeAuthChange() {
         enableAuth();
         Caller known = caller("ann");
-        assertThat(guard.check(known, put("b"), store)).isNull();
+        assertThat(authorizer.check(known, put("b"), store)).isNull();
         applyAll(new AuthCommand.AddUser("bob", ""));
-        assertThat(guard.check(known, put("b"), store)).isEqualTo(Refusal.OLD_AUTH_REVISION);
+        assertThat(authorizer.check(known, put("b"), store)).isEqualTo(Refusal.OLD_AUTH_REVISION);
     }
 
     @Test
@@ -178,7 +178,7 @@ final class AuthStoreTest {
     @Test
     void rejectsMissingDuplicateAndInvalidNames() {
         applyAll(new AuthCommand.AddUser("ann", ""), new AuthCommand.AddRole("some"));
-        Permission all = new Permission(Span.ALL, Permission.Type.READWRITE);
+        Permission all = new Permission(KeyRange.ALL, Permission.Type.READWRITE);
         assertThat(auth.apply(new AuthCommand.AddUser("", "h"))).isEqualTo(Refusal.USER_EMPTY);
         assertThat(auth.apply(new AuthCommand.AddUser("ann", "h"))).isEqualTo(Refusal.USER_EXISTS);
         assertThat(auth.apply(new AuthCommand.AddRole(""))).isEqualTo(Refusal.ROLE_EMPTY);
@@ -191,9 +191,9 @@ final class AuthStoreTest {
                 .isEqualTo(Refusal.ROLE_NOT_GRANTED);
         assertThat(auth.apply(new AuthCommand.GrantPermission("x", all)))
                 .isEqualTo(Refusal.ROLE_NOT_FOUND);
-        assertThat(auth.apply(new AuthCommand.RevokePermission("some", Span.ALL)))
+        assertThat(auth.apply(new AuthCommand.RevokePermission("some", KeyRange.ALL)))
                 .isEqualTo(Refusal.PERMISSION_NOT_GRANTED);
-        for (Span none : List.of(span("b", "a"), Span.of(Key.EMPTY), Span.from(Key.EMPTY))) {
+        for (KeyRange none : List.of(keyRange("b", "a"), KeyRange.of(Key.EMPTY), KeyRange.from(Key.EMPTY))) {
             Permission permission = new Permission(none, Permission.Type.READ);
             assertThat(auth.apply(new AuthCommand.GrantPermission("some", permission)))
                     .as("%s", none)
@@ -214,16 +214,16 @@ final class AuthStoreTest {
         enableAuth();
         applyAll(
                 new AuthCommand.GrantPermission(
-                        "some", new Permission(span("b", "d"), Permission.Type.READ)));
+                        "some", new Permission(keyRange("b", "d"), Permission.Type.READ)));
         assertThat(check("ann", put("b"))).isEqualTo(Refusal.PERMISSION_DENIED);
-        assertThat(guard.checkOperation(caller("ann"), Range.of(span("a", "d")), store)).isNull();
+        assertThat(authorizer.checkOperation(caller("ann"), Range.of(keyRange("a", "d")), store)).isNull();
         assertThat(auth.state().permissions().get("some")).hasSize(2);
     }
 
     @Test
     void watchersNeedANewCheckOnlyAfterAChangeThatCanRestrictReads() {
         AuthStore users = new AuthStore(AuthStore.State.INITIAL);
-        Guard watchGuard = new Guard(() -> users);
+        Authorizer watchGuard = new Authorizer(() -> users);
         long checked = watchGuard.readRestrictedRevision();
         for (AuthCommand harmless :
                 List.<AuthCommand>of(
@@ -234,7 +234,7 @@ final class AuthStoreTest {
                         new AuthCommand.AddRole("r"),
                         new AuthCommand.GrantRole("ann", "r"),
                         new AuthCommand.GrantPermission(
-                                "r", new Permission(Span.ALL, Permission.Type.READ)))) {
+                                "r", new Permission(KeyRange.ALL, Permission.Type.READ)))) {
             assertThat(users.apply(harmless)).isNull();
             assertThat(watchGuard.readRestrictedRevision()).isEqualTo(checked);
         }
@@ -245,8 +245,8 @@ final class AuthStoreTest {
                 List.<AuthCommand>of(
                         new AuthCommand.Enable(),
                         new AuthCommand.GrantPermission(
-                                "r", new Permission(Span.ALL, Permission.Type.WRITE)),
-                        new AuthCommand.RevokePermission("r", Span.ALL),
+                                "r", new Permission(KeyRange.ALL, Permission.Type.WRITE)),
+                        new AuthCommand.RevokePermission("r", KeyRange.ALL),
                         new AuthCommand.RevokeRole("ann", "r"),
                         new AuthCommand.DeleteRole("r"),
                         new AuthCommand.DeleteUser("ann"))) {

@@ -3,7 +3,7 @@ package io.jangada.kv.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.kv.Key;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 
 import org.junit.jupiter.api.Test;
 
@@ -20,12 +20,12 @@ final class KeyRangeSetTest {
         return Key.of(String.valueOf((char) ('a' + number)));
     }
 
-    private static Span span(Random random) {
+    private static KeyRange keyRange(Random random) {
         int from = random.nextInt(KEYS);
         return switch (random.nextInt(5)) {
-            case 0, 1 -> Span.of(key(from));
-            case 2 -> random.nextInt(4) == 0 ? Span.from(key(from)) : Span.of(key(from));
-            default -> Span.of(key(from), key(from + 1 + random.nextInt(4)));
+            case 0, 1 -> KeyRange.of(key(from));
+            case 2 -> random.nextInt(4) == 0 ? KeyRange.from(key(from)) : KeyRange.of(key(from));
+            default -> KeyRange.of(key(from), key(from + 1 + random.nextInt(4)));
         };
     }
 
@@ -44,15 +44,15 @@ final class KeyRangeSetTest {
         int covered = 0;
         for (int seed = 0; seed < 20_000; seed++) {
             Random random = new Random(seed);
-            List<Span> granted =
-                    IntStream.range(0, random.nextInt(6)).mapToObj(_ -> span(random)).toList();
-            Span wanted = span(random);
+            List<KeyRange> granted =
+                    IntStream.range(0, random.nextInt(6)).mapToObj(_ -> keyRange(random)).toList();
+            KeyRange wanted = keyRange(random);
             boolean expected =
                     all().stream()
                             .filter(wanted::contains)
                             .allMatch(key -> granted.stream().anyMatch(each -> each.contains(key)));
             if (wanted.isOpen()) {
-                expected &= granted.stream().anyMatch(Span::isOpen);
+                expected &= granted.stream().anyMatch(KeyRange::isOpen);
             }
             covered += expected ? 1 : 0;
             assertThat(new KeyRangeSet(granted).covers(wanted))
@@ -71,8 +71,8 @@ final class KeyRangeSetTest {
 
     @Test
     void emptyRangeIsCheckedByItsStartKey() {
-        KeyRangeSet one = new KeyRangeSet(List.of(Span.of(key(3))));
-        assertThat(one.covers(Span.of(key(3), key(1)))).isTrue();
-        assertThat(one.covers(Span.of(key(2), key(1)))).isFalse();
+        KeyRangeSet one = new KeyRangeSet(List.of(KeyRange.of(key(3))));
+        assertThat(one.covers(KeyRange.of(key(3), key(1)))).isTrue();
+        assertThat(one.covers(KeyRange.of(key(2), key(1)))).isFalse();
     }
 }

@@ -3,7 +3,7 @@ package io.jangada.kv.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.kv.Key;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 
 import org.junit.jupiter.api.Test;
 
@@ -22,23 +22,23 @@ final class LeasePermissionTest {
     void checkingBySkippingAgreesWithCheckingEachKey() {
         for (int seed = 0; seed < 3000; seed++) {
             Random random = new Random(seed);
-            List<Span> spans = new ArrayList<>();
+            List<KeyRange> keyRanges = new ArrayList<>();
             TreeSet<Key> keys = new TreeSet<>();
             for (int left = random.nextInt(7); left > 0; left--) {
-                spans.add(
+                keyRanges.add(
                         switch (random.nextInt(5)) {
-                            case 0 -> Span.from(key(random));
-                            case 1, 2 -> Span.of(key(random));
-                            default -> Span.of(key(random), key(random));
+                            case 0 -> KeyRange.from(key(random));
+                            case 1, 2 -> KeyRange.of(key(random));
+                            default -> KeyRange.of(key(random), key(random));
                         });
             }
             for (int left = random.nextInt(4); left > 0; left--) {
                 keys.add(key(random));
             }
-            KeyRangeSet allowed = new KeyRangeSet(spans);
+            KeyRangeSet allowed = new KeyRangeSet(keyRanges);
             assertThat(allowed.coversAll(keys::ceiling))
                     .as("seed %d", seed)
-                    .isEqualTo(keys.stream().allMatch(key -> allowed.covers(Span.of(key))));
+                    .isEqualTo(keys.stream().allMatch(key -> allowed.covers(KeyRange.of(key))));
         }
     }
 
@@ -50,7 +50,7 @@ final class LeasePermissionTest {
             keys.add(Key.of("c/" + i));
         }
         KeyRangeSet allowed =
-                new KeyRangeSet(List.of(Span.prefix(Key.of("a/")), Span.prefix(Key.of("c/"))));
+                new KeyRangeSet(List.of(KeyRange.prefix(Key.of("a/")), KeyRange.prefix(Key.of("c/"))));
         List<Key> lookUps = new ArrayList<>();
         boolean covered =
                 allowed.coversAll(from -> {

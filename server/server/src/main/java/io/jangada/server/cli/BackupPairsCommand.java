@@ -11,7 +11,7 @@ import io.jangada.embedded.internal.offline.BackupRestorer;
 import io.jangada.kv.Histories;
 import io.jangada.kv.History;
 import io.jangada.kv.Key;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.node.Image;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.DirectoryCopy;
@@ -56,16 +56,16 @@ final class BackupPairsCommand implements Callable<Integer> {
     @Override
     public Integer call() throws StartupException {
         RestorePoint point = moment.point();
-        Span span = Span.of(parseKey(key), parseKey(end));
+        KeyRange keyRange = KeyRange.of(parseKey(key), parseKey(end));
         // System.out would hide that the client has gone.
         OutputStream out = new FileOutputStream(FileDescriptor.out);
         try {
             if (CopyReader.isDataDirectory(from)) {
-                copyFromDirectory(Path.of(from), point, span, out);
+                copyFromDirectory(Path.of(from), point, keyRange, out);
             } else if (from.contains("://") || Files.isDirectory(Path.of(from))) {
-                copyFromContinuousBackup(point, span, out);
+                copyFromContinuousBackup(point, keyRange, out);
             } else {
-                copyFromFile(Path.of(from), point, span, out);
+                copyFromFile(Path.of(from), point, keyRange, out);
             }
         } catch (IOException | UncheckedIOException failed) {
             throw new StartupException("cannot read " + from, failed);
@@ -78,7 +78,7 @@ final class BackupPairsCommand implements Callable<Integer> {
     }
 
     @SuppressWarnings("SystemOut")
-    private void copyFromDirectory(Path directory, RestorePoint point, Span span, OutputStream out)
+    private void copyFromDirectory(Path directory, RestorePoint point, KeyRange keyRange, OutputStream out)
             throws StartupException, IOException {
         if (point instanceof RestorePoint.AtTime) {
             throw new StartupException(
@@ -97,7 +97,7 @@ final class BackupPairsCommand implements Callable<Integer> {
                     new PairStream.Header(
                             record == null ? 0 : record.clusterId(),
                             revisionAt(point, snapshot.revision(), snapshot.histories()));
-            PrefixReader.copy(snapshot, span, header, out);
+            PrefixReader.copy(snapshot, keyRange, header, out);
         }
     }
 
@@ -117,7 +117,7 @@ final class BackupPairsCommand implements Callable<Integer> {
         return revision;
     }
 
-    private void copyFromContinuousBackup(RestorePoint point, Span span, OutputStream out)
+    private void copyFromContinuousBackup(RestorePoint point, KeyRange keyRange, OutputStream out)
             throws StartupException, IOException {
         try (BackupLocation location = new BackupLocation(from, keys.read());
                 ScratchDirectory scratch =
@@ -129,12 +129,12 @@ final class BackupPairsCommand implements Callable<Integer> {
                         var header =
                                 new PairStream.Header(
                                         timeline.clusterId(), store.moment().revision());
-                        PrefixReader.copy(store.snapshot(), span, header, out);
+                        PrefixReader.copy(store.snapshot(), keyRange, header, out);
                     });
         }
     }
 
-    private void copyFromFile(Path file, RestorePoint point, Span span, OutputStream out)
+    private void copyFromFile(Path file, RestorePoint point, KeyRange keyRange, OutputStream out)
             throws StartupException {
         if (point instanceof RestorePoint.AtTime && Files.exists(file)) {
             throw new StartupException(
@@ -145,17 +145,17 @@ final class BackupPairsCommand implements Callable<Integer> {
         keys.withPlaintext(
                 file,
                 () -> ScratchDirectory.in(temporary),
-                plain -> copyFromPlaintext(plain, temporary, point, span, out));
+                plain -> copyFromPlaintext(plain, temporary, point, keyRange, out));
     }
 
     private void copyFromPlaintext(
-            Path file, Path temporary, RestorePoint point, Span span, OutputStream out)
+            Path file, Path temporary, RestorePoint point, KeyRange keyRange, OutputStream out)
             throws StartupException {
         try (RestoreSource backup = SnapshotCommand.read(file, HashCheck.IF_PRESENT, temporary)) {
             long revision = revisionAt(point, backup.revision(), backup.histories());
             long clusterId = backup instanceof BackupFile own ? own.header().clusterId() : 0;
             try (Image snapshot = backup.openSnapshot(_ -> {})) {
-                PrefixReader.copy(snapshot, span, new PairStream.Header(clusterId, revision), out);
+                PrefixReader.copy(snapshot, keyRange, new PairStream.Header(clusterId, revision), out);
             }
         } catch (IOException failed) {
             throw new StartupException("cannot read " + from, failed);

@@ -4,7 +4,7 @@ import io.jangada.api.internal.PairStream;
 import io.jangada.database.internal.snapshot.StoreSnapshotHeader;
 import io.jangada.database.internal.snapshot.StoreSnapshotReader;
 import io.jangada.kv.KeyValue;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.node.Image;
 import io.jangada.raft.Bytes;
 
@@ -20,7 +20,7 @@ import java.util.List;
  * by key and then by revision. It holds one piece of the snapshot at a time.
  */
 final class PrefixReader implements StoreSnapshotReader.Sink {
-    private final Span span;
+    private final KeyRange keyRange;
     private final long revision;
     private final List<KeyValue> picked = new ArrayList<>();
     private long compactRevision;
@@ -28,8 +28,8 @@ final class PrefixReader implements StoreSnapshotReader.Sink {
     /** The newest version so far, up to the revision, of the current key. */
     private @Nullable KeyValue candidate;
 
-    private PrefixReader(Span span, long revision) {
-        this.span = span;
+    private PrefixReader(KeyRange keyRange, long revision) {
+        this.keyRange = keyRange;
         this.revision = revision;
     }
 
@@ -38,9 +38,9 @@ final class PrefixReader implements StoreSnapshotReader.Sink {
      *
      * @throws IOException also if the snapshot has compacted that revision
      */
-    static void copy(Image snapshot, Span span, PairStream.Header header, OutputStream out)
+    static void copy(Image snapshot, KeyRange keyRange, PairStream.Header header, OutputStream out)
             throws IOException {
-        PrefixReader sink = new PrefixReader(span, header.revision());
+        PrefixReader sink = new PrefixReader(keyRange, header.revision());
         StoreSnapshotReader parser = new StoreSnapshotReader(sink);
         PairStream.Writer writer = null;
         for (Bytes piece = snapshot.next(); piece != null; piece = snapshot.next()) {
@@ -72,7 +72,7 @@ final class PrefixReader implements StoreSnapshotReader.Sink {
         if (candidate != null && !candidate.key().equals(version.key())) {
             finishKey();
         }
-        if (version.modRevision() <= revision && span.contains(version.key())) {
+        if (version.modRevision() <= revision && keyRange.contains(version.key())) {
             candidate = version;
         }
     }

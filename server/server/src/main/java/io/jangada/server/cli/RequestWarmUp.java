@@ -19,7 +19,7 @@ import io.jangada.frontend.http.EventLoops;
 import io.jangada.kv.Command;
 import io.jangada.kv.Limits;
 import io.jangada.kv.Result;
-import io.jangada.kv.Rules;
+import io.jangada.kv.RequestValidator;
 import io.jangada.server.etcd.kv.ResultLayout;
 import io.jangada.server.etcd.rpc.RequestMapper;
 import io.jangada.server.etcd.state.ServerCounters;
@@ -49,7 +49,7 @@ final class RequestWarmUp {
         passHeaders();
         // As a Command, it takes the same overload of Rules.check as a write does.
         Command txn = RequestMapper.txn(receive(transaction()));
-        var _ = Rules.check(txn, new Limits(Long.MAX_VALUE, Integer.MAX_VALUE));
+        var _ = RequestValidator.check(txn, new Limits(Long.MAX_VALUE, Integer.MAX_VALUE));
         Result result = new Database().apply(1, Commands.encode(txn, Long.MAX_VALUE));
         new ServerCounters().recordResult(result);
         ResponseHeader header = ResponseHeader.newBuilder().setRevision(1).build();

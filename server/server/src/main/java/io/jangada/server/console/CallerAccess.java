@@ -59,11 +59,11 @@ record CallerAccess(
         return user.roles().stream()
                 .flatMap(role -> auth.permissions().getOrDefault(role, List.of()).stream())
                 .filter(each -> each.type() == wanted || each.type() == Permission.Type.READWRITE)
-                .map(Permission::span)
+                .map(Permission::keyRange)
                 .distinct()
                 .limit(RANGES_MAX)
-                .map(span ->
-                        new KeyRange(Base64Keys.encode(span.key()), Base64Keys.encode(span.end())))
+                .map(keyRange ->
+                        new KeyRange(Base64Keys.encode(keyRange.key()), Base64Keys.encode(keyRange.end())))
                 .toList();
     }
 }

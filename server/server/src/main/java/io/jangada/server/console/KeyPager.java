@@ -11,7 +11,7 @@ import io.jangada.kv.KeyValue;
 import io.jangada.kv.Page;
 import io.jangada.kv.Pin;
 import io.jangada.kv.Range;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Store;
 import io.jangada.kv.auth.Caller;
 import io.jangada.server.etcd.rpc.RequestExecutor;
@@ -46,9 +46,9 @@ record KeyPager(RequestExecutor executor) {
     record Entry(String key, boolean folder, long version, long modRevision, long lease) {}
 
     void read(Struct request, StreamObserver<Struct> out) {
-        Span span;
+        KeyRange keyRange;
         try {
-            span = new Span(key(request, "key"), key(request, "range_end"));
+            keyRange = new KeyRange(key(request, "key"), key(request, "range_end"));
         } catch (IllegalArgumentException _) {
             throw Status.INVALID_ARGUMENT
                     .withDescription("key and range_end must be base64, and not empty")
@@ -63,7 +63,7 @@ record KeyPager(RequestExecutor executor) {
                 call,
                 /* cheap= */ false,
                 out,
-                () -> ConsoleJson.toStruct(page(caller, span, foldersAfter)));
+                () -> ConsoleJson.toStruct(page(caller, keyRange, foldersAfter)));
     }
 
     private static Key key(Struct request, String field) {
@@ -75,20 +75,20 @@ record KeyPager(RequestExecutor executor) {
         return Base64Keys.decode(text);
     }
 
-    private KeyPage page(Caller caller, Span span, int foldersAfter) {
+    private KeyPage page(Caller caller, KeyRange keyRange, int foldersAfter) {
         Store store = executor.replica().store();
-        EtcdError.throwIfRefused(executor.guard().checkOperation(caller, Range.of(span), store));
+        EtcdError.throwIfRefused(executor.guard().checkOperation(caller, Range.of(keyRange), store));
         try (Pin pin = store.pin()) {
-            return page(pin, span, foldersAfter);
+            return page(pin, keyRange, foldersAfter);
         }
     }
 
-    private static KeyPage page(Pin pin, Span span, int foldersAfter) {
+    private static KeyPage page(Pin pin, KeyRange keyRange, int foldersAfter) {
         List<Entry> entries = new ArrayList<>();
         long keyBytes = 0;
-        Key from = span.key();
+        Key from = keyRange.key();
         while (from != null) {
-            Page found = pin.page(new Span(from, span.end()), 1, Long.MAX_VALUE, true);
+            Page found = pin.page(new KeyRange(from, keyRange.end()), 1, Long.MAX_VALUE, true);
             if (found.kvs().isEmpty()) {
                 break;
             }
@@ -105,7 +105,7 @@ record KeyPager(RequestExecutor executor) {
                 from = found.next();
             } else {
                 entries.add(new Entry(Base64Keys.encode(folder), true, 0, 0, 0));
-                from = Span.prefix(folder).end();
+                from = KeyRange.prefix(folder).end();
             }
         }
         return new KeyPage(pin.revision(), entries, null);

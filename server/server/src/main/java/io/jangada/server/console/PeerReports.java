@@ -7,7 +7,7 @@ import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
 import io.jangada.server.etcd.lease.LeaseRenewalBatcher.PeerRpc;
 import io.jangada.server.etcd.state.Replica;
-import io.jangada.transport.internal.connection.Answerer;
+import io.jangada.transport.internal.connection.PeerRpcHandler;
 
 import org.jspecify.annotations.Nullable;
 
@@ -63,7 +63,7 @@ public final class PeerReports {
     }
 
     /** Returns a handler that responds to requests for a report, and passes on all others. */
-    public Answerer answerBefore(Answerer others) {
+    public PeerRpcHandler answerBefore(PeerRpcHandler others) {
         return (ServerId from, Bytes request, Consumer<@Nullable Bytes> callback) -> {
             if (request.equals(REQUEST)) {
                 sendReport(callback);

@@ -5,7 +5,7 @@ import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.offline.ForcedCluster;
 import io.jangada.kv.Histories;
 import io.jangada.kv.History;
-import io.jangada.node.internal.storage.Opening;
+import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.raft.ServerId;
 import io.jangada.server.config.ServerConfig;
 
@@ -42,7 +42,7 @@ public final class ForkRequests {
      */
     static ClusterRecord afterForce(
             ClusterRecord survivor,
-            Opening.Recovered storage,
+            RecoveryResult.Recovered storage,
             String name,
             List<String> defaultUrls,
             boolean jumps,
@@ -68,7 +68,7 @@ public final class ForkRequests {
 
     /** Whether the flags or an earlier configuration name a member that the latest one lacks. */
     public static boolean leavesMembersBehind(
-            ClusterRecord record, ServerConfig config, Opening.Recovered storage) {
+            ClusterRecord record, ServerConfig config, RecoveryResult.Recovered storage) {
         Set<ServerId> members = record.latestMembers(storage).all();
         // The founders' configuration is in no entry, and a snapshot replaces it.
         long founders = storage.snapshot() == null ? countNames(record.initialCluster()) : 0;

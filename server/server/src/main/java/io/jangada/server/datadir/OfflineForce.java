@@ -9,9 +9,9 @@ import io.jangada.embedded.internal.offline.ForcedCluster;
 import io.jangada.kv.Histories;
 import io.jangada.kv.engine.EngineException;
 import io.jangada.node.internal.offline.UnconfirmedTail;
-import io.jangada.node.internal.runtime.Chance;
+import io.jangada.node.internal.runtime.RandomSource;
 import io.jangada.node.internal.storage.NewCluster;
-import io.jangada.node.internal.storage.Opening;
+import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.internal.storage.Recovery;
 import io.jangada.node.storage.Disk;
 import io.jangada.server.config.StartupException;
@@ -42,9 +42,9 @@ public record OfflineForce(Path path) {
             NewCluster alone = new ForcedCluster(record, peerUrls).create();
             UnconfirmedTail tail = UnconfirmedTail.readBeforeForcing(disk);
             Supplier<StoreInspection> store = Suppliers.memoize(() -> inspectStore(disk));
-            Opening.Recovered storage =
+            RecoveryResult.Recovered storage =
                     new RecoveryPlan(disk, directory.limits(), () -> store.get().position(), alone)
-                            .run(record, Chance.system());
+                            .run(record, RandomSource.system());
             try {
                 EngineInspection contents = store.get().contents();
                 long unconfirmed =
@@ -62,7 +62,7 @@ public record OfflineForce(Path path) {
                                 unconfirmed,
                                 contents == null ? Histories.NONE : contents.histories()));
             } finally {
-                storage.journal().close();
+                storage.wal().close();
             }
             return storage.identity().clusterId();
         } catch (StoreDirectory.Refusal refused) {

@@ -4,9 +4,9 @@ import io.jangada.database.ForkRequest;
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.host.ClusterRecord.Mode;
 import io.jangada.embedded.internal.host.DataDirectory;
-import io.jangada.embedded.internal.host.Host;
-import io.jangada.embedded.internal.host.HostApplication;
-import io.jangada.embedded.internal.host.HostEnvironment;
+import io.jangada.embedded.internal.host.MemberLifecycle;
+import io.jangada.embedded.internal.host.MemberApplication;
+import io.jangada.embedded.internal.host.LifecycleEnvironment;
 import io.jangada.embedded.internal.host.RecoveryPlan;
 import io.jangada.embedded.internal.host.SeedClient;
 import io.jangada.embedded.internal.offline.ForcedCluster;
@@ -18,7 +18,7 @@ import io.jangada.kubernetes.StatefulSetConfig;
 import io.jangada.node.internal.advice.StartRefusal;
 import io.jangada.node.internal.offline.UnconfirmedTail;
 import io.jangada.node.internal.storage.NewCluster;
-import io.jangada.node.internal.storage.Opening;
+import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.storage.Limits;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
@@ -27,7 +27,7 @@ import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.kubernetes.PodLifecycle;
 import io.jangada.transport.Addresses;
-import io.jangada.transport.internal.codec.Joining;
+import io.jangada.transport.internal.codec.JoinInfo;
 
 import org.jspecify.annotations.Nullable;
 
@@ -41,8 +41,8 @@ import java.util.Objects;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/** Checks the server's flags and store against the directory that a {@link Host} opens. */
-public final class ServerBootstrap implements HostApplication<StartupException> {
+/** Checks the server's flags and store against the directory that a {@link MemberLifecycle} opens. */
+public final class ServerBootstrap implements MemberApplication<StartupException> {
     private static final System.Logger LOG = System.getLogger(ServerBootstrap.class.getName());
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(2);
 
@@ -88,13 +88,13 @@ public final class ServerBootstrap implements HostApplication<StartupException> 
      * Opens the host of the member that {@code config} describes, and {@code store}, which the
      * caller closes in any case.
      */
-    public static Host<?> open(
+    public static MemberLifecycle<?> open(
             ServerConfig config,
             MemoryBudget budget,
             StoreDirectory store,
             ServerEnvironment server)
             throws StartupException {
-        HostEnvironment environment = server.host();
+        LifecycleEnvironment environment = server.host();
         Limits log = server.logLimits();
         StatefulSetConfig set = config.statefulSet();
         if (set == null) {
@@ -110,7 +110,7 @@ public final class ServerBootstrap implements HostApplication<StartupException> 
             pod.makeRoom(join);
             admitted = join.record();
         }
-        Host<?> host = open(new ServerBootstrap(config, budget, log, store, admitted), environment);
+        MemberLifecycle<?> host = open(new ServerBootstrap(config, budget, log, store, admitted), environment);
         if (decision instanceof EntryDecision.Found) {
             try {
                 PodVolume.Data opened = pod.readOpened();
@@ -124,11 +124,11 @@ public final class ServerBootstrap implements HostApplication<StartupException> 
         return host;
     }
 
-    private static Host<?> open(ServerBootstrap bootstrap, HostEnvironment environment)
+    private static MemberLifecycle<?> open(ServerBootstrap bootstrap, LifecycleEnvironment environment)
             throws StartupException {
         ServerConfig config = bootstrap.config;
-        Host<StartupException> host =
-                new Host<>(
+        MemberLifecycle<StartupException> host =
+                new MemberLifecycle<>(
                         bootstrap.directory,
                         environment,
                         config.cluster().token(),
@@ -213,7 +213,7 @@ public final class ServerBootstrap implements HostApplication<StartupException> 
 
     private ClusterRecord foundOrRejoin(SeedClient seeds) {
         ClusterRecord initial = ServerRecords.ofInitialMember(config);
-        Joining cluster = seeds.findFormerCluster(initial, ownUrls);
+        JoinInfo cluster = seeds.findFormerCluster(initial, ownUrls);
         ServerId self = cluster == null ? null : findSelf(cluster.addresses());
         if (cluster == null
                 || self == null
@@ -241,10 +241,10 @@ public final class ServerBootstrap implements HostApplication<StartupException> 
                             + " --initial-cluster, which this member can ask for its ID");
         }
 
-        Predicate<Joining> listsMember = seed -> findSelf(seed.addresses()) != null;
+        Predicate<JoinInfo> listsMember = seed -> findSelf(seed.addresses()) != null;
         SeedClient.Query query = new SeedClient.Query(0, listsMember, CALL_TIMEOUT);
         return switch (seeds.discover(others, query, PEER_START_TIMEOUT)) {
-            case SeedClient.Found(String by, Joining response) -> {
+            case SeedClient.Found(String by, JoinInfo response) -> {
                 ServerId self = Objects.requireNonNull(findSelf(response.addresses()));
                 LOG.log(Level.INFO, "peer {0} reports that this member has the ID {1}", by, self);
                 yield ClusterRecord.joined(response.initialCluster(), self, response);
@@ -340,7 +340,7 @@ public final class ServerBootstrap implements HostApplication<StartupException> 
     }
 
     @Override
-    public void checkStorage(ClusterRecord record, Opening.Recovered storage)
+    public void checkStorage(ClusterRecord record, RecoveryResult.Recovered storage)
             throws StartupException {
         Objects.requireNonNull(recovering).endRecovery();
         List<Members> stored = ClusterRecord.storedConfigurations(storage);
@@ -373,7 +373,7 @@ public final class ServerBootstrap implements HostApplication<StartupException> 
 
     /** Writes the small files that are outdated, missing or damaged. */
     @Override
-    public ClusterRecord updateFiles(ClusterRecord record, Opening.Recovered storage)
+    public ClusterRecord updateFiles(ClusterRecord record, RecoveryResult.Recovered storage)
             throws StartupException, IOException {
         ClusterRecord current = afterRecovery(record, storage);
         RestoredDirectoryCheck.warnings(current, config, storage)
@@ -393,7 +393,7 @@ public final class ServerBootstrap implements HostApplication<StartupException> 
     }
 
     /** Forcing a new cluster rewrites the identity first, so another cluster ID there shows it. */
-    private ClusterRecord afterRecovery(ClusterRecord record, Opening.Recovered storage) {
+    private ClusterRecord afterRecovery(ClusterRecord record, RecoveryResult.Recovered storage) {
         long clusterId = storage.identity().clusterId();
         if (clusterId != record.clusterId()) {
             ClusterRecord forced =

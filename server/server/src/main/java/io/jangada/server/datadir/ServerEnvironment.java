@@ -1,6 +1,6 @@
 package io.jangada.server.datadir;
 
-import io.jangada.embedded.internal.host.HostEnvironment;
+import io.jangada.embedded.internal.host.LifecycleEnvironment;
 import io.jangada.node.storage.Limits;
 import io.jangada.server.peer.NettyPeerSockets;
 
@@ -10,9 +10,9 @@ import io.jangada.server.peer.NettyPeerSockets;
  * @param host the clock, the threads and the sockets
  * @param logLimits the sizes of the write-ahead log; the memory budget may lower its buffers
  */
-public record ServerEnvironment(HostEnvironment host, Limits logLimits) {
+public record ServerEnvironment(LifecycleEnvironment host, Limits logLimits) {
     /** The environment of the shipped server. */
     public static ServerEnvironment system() {
-        return new ServerEnvironment(HostEnvironment.system(NettyPeerSockets::new), Limits.DEFAULT);
+        return new ServerEnvironment(LifecycleEnvironment.system(NettyPeerSockets::new), Limits.DEFAULT);
     }
 }

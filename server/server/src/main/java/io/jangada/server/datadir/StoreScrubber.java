@@ -2,7 +2,7 @@ package io.jangada.server.datadir;
 
 import io.jangada.kv.engine.EngineException;
 import io.jangada.node.internal.runtime.Clock;
-import io.jangada.node.internal.runtime.Part;
+import io.jangada.node.internal.runtime.Agent;
 
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
  * Reads the store's table files back, one in each turn, so that a corrupt block is found while
  * other members still have an intact store.
  */
-public final class StoreScrubber implements Part {
+public final class StoreScrubber implements Agent {
     private static final System.Logger LOG = System.getLogger(StoreScrubber.class.getName());
 
     /** An average: a file is read at full speed, and the pause follows. */
@@ -68,7 +68,7 @@ public final class StoreScrubber implements Part {
     }
 
     @Override
-    public boolean turn() {
+    public boolean doWork() {
         if (clock.now() - dueNanos < 0) {
             return false;
         }

@@ -4,7 +4,7 @@ import io.jangada.embedded.internal.host.SeedClient;
 import io.jangada.kubernetes.PeerSurvey;
 import io.jangada.kubernetes.StatefulSetConfig;
 import io.jangada.transport.Address;
-import io.jangada.transport.internal.codec.Joining;
+import io.jangada.transport.internal.codec.JoinInfo;
 
 import java.time.Duration;
 import java.util.List;
@@ -18,7 +18,7 @@ record NetworkPeerSurvey(StatefulSetConfig set, SeedClient seeds) implements Pee
 
     /** Also asks pods beyond the number of replicas, which are members until they are removed. */
     @Override
-    public Map<String, Joining> ask(Predicate<Joining> enough) {
+    public Map<String, JoinInfo> ask(Predicate<JoinInfo> enough) {
         List<String> urls =
                 IntStream.range(0, StatefulSetConfig.MEMBERS_MAX)
                         .filter(pod -> pod != set.ordinal())

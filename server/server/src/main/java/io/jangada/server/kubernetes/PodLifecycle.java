@@ -1,6 +1,6 @@
 package io.jangada.server.kubernetes;
 
-import io.jangada.embedded.internal.host.HostEnvironment;
+import io.jangada.embedded.internal.host.LifecycleEnvironment;
 import io.jangada.embedded.internal.host.SeedClient;
 import io.jangada.kubernetes.ClusterEntry;
 import io.jangada.kubernetes.ClusterExit;
@@ -12,7 +12,7 @@ import io.jangada.kubernetes.StatefulSetApi;
 import io.jangada.kubernetes.StatefulSetConfig;
 import io.jangada.kubernetes.WaitLog;
 import io.jangada.node.internal.runtime.Clock;
-import io.jangada.node.internal.runtime.Part;
+import io.jangada.node.internal.runtime.Agent;
 import io.jangada.raft.ServerId;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
@@ -28,12 +28,12 @@ import java.util.function.Function;
  */
 public final class PodLifecycle {
     private final StatefulSetConfig set;
-    private final HostEnvironment environment;
+    private final LifecycleEnvironment environment;
     private final ClusterEntry entry;
     private final ClusterExit exit;
     private final WaitLog log;
 
-    public PodLifecycle(StatefulSetConfig set, ServerConfig config, HostEnvironment environment) {
+    public PodLifecycle(StatefulSetConfig set, ServerConfig config, LifecycleEnvironment environment) {
         this.set = set;
         this.environment = environment;
         SeedClient seeds =
@@ -59,7 +59,7 @@ public final class PodLifecycle {
         throw new StartupException("the start was interrupted");
     }
 
-    public static Part newReconciler(StatefulSetConfig set, PodMember member, Clock clock) {
+    public static Agent newReconciler(StatefulSetConfig set, PodMember member, Clock clock) {
         return new MembershipReconciler(set, new KubernetesClient(set), member, clock);
     }
 
@@ -67,7 +67,7 @@ public final class PodLifecycle {
     public static void awaitExit(ServerConfig config) {
         StatefulSetConfig set = config.statefulSet();
         if (set != null) {
-            new PodLifecycle(set, config, HostEnvironment.system(NettyPeerSockets::new)).pollExit();
+            new PodLifecycle(set, config, LifecycleEnvironment.system(NettyPeerSockets::new)).pollExit();
         }
     }
 

@@ -2,7 +2,7 @@ package io.jangada.server.member;
 
 import io.jangada.node.NodeListener;
 import io.jangada.node.Outcome;
-import io.jangada.node.internal.runtime.Part;
+import io.jangada.node.internal.runtime.Agent;
 import io.jangada.node.internal.thread.CoalescingTimer;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
@@ -69,9 +69,9 @@ final class AttributePublisher implements NodeListener {
     }
 
     /**
-     * Returns the part that keeps the attributes current. Call it when the member has caught up.
+     * Returns the agent that keeps the attributes current. Call it when the member has caught up.
      */
-    Part start() {
+    Agent start() {
         logDifference();
         timer.request();
         return timer;

@@ -3,7 +3,7 @@ package io.jangada.server.member;
 import io.jangada.node.ClusterVersion;
 import io.jangada.node.VersionSupport;
 import io.jangada.node.internal.member.NodeRuntime;
-import io.jangada.node.internal.runtime.Part;
+import io.jangada.node.internal.runtime.Agent;
 import io.jangada.raft.ServerId;
 import io.jangada.server.etcd.state.MemberAttributes;
 import io.jangada.server.etcd.state.StoreEventLog;
@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
  * for changes until the version is the one that the member expects. Start it when the member has
  * caught up, because the version is too low while the log is replayed.
  */
-final class ClusterVersionLog implements Part {
+final class ClusterVersionLog implements Agent {
     private static final System.Logger LOG = System.getLogger(ClusterVersionLog.class.getName());
     private static final long POLL_MILLIS = 250;
 
@@ -46,7 +46,7 @@ final class ClusterVersionLog implements Part {
     }
 
     @Override
-    public boolean turn() {
+    public boolean doWork() {
         int version = node.clusterVersion();
         if (version != loggedVersion) {
             logVersion(version);

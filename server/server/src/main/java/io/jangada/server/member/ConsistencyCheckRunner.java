@@ -6,7 +6,7 @@ import io.jangada.database.consistency.ConsistencyChecker;
 import io.jangada.database.consistency.StoreTrust;
 import io.jangada.kv.engine.EngineException;
 import io.jangada.node.Stop;
-import io.jangada.node.internal.runtime.Part;
+import io.jangada.node.internal.runtime.Agent;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Members;
 import io.jangada.server.etcd.state.Replica;
@@ -16,8 +16,8 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
-/** Runs a member's {@link ConsistencyChecker} as a part that blocks, and acts on its verdicts. */
-final class ConsistencyCheckRunner implements CheckHost, Part, AutoCloseable {
+/** Runs a member's {@link ConsistencyChecker} as an agent that blocks, and acts on its verdicts. */
+final class ConsistencyCheckRunner implements CheckHost, Agent, AutoCloseable {
     private static final System.Logger LOG =
             System.getLogger(ConsistencyCheckRunner.class.getName());
     private static final Duration TRANSFER_INTERVAL = Duration.ofSeconds(10);
@@ -45,13 +45,13 @@ final class ConsistencyCheckRunner implements CheckHost, Part, AutoCloseable {
     }
 
     @Override
-    public boolean turn() {
+    public boolean doWork() {
         if (stopped) {
             return false;
         }
         try {
             StoreTrust before = checker.trust();
-            idleNanos = checker.turn(this, state.clock.now());
+            idleNanos = checker.doWork(this, state.clock.now());
             if (checker.trust() != before) {
                 onTrustChanged.run();
             }

@@ -5,8 +5,8 @@ import io.jangada.backup.archive.BackupUploader;
 import io.jangada.backup.archive.CatchUpProbe;
 import io.jangada.backup.archive.ChangeSpool;
 import io.jangada.backup.archive.LineageExchange;
-import io.jangada.embedded.internal.host.Host;
-import io.jangada.node.internal.runtime.Part;
+import io.jangada.embedded.internal.host.MemberLifecycle;
+import io.jangada.node.internal.runtime.Agent;
 import io.jangada.server.config.ContinuousBackupConfig;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.datadir.ServerDirectory;
@@ -39,7 +39,7 @@ final class ContinuousBackup implements AutoCloseable {
     /** Starts the backup, or returns null if the member has no target. */
     static @Nullable ContinuousBackup of(
             ServerConfig config,
-            Host<?> host,
+            MemberLifecycle<?> lifecycle,
             MemberState state,
             Replica replica,
             BooleanSupplier hasBeenReady) {
@@ -54,7 +54,7 @@ final class ContinuousBackup implements AutoCloseable {
                 backup,
                 dataDir,
                 state.spool,
-                new ReplicaBackupSource(host, state, replica, limit, hasBeenReady));
+                new ReplicaBackupSource(lifecycle, state, replica, limit, hasBeenReady));
     }
 
     private ContinuousBackup(
@@ -92,7 +92,7 @@ final class ContinuousBackup implements AutoCloseable {
     private Executor newJobExecutor() {
         Queue<Runnable> jobs = new ConcurrentLinkedQueue<>();
         BackgroundJobs.Slot slot = background.newBlockingSlot("a job of the continuous backup");
-        Part runner =
+        Agent runner =
                 () -> {
                     Runnable job = jobs.poll();
                     if (job != null) {

@@ -2,7 +2,7 @@ package io.jangada.server.member;
 
 import io.jangada.node.internal.protocol.admission.Divergence;
 import io.jangada.node.internal.runtime.Clock;
-import io.jangada.node.internal.runtime.Part;
+import io.jangada.node.internal.runtime.Agent;
 import io.jangada.server.etcd.state.HistoryAlarms;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.transport.internal.connection.PeerTransport;
@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
  * Logs when {@link HistoryAlarms} are raised and end, and tells the peers of entries that only this
  * member has. Evidence wakes it, and it then polls, because evidence expires.
  */
-final class HistoryAlarmMonitor implements Part {
+final class HistoryAlarmMonitor implements Agent {
 
     private static final System.Logger LOG = System.getLogger(HistoryAlarmMonitor.class.getName());
     private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -35,7 +35,7 @@ final class HistoryAlarmMonitor implements Part {
     }
 
     @Override
-    public boolean turn() {
+    public boolean doWork() {
         long now = clock.now();
         wokenEarly = now - nextPollNanos < 0;
         if (wokenEarly) {

@@ -11,7 +11,7 @@ import io.jangada.node.Stop;
 import io.jangada.node.internal.boot.ForkGate;
 import io.jangada.node.internal.member.NodeRuntime;
 import io.jangada.node.internal.runtime.Clock;
-import io.jangada.node.internal.runtime.Part;
+import io.jangada.node.internal.runtime.Agent;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.datadir.PodDirectory;
 import io.jangada.server.datadir.RootPasswordFile;
@@ -26,7 +26,7 @@ import java.time.InstantSource;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * The work that a member does without a client's request. Each job is a passive part on the
+ * The work that a member does without a client's request. Each job is a passive agent on the
  * member's clock; this class says what wakes it and when it starts. A new timer belongs here.
  */
 final class Housekeeping implements AutoCloseable {
@@ -116,7 +116,7 @@ final class Housekeeping implements AutoCloseable {
         }
     }
 
-    /** Starts the parts that run once the member accepts connections. */
+    /** Starts the agents that run once the member accepts connections. */
     void onListening(
             ReadinessMonitor readiness, HistoryAlarmMonitor alarms, AdmissionController admission) {
         BackgroundJobs.Slot checkSlot = background.newBlockingSlot("the consistency check");
@@ -146,14 +146,14 @@ final class Housekeeping implements AutoCloseable {
         }
     }
 
-    /** Starts the parts that need a current state. Idempotent. */
+    /** Starts the agents that need a current state. Idempotent. */
     void onCaughtUp() {
         if (caughtUp.getAndSet(true)) {
             return;
         }
         publisherSlot.start(publisher.start());
-        Part versionLog = new ClusterVersionLog(node, state.attributes, config.maxClusterVersion());
-        versionLog.turn(); // The version precedes "ready" in the log.
+        Agent versionLog = new ClusterVersionLog(node, state.attributes, config.maxClusterVersion());
+        versionLog.doWork(); // The version precedes "ready" in the log.
         background.newSlot("logging the cluster version").start(versionLog);
         if (!config.scrubInterval().isZero()) {
             scrubber.scheduleNextPass();

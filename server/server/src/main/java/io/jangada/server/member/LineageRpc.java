@@ -4,7 +4,7 @@ import io.jangada.backup.archive.ChangeSpool;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
 import io.jangada.server.etcd.state.Replica;
-import io.jangada.transport.internal.connection.Answerer;
+import io.jangada.transport.internal.connection.PeerRpcHandler;
 import io.jangada.transport.internal.connection.PeerTransport;
 
 import org.jspecify.annotations.Nullable;
@@ -28,7 +28,7 @@ final class LineageRpc {
     private LineageRpc() {}
 
     /** Returns a handler that responds to this call, and passes on all others. */
-    static Answerer answerBefore(@Nullable ChangeSpool spool, Answerer others) {
+    static PeerRpcHandler answerBefore(@Nullable ChangeSpool spool, PeerRpcHandler others) {
         AtomicBoolean warned = new AtomicBoolean();
         return (ServerId from, Bytes request, Consumer<@Nullable Bytes> callback) -> {
             if (request.equals(REQUEST)) {

@@ -5,7 +5,7 @@ import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
 import io.jangada.server.etcd.state.HistoryAlarms;
 import io.jangada.server.etcd.state.Replica;
-import io.jangada.transport.internal.connection.Answerer;
+import io.jangada.transport.internal.connection.PeerRpcHandler;
 import io.jangada.transport.internal.connection.PeerTransport;
 
 import org.jspecify.annotations.Nullable;
@@ -33,7 +33,7 @@ final class LostEntriesRpc {
     private LostEntriesRpc() {}
 
     /** Returns a handler that responds to this call, and passes on all others. */
-    static Answerer answerBefore(HistoryAlarms alarms, Answerer others) {
+    static PeerRpcHandler answerBefore(HistoryAlarms alarms, PeerRpcHandler others) {
         return (ServerId from, Bytes request, Consumer<@Nullable Bytes> callback) -> {
             ByteBuffer fields = request.buffer();
             if (request.size() == REQUEST_BYTES && fields.get() == TAG) {

@@ -2,7 +2,7 @@ package io.jangada.server.member;
 
 import io.jangada.backup.archive.ChangeSpool;
 import io.jangada.embedded.internal.host.ClusterRecord;
-import io.jangada.embedded.internal.host.Host;
+import io.jangada.embedded.internal.host.MemberLifecycle;
 import io.jangada.frontend.http.FileDescriptorBudget;
 import io.jangada.frontend.memory.MemoryAccount;
 import io.jangada.frontend.memory.MemoryBudget;
@@ -55,7 +55,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * Runs etcd's services on a {@link Host}. It opens the host first, then starts the Raft node on it,
+ * Runs etcd's services on a {@link MemberLifecycle}. It opens the host first, then starts the Raft node on it,
  * then the client frontend. It stops them in reverse order, after transferring leadership.
  */
 public final class MemberServer implements AutoCloseable {
@@ -69,7 +69,7 @@ public final class MemberServer implements AutoCloseable {
 
     private static final Duration CHECKPOINT_TIMEOUT = Duration.ofSeconds(2);
 
-    private final Host<?> host;
+    private final MemberLifecycle<?> lifecycle;
     private final StoreDirectory store;
     private final boolean snapshotLost;
     private final NodeRuntime<Result> node;
@@ -80,21 +80,21 @@ public final class MemberServer implements AutoCloseable {
     private final CountDownLatch closed = new CountDownLatch(1);
 
     private MemberServer(
-            ServerConfig config, MemoryBudget budget, Stop stop, StoreDirectory store, Host<?> host)
+            ServerConfig config, MemoryBudget budget, Stop stop, StoreDirectory store, MemberLifecycle<?> lifecycle)
             throws StartupException {
-        this.host = host;
+        this.lifecycle = lifecycle;
         this.store = store;
-        this.snapshotLost = host.storage().isLost();
+        this.snapshotLost = lifecycle.storage().isLost();
         boolean expectsCalls =
-                ForkRequests.leavesMembersBehind(host.record(), config, host.storage());
+                ForkRequests.leavesMembersBehind(lifecycle.record(), config, lifecycle.storage());
         MemoryAccount memory = MemoryAccount.of(budget, config.receiveBytesMax());
-        MemberAttributes attributes = new MemberAttributes(host.record().names());
+        MemberAttributes attributes = new MemberAttributes(lifecycle.record().names());
         PeerEndpoints peerEndpoints =
-                new PeerEndpoints(host.storage().identity().clusterId(), memory);
+                new PeerEndpoints(lifecycle.storage().identity().clusterId(), memory);
         peerEndpoints.guardWith(ClientRoutes.browserGuard(config, false));
-        PeerTransport transport = connect(config, budget, host, peerEndpoints);
+        PeerTransport transport = connect(config, budget, lifecycle, peerEndpoints);
 
-        Config nodeConfig = nodeConfig(config, budget, host, attributes);
+        Config nodeConfig = nodeConfig(config, budget, lifecycle, attributes);
         MemberState state =
                 new MemberState(
                         config,
@@ -102,20 +102,20 @@ public final class MemberServer implements AutoCloseable {
                         budget,
                         memory,
                         attributes,
-                        host.storage(),
-                        host.environment().clock());
+                        lifecycle.storage(),
+                        lifecycle.environment().clock());
         spool = state.spool;
         HeartbeatMonitor timed = new HeartbeatMonitor(transport, nodeConfig.core().heartbeat());
         Stop removalMarker =
-                new RemovalMarker(config.dataDir(), host.record(), state.removed::fire, stop);
-        StartSummary.log(config, budget, host.storage(), config.quotaBytes());
+                new RemovalMarker(config.dataDir(), lifecycle.record(), state.removed::fire, stop);
+        StartSummary.log(config, budget, lifecycle.storage(), config.quotaBytes());
         VersionSupport versions =
                 VersionSupport.of(
                         ReportedVersions.JANGADA,
-                        ForkRequests.allowedVersion(host.record(), config.maxClusterVersion()));
+                        ForkRequests.allowedVersion(lifecycle.record(), config.maxClusterVersion()));
         try {
             node =
-                    host.start(
+                    lifecycle.start(
                             nodeConfig,
                             state.machine,
                             timed,
@@ -130,18 +130,18 @@ public final class MemberServer implements AutoCloseable {
         node.setScrubPolicy(
                 new ScrubPolicy(config.scrubInterval(), ScrubPolicy.DEFAULT.bytesPerSecond()));
         MemberView memberView =
-                new MemberView(node::members, attributes, host.record().addresses());
+                new MemberView(node::members, attributes, lifecycle.record().addresses());
         peerEndpoints.readMembersFrom(memberView);
         replica =
                 state.attach(
                         config,
                         node,
                         memberView,
-                        host::isConnectedSince,
-                        ForkRequests.of(host.record()));
+                        lifecycle::isConnectedSince,
+                        ForkRequests.of(lifecycle.record()));
         Duration timeout = Duration.ofNanos(nodeConfig.requestTimeout());
-        ForkGate forkGate = new ForkGate(host.bootGuard().rivals(), state.clock, expectsCalls);
-        services = new MemberServices(config, host, state, replica, timeout, timed, forkGate, stop);
+        ForkGate forkGate = new ForkGate(lifecycle.bootGuard().rivals(), state.clock, expectsCalls);
+        services = new MemberServices(config, lifecycle, state, replica, timeout, timed, forkGate, stop);
     }
 
     /**
@@ -169,11 +169,11 @@ public final class MemberServer implements AutoCloseable {
             throws StartupException {
         try {
             PeerPortCheck.check(config);
-            Host<?> host = ServerBootstrap.open(config, budget, store, environment);
+            MemberLifecycle<?> lifecycle = ServerBootstrap.open(config, budget, store, environment);
             try {
-                return new MemberServer(config, budget, stop, store, host);
+                return new MemberServer(config, budget, stop, store, lifecycle);
             } catch (StartupException | RuntimeException failed) {
-                try (host) {
+                try (lifecycle) {
                     throw failed;
                 }
             }
@@ -184,7 +184,7 @@ public final class MemberServer implements AutoCloseable {
     }
 
     private static PeerTransport connect(
-            ServerConfig config, MemoryBudget budget, Host<?> host, PeerEndpoints endpoints)
+            ServerConfig config, MemoryBudget budget, MemberLifecycle<?> lifecycle, PeerEndpoints endpoints)
             throws StartupException {
         JdkTls.ignoreServerNames();
         List<Address> listen = new ArrayList<>();
@@ -194,9 +194,9 @@ public final class MemberServer implements AutoCloseable {
         TransportLimits limits =
                 NodeLimits.fit(TransportLimits.DEFAULT, budget)
                         .withConnections(FileDescriptorBudget.peerConnectionsMax());
-        String initialCluster = host.storage().identity().initialCluster();
+        String initialCluster = lifecycle.storage().identity().initialCluster();
         PeerTransport transport =
-                host.connect(listen, initialCluster, limits, () -> new NettyPeerSockets(endpoints));
+                lifecycle.connect(listen, initialCluster, limits, () -> new NettyPeerSockets(endpoints));
         MemberCertificateRule rule = config.security().memberRule();
         if (rule != null) {
             rule.readHostsFrom(transport::memberHosts);
@@ -205,11 +205,11 @@ public final class MemberServer implements AutoCloseable {
     }
 
     private static Config nodeConfig(
-            ServerConfig config, MemoryBudget budget, Host<?> host, MemberAttributes attributes) {
-        ClusterRecord bootstrap = host.record();
+            ServerConfig config, MemoryBudget budget, MemberLifecycle<?> lifecycle, MemberAttributes attributes) {
+        ClusterRecord bootstrap = lifecycle.record();
         Settings core = Settings.of(config.heartbeatMillis(), config.electionMillis());
         Config defaults = Config.of(bootstrap.memberId(), bootstrap.initialConfiguration(), core);
-        return NodeLimits.fit(defaults, budget, host.memberCount())
+        return NodeLimits.fit(defaults, budget, lifecycle.memberCount())
                 .withSnapshots(config.snapshots())
                 .withCommandBytesMax(Math.max(config.requestBytesMax(), NODE_COMMAND_BYTES_MIN))
                 .withPriority(attributes::priority);
@@ -271,7 +271,7 @@ public final class MemberServer implements AutoCloseable {
         }
         services.announceStop();
         transferLeadership();
-        try (host) {
+        try (lifecycle) {
             services.close();
             writeCheckpoint();
             store.prepareClose();
@@ -287,7 +287,7 @@ public final class MemberServer implements AutoCloseable {
 
     private void transferLeadership() {
         String election = "; the other members will elect a leader";
-        switch (host.handOver()) {
+        switch (lifecycle.handOver()) {
             case NOT_NEEDED -> {}
             case TRANSFERRED -> LOG.log(Level.INFO, "transferred leadership before stopping");
             case FAILED -> LOG.log(Level.INFO, "no member could take over leadership" + election);

@@ -2,7 +2,7 @@ package io.jangada.server.member;
 
 import io.jangada.backup.archive.BackupStatus;
 import io.jangada.backup.archive.BackupUploader;
-import io.jangada.embedded.internal.host.Host;
+import io.jangada.embedded.internal.host.MemberLifecycle;
 import io.jangada.embedded.internal.stopcheck.StopCheck;
 import io.jangada.frontend.ClientFrontend;
 import io.jangada.frontend.admission.AdmissionController;
@@ -12,7 +12,7 @@ import io.jangada.frontend.memory.MemoryKind;
 import io.jangada.frontend.memory.StateMemory;
 import io.jangada.kv.Limits;
 import io.jangada.kv.auth.AuthStore;
-import io.jangada.kv.auth.Guard;
+import io.jangada.kv.auth.Authorizer;
 import io.jangada.node.LatencyListener;
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.Readiness;
@@ -105,7 +105,7 @@ final class MemberServices implements AutoCloseable {
     /** Starts the services, which accept client connections on return. */
     MemberServices(
             ServerConfig config,
-            Host<?> host,
+            MemberLifecycle<?> lifecycle,
             MemberState state,
             Replica replica,
             Duration timeout,
@@ -120,7 +120,7 @@ final class MemberServices implements AutoCloseable {
         if (audit != null) {
             state.removed.connect(audit::abort);
         }
-        PeerTransport transport = host.transport();
+        PeerTransport transport = lifecycle.transport();
         housekeeping =
                 new Housekeeping(
                         config, state, replica, source, forkGate, stop, this::followReadiness);
@@ -134,7 +134,7 @@ final class MemberServices implements AutoCloseable {
                         Duration.ofMillis(config.electionMillis()));
         PeerReports peerReports =
                 new PeerReports(replica, transport::ask, state.clock::now, this::backupStatus);
-        StopCheck stopCheck = new StopCheck(replica.node(), host, replica.readiness()::current);
+        StopCheck stopCheck = new StopCheck(replica.node(), lifecycle, replica.readiness()::current);
         StandbyLeaderCalls standbyLeader = new StandbyLeaderCalls(replica, transport::ask);
         transport.setRequestHandler(
                 stopCheck.answerBefore(
@@ -150,8 +150,8 @@ final class MemberServices implements AutoCloseable {
                                                                         leaseRenewals
                                                                                 ::handlePeerRequest)))))));
         tracing = config.tracing() == null ? null : new Tracing(config.tracing());
-        services = services(config, host, timeout, stopCheck, standbyLeader);
-        backup = ContinuousBackup.of(config, host, state, replica, () -> ready);
+        services = services(config, lifecycle, timeout, stopCheck, standbyLeader);
+        backup = ContinuousBackup.of(config, lifecycle, state, replica, () -> ready);
         DurationHistogram walWriteLatency = measureWalWrites(replica.node());
         AdmissionController admission = new AdmissionController(replica.readiness()::isOverloaded);
         state.machine.readLingerFrom(admission::lingerNanos);
@@ -179,7 +179,7 @@ final class MemberServices implements AutoCloseable {
                                     state.attributes::name,
                                     state.store.database()::auth,
                                     state.tokens.sessions(),
-                                    host.bootGuard()::refusedPeers));
+                                    lifecycle.bootGuard()::refusedPeers));
         } catch (StartupException refused) {
             stopBackgroundWork();
             closeOptionalParts();
@@ -194,7 +194,7 @@ final class MemberServices implements AutoCloseable {
 
     private Services services(
             ServerConfig config,
-            Host<?> host,
+            MemberLifecycle<?> lifecycle,
             Duration timeout,
             StopCheck stopCheck,
             StandbyLeaderCalls standbyLeader) {
@@ -206,7 +206,7 @@ final class MemberServices implements AutoCloseable {
                 new RequestExecutor(
                         replica,
                         new Limits(config.quotaBytes(), config.txnOpsMax()),
-                        new Guard(auth),
+                        new Authorizer(auth),
                         state.budget,
                         memory,
                         chargeState(memory, machine, replica));
@@ -217,8 +217,8 @@ final class MemberServices implements AutoCloseable {
                         replica.self(),
                         config.strictReconfigCheck(),
                         config.learnersMax(),
-                        host::isConnectedSince);
-        var changes = new MemberChangeExecutor(replica, rules, host.environment(), timeout);
+                        lifecycle::isConnectedSince);
+        var changes = new MemberChangeExecutor(replica, rules, lifecycle.environment(), timeout);
         ClusterService cluster = new ClusterService(executor, changes);
         ServiceLimits limits =
                 new ServiceLimits(config.receiveBytesMax(), config.watchProgressInterval());
@@ -237,7 +237,7 @@ final class MemberServices implements AutoCloseable {
                                                 storeDir)),
                                 ServiceMethods.cluster(cluster),
                                 ServiceMethods.admin(
-                                        new ReadmissionService(executor, cluster, host.bootGuard()),
+                                        new ReadmissionService(executor, cluster, lifecycle.bootGuard()),
                                         new BackupNowService(executor, this::backupUploader)),
                                 ServiceMethods.watch(
                                         new WatchService(

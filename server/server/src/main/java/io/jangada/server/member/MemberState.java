@@ -10,11 +10,11 @@ import io.jangada.database.lock.PendingClaims;
 import io.jangada.frontend.memory.MemoryAccount;
 import io.jangada.frontend.memory.MemoryBudget;
 import io.jangada.kv.Result;
-import io.jangada.kv.auth.Guard;
+import io.jangada.kv.auth.Authorizer;
 import io.jangada.node.internal.member.NodeRuntime;
 import io.jangada.node.internal.runtime.Clock;
 import io.jangada.node.internal.storage.Manifest;
-import io.jangada.node.internal.storage.Opening;
+import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
 import io.jangada.server.config.ContinuousBackupConfig;
@@ -122,7 +122,7 @@ final class MemberState {
             MemoryBudget budget,
             MemoryAccount memory,
             MemberAttributes attributes,
-            Opening.Recovered storage,
+            RecoveryResult.Recovered storage,
             Clock clock) {
         this.store = store;
         this.budget = budget;
@@ -136,7 +136,7 @@ final class MemberState {
 
         watches =
                 new WatchDispatcher(
-                        database::store, new Guard(database::auth)::readRestrictedRevision, memory);
+                        database::store, new Authorizer(database::auth)::readRestrictedRevision, memory);
         tokens = new AuthTokens(database::auth, config.signedTokens(), config.tokenTtl());
         Manifest snapshot = storage.snapshot();
         counters.snapshotLoad().expect(snapshot == null ? 0 : snapshot.bytes());

@@ -3,7 +3,7 @@ package io.jangada.server.member;
 import io.jangada.node.Readiness;
 import io.jangada.node.Readiness.Cause;
 import io.jangada.node.internal.driver.ReadinessListener;
-import io.jangada.node.internal.runtime.Part;
+import io.jangada.node.internal.runtime.Agent;
 import io.jangada.server.etcd.state.ServerReadiness;
 
 import java.lang.System.Logger.Level;
@@ -14,7 +14,7 @@ import java.util.function.BooleanSupplier;
  * Logs when a member's readiness is lost and regained. A loss wakes it, and it then polls, because
  * the grace periods end with time.
  */
-final class ReadinessMonitor implements Part {
+final class ReadinessMonitor implements Agent {
     private static final System.Logger LOG = System.getLogger(ReadinessMonitor.class.getName());
 
     /** Corrects the health after a loss that was too short for a tick of the node to see. */
@@ -53,7 +53,7 @@ final class ReadinessMonitor implements Part {
     }
 
     @Override
-    public boolean turn() {
+    public boolean doWork() {
         Readiness state = readiness.observe();
         ready = state.isReady() && !readiness.isStarting();
         afterPoll.run();

@@ -1,6 +1,6 @@
 package io.jangada.server.member;
 
-import io.jangada.node.internal.runtime.Part;
+import io.jangada.node.internal.runtime.Agent;
 import io.jangada.server.etcd.state.StandbyGate;
 
 import java.lang.System.Logger.Level;
@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
  * Logs etcd's ready line, which tools wait for, once the member serves keys. Start it when the
  * member has caught up. A standby then still needs its first copy, which can take hours.
  */
-final class ReadyLog implements Part {
+final class ReadyLog implements Agent {
     /** Must not contain the ready line. */
     static final String NOT_READY = "not ready to serve clients yet: ";
 
@@ -42,7 +42,7 @@ final class ReadyLog implements Part {
     }
 
     @Override
-    public boolean turn() {
+    public boolean doWork() {
         var _ = tryAnnounce();
         return false;
     }

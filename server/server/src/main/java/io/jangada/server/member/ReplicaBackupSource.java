@@ -5,7 +5,7 @@ import io.jangada.backup.BackupStream;
 import io.jangada.backup.archive.BackupSource;
 import io.jangada.backup.archive.HashFile;
 import io.jangada.database.ForkRequest;
-import io.jangada.embedded.internal.host.Host;
+import io.jangada.embedded.internal.host.MemberLifecycle;
 import io.jangada.frontend.memory.ClientMemory;
 import io.jangada.frontend.memory.MemoryKind;
 import io.jangada.frontend.memory.Reservation;
@@ -15,7 +15,7 @@ import io.jangada.node.ImageOutcome;
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.internal.member.NodeRuntime;
 import io.jangada.node.internal.runtime.Clock;
-import io.jangada.node.internal.runtime.Part;
+import io.jangada.node.internal.runtime.Agent;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Snapshot;
 import io.jangada.raft.Status;
@@ -39,7 +39,7 @@ import java.util.stream.Stream;
 final class ReplicaBackupSource implements BackupSource {
     private static final long LIMIT_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    private final Host<?> host;
+    private final MemberLifecycle<?> lifecycle;
     private final MemberState state;
     private final Replica replica;
     private final BackupDiskLimit limit;
@@ -49,13 +49,13 @@ final class ReplicaBackupSource implements BackupSource {
     private volatile @Nullable OpenSnapshot open;
 
     ReplicaBackupSource(
-            Host<?> host,
+            MemberLifecycle<?> lifecycle,
             MemberState state,
             Replica replica,
             BackupDiskLimit limit,
             BooleanSupplier hasBeenReady) {
         this.hasBeenReady = hasBeenReady;
-        this.host = host;
+        this.lifecycle = lifecycle;
         this.state = state;
         this.replica = replica;
         this.limit = limit;
@@ -71,14 +71,14 @@ final class ReplicaBackupSource implements BackupSource {
     }
 
     /**
-     * Returns a part that closes a snapshot which keeps too much compacted history. The thread that
+     * Returns an agent that closes a snapshot which keeps too much compacted history. The thread that
      * writes the snapshot cannot, since it may be stuck in the target.
      */
-    Part snapshotLimit(Runnable wake) {
+    Agent snapshotLimit(Runnable wake) {
         onSnapshotTaken = wake;
-        return new Part() {
+        return new Agent() {
             @Override
-            public boolean turn() {
+            public boolean doWork() {
                 OpenSnapshot snapshot = open;
                 if (snapshot != null && snapshot.isOverLimit()) {
                     snapshot.abort(BackupDiskLimit.REASON);
@@ -118,14 +118,14 @@ final class ReplicaBackupSource implements BackupSource {
     public List<Long> memberIncarnations() {
         return Stream.concat(
                         Stream.of(incarnation()),
-                        replica.node().members().all().stream().map(host::incarnationOf))
+                        replica.node().members().all().stream().map(lifecycle::incarnationOf))
                 .filter(known -> known != 0)
                 .toList();
     }
 
     @Override
     public List<Bytes> fetchPeerLineages() {
-        return LineageRpc.askAll(replica, host.transport());
+        return LineageRpc.askAll(replica, lifecycle.transport());
     }
 
     /** The first leader of a cluster moves its store to disk before it is ready. */

@@ -4,7 +4,7 @@ import com.google.gson.JsonPrimitive;
 
 import io.jangada.frontend.memory.MemoryBudget;
 import io.jangada.node.internal.storage.Manifest;
-import io.jangada.node.internal.storage.Opening;
+import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.server.config.MemberUrl;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.etcd.state.ReportedVersions;
@@ -19,7 +19,7 @@ final class StartSummary {
     private StartSummary() {}
 
     static void log(
-            ServerConfig config, MemoryBudget budget, Opening.Recovered storage, long quotaBytes) {
+            ServerConfig config, MemoryBudget budget, RecoveryResult.Recovered storage, long quotaBytes) {
         Manifest snapshot = storage.snapshot();
         List<String> fields =
                 List.of(

@@ -1,7 +1,7 @@
 package io.jangada.server.schedule;
 
-import io.jangada.node.internal.runtime.Part;
-import io.jangada.node.internal.thread.PartRunner;
+import io.jangada.node.internal.runtime.Agent;
+import io.jangada.node.internal.thread.AgentRunner;
 import io.jangada.node.internal.thread.Place;
 import io.jangada.node.internal.thread.Placement;
 import io.jangada.node.internal.thread.Scheduler;
@@ -16,19 +16,19 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * The {@link Part}s of a member whose failure does not stop it. A turn that throws is logged and
- * retried, and a part is closed after its last turn. A part that states no idle time sleeps until
+ * The {@link Agent}s of a member whose failure does not stop it. A turn that throws is logged and
+ * retried, and an agent is closed after its last turn. An agent that states no idle time sleeps until
  * it is woken.
  *
- * <p>All parts that never block share one thread. One that may block borrows a thread for each
- * turn, so it delays no other part.
+ * <p>All agents that never block share one thread. One that may block borrows a thread for each
+ * turn, so it delays no other agent.
  */
 public final class BackgroundJobs implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(BackgroundJobs.class.getName());
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long CLOSE_TIMEOUT_SECONDS = 5;
 
-    /** Far more than a member has parts that may block. */
+    /** Far more than a member has agents that may block. */
     private static final int BLOCKING_THREADS_MAX = 64;
 
     private static final Placement PLACEMENT =
@@ -38,7 +38,7 @@ public final class BackgroundJobs implements AutoCloseable {
                     "jangada-timers");
 
     private final Scheduler scheduler = new Scheduler(PLACEMENT);
-    private final PartRunner runner =
+    private final AgentRunner runner =
             scheduler.newRunner("server", (what, cause) -> LOG.log(Level.ERROR, what, cause), null);
 
     /** The jobs that have to be closed. Guarded by this. */
@@ -47,19 +47,19 @@ public final class BackgroundJobs implements AutoCloseable {
     private volatile boolean closed;
 
     /**
-     * Returns a slot for a part that never blocks. The log says "{@code name} failed" if a turn
+     * Returns a slot for an agent that never blocks. The log says "{@code name} failed" if a turn
      * throws.
      */
     public Slot newSlot(String name) {
         return new Slot(name, false);
     }
 
-    /** Returns a slot for a part that may wait for the disk. */
+    /** Returns a slot for an agent that may wait for the disk. */
     public Slot newBlockingSlot(String name) {
         return new Slot(name, true);
     }
 
-    /** The place of one part. It exists first, so that the part can be given {@link #wake}. */
+    /** The place of one agent. It exists first, so that the agent can be given {@link #wake}. */
     public final class Slot {
         private final String name;
         private final boolean blocking;
@@ -70,14 +70,14 @@ public final class BackgroundJobs implements AutoCloseable {
             this.blocking = blocking;
         }
 
-        /** Gives the part its first turn, unless the jobs are closed. */
-        public void start(Part part) {
+        /** Gives the agent its first turn, unless the jobs are closed. */
+        public void start(Agent agent) {
             synchronized (BackgroundJobs.this) {
                 if (closed) {
                     return;
                 }
-                Job job = new Job(this, part);
-                if (part instanceof AutoCloseable) {
+                Job job = new Job(this, agent);
+                if (agent instanceof AutoCloseable) {
                     closeable.add(job);
                 }
                 if (blocking) {
@@ -94,25 +94,25 @@ public final class BackgroundJobs implements AutoCloseable {
         }
     }
 
-    private final class Job implements Part {
+    private final class Job implements Agent {
         private final Slot slot;
-        private final Part part;
+        private final Agent agent;
         private final CompletableFuture<Void> ended = new CompletableFuture<>();
         private long idleNanos;
 
-        Job(Slot slot, Part part) {
+        Job(Slot slot, Agent agent) {
             this.slot = slot;
-            this.part = part;
+            this.agent = agent;
         }
 
         @Override
-        public boolean turn() {
+        public boolean doWork() {
             if (closed) {
                 end();
                 return false;
             }
             try {
-                idleNanos = part.turn() ? 0 : part.patience(Long.MAX_VALUE);
+                idleNanos = agent.doWork() ? 0 : agent.patience(Long.MAX_VALUE);
             } catch (RuntimeException | Error fault) {
                 LOG.log(Level.ERROR, slot.name + " failed", fault);
                 idleNanos = RETRY_NANOS;
@@ -127,7 +127,7 @@ public final class BackgroundJobs implements AutoCloseable {
 
         private void end() {
             try {
-                if (!ended.isDone() && part instanceof AutoCloseable resource) {
+                if (!ended.isDone() && agent instanceof AutoCloseable resource) {
                     resource.close();
                 }
             } catch (Exception fault) {
@@ -139,7 +139,7 @@ public final class BackgroundJobs implements AutoCloseable {
     }
 
     /**
-     * Starts no further turn. Each {@link AutoCloseable} part is closed after its last turn, and
+     * Starts no further turn. Each {@link AutoCloseable} agent is closed after its last turn, and
      * this waits up to five seconds for that.
      */
     @Override
@@ -162,7 +162,7 @@ public final class BackgroundJobs implements AutoCloseable {
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException _) {
-            // The threads end when the last part is closed.
+            // The threads end when the last agent is closed.
         }
     }
 }

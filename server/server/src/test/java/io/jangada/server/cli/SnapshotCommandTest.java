@@ -18,7 +18,7 @@ import io.jangada.api.internal.ByteSize;
 import io.jangada.backup.BackupFile;
 import io.jangada.backup.RestoreSource;
 import io.jangada.embedded.internal.host.ClusterRecord;
-import io.jangada.embedded.internal.host.Host;
+import io.jangada.embedded.internal.host.MemberLifecycle;
 import io.jangada.kv.History;
 import io.jangada.server.Main;
 import io.jangada.server.config.Flags;
@@ -415,8 +415,8 @@ final class SnapshotCommandTest {
         ClusterRecord bootstrap = restored(config("one"), 0);
         for (ServerConfig flags :
                 List.of(config("one"), config("one", "--initial-cluster-token=t"))) {
-            Host<?> data = TestHosts.open(flags);
-            data.storage().journal().close();
+            MemberLifecycle<?> data = TestHosts.open(flags);
+            data.storage().wal().close();
             assertThat(data.record()).isEqualTo(bootstrap);
             assertThat(data.storage().snapshot()).isNotNull();
         }
@@ -465,8 +465,8 @@ final class SnapshotCommandTest {
     }
 
     private static List<String> warnings(ServerConfig config) throws Exception {
-        Host<?> data = TestHosts.open(config);
-        data.storage().journal().close();
+        MemberLifecycle<?> data = TestHosts.open(config);
+        data.storage().wal().close();
         return RestoredDirectoryCheck.warnings(data.record(), config, data.storage());
     }
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.embedded.internal.host.ClusterRecord;
-import io.jangada.embedded.internal.host.Host;
+import io.jangada.embedded.internal.host.MemberLifecycle;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.server.config.Flags;
@@ -41,9 +41,9 @@ final class DataDirectoryTest {
         return ConfigLoader.load(Flags.read(arguments, Map.of()));
     }
 
-    private static Host<?> open(ServerConfig config) throws StartupException, IOException {
-        Host<?> data = TestHosts.open(config);
-        data.storage().journal().close();
+    private static MemberLifecycle<?> open(ServerConfig config) throws StartupException, IOException {
+        MemberLifecycle<?> data = TestHosts.open(config);
+        data.storage().wal().close();
         return data;
     }
 
@@ -109,7 +109,7 @@ final class DataDirectoryTest {
         }
     }
 
-    private Host<?> reopen(String... flags) throws StartupException, IOException {
+    private MemberLifecycle<?> reopen(String... flags) throws StartupException, IOException {
         List<String> arguments = new ArrayList<>(List.of(flags));
         arguments.add("--data-dir=" + folder.resolve("data"));
         return open(ConfigLoader.load(Flags.read(arguments, Map.of())));

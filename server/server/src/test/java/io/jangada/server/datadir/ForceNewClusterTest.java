@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.embedded.internal.host.ClusterRecord;
-import io.jangada.embedded.internal.host.Host;
+import io.jangada.embedded.internal.host.MemberLifecycle;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.server.config.Flags;
@@ -37,9 +37,9 @@ final class ForceNewClusterTest {
         return ConfigLoader.load(Flags.read(arguments, Map.of()));
     }
 
-    private Host<?> open(String... flags) throws Exception {
-        Host<?> data = TestHosts.open(config(flags));
-        data.storage().journal().close();
+    private MemberLifecycle<?> open(String... flags) throws Exception {
+        MemberLifecycle<?> data = TestHosts.open(config(flags));
+        data.storage().wal().close();
         return data;
     }
 
@@ -50,7 +50,7 @@ final class ForceNewClusterTest {
     @Test
     void createsSingleMemberClusterAtThePreviousPeerUrls() throws Exception {
         ClusterRecord before = open().record();
-        Host<?> data = open(FORCE);
+        MemberLifecycle<?> data = open(FORCE);
         ServerId a = before.memberId();
         assertThat(data.record().mode()).isEqualTo(ClusterRecord.Mode.FORCED);
         assertThat(data.record().memberId()).isEqualTo(a);
@@ -71,7 +71,7 @@ final class ForceNewClusterTest {
     void repeatedFlagHasNoEffectUntilAStartWithoutIt() throws Exception {
         open();
         ClusterRecord forced = open(FORCE).record();
-        Host<?> again = open(FORCE);
+        MemberLifecycle<?> again = open(FORCE);
         assertThat(again.record()).isEqualTo(forced);
         assertThat(again.storage().log().last()).isEqualTo(1);
         ClusterRecord settled = open().record();
@@ -79,7 +79,7 @@ final class ForceNewClusterTest {
         assertThat(settled.mode()).isEqualTo(ClusterRecord.Mode.KEPT);
         assertThat(settled.initialConfiguration()).isEqualTo(forced.initialConfiguration());
         assertThat(open().record()).isEqualTo(settled);
-        Host<?> second = open(FORCE);
+        MemberLifecycle<?> second = open(FORCE);
         assertThat(second.record().clusterId()).isNotEqualTo(forced.clusterId());
         assertThat(second.storage().log().last()).isEqualTo(2);
     }
@@ -94,7 +94,7 @@ final class ForceNewClusterTest {
         new ServerDirectory(folder.resolve("data")).writeRecord(old);
         assertThat(open().record()).isEqualTo(forced);
         new ServerDirectory(folder.resolve("data")).writeRecord(old);
-        Host<?> again = open(FORCE);
+        MemberLifecycle<?> again = open(FORCE);
         assertThat(again.record()).isEqualTo(forced);
         assertThat(again.storage().log().last()).isEqualTo(1);
         assertThat(ServerRecords.read(cluster())).isEqualTo(forced);

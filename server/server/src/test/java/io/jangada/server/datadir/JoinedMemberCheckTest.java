@@ -3,7 +3,7 @@ package io.jangada.server.datadir;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.embedded.internal.host.ClusterRecord;
-import io.jangada.embedded.internal.host.HostEnvironment;
+import io.jangada.embedded.internal.host.LifecycleEnvironment;
 import io.jangada.embedded.internal.host.SeedClient;
 import io.jangada.node.Frame;
 import io.jangada.node.Transport;
@@ -103,7 +103,7 @@ final class JoinedMemberCheckTest {
                 List.of(new ClusterRecord.KnownMember(A, "", urls(A)));
         ClusterRecord record =
                 new ClusterRecord("a", CLUSTER, JOINER, "a", ClusterRecord.Mode.JOINED, "", known);
-        return new SeedClient(HostEnvironment.system(NettyPeerSockets::new), "", null)
+        return new SeedClient(LifecycleEnvironment.system(NettyPeerSockets::new), "", null)
                 .confirmsRemoval(record, Duration.ofSeconds(2));
     }
 

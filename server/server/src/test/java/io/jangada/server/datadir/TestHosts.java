@@ -1,6 +1,6 @@
 package io.jangada.server.datadir;
 
-import io.jangada.embedded.internal.host.Host;
+import io.jangada.embedded.internal.host.MemberLifecycle;
 import io.jangada.frontend.memory.MemoryBudget;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
@@ -10,7 +10,7 @@ import io.jangada.server.support.TestMember;
 public final class TestHosts {
     private TestHosts() {}
 
-    public static Host<?> open(ServerConfig config) throws StartupException {
+    public static MemberLifecycle<?> open(ServerConfig config) throws StartupException {
         MemoryBudget budget = MemoryBudget.ofJvm();
         try (StoreDirectory store = new StoreDirectory(config, budget, null)) {
             return ServerBootstrap.open(config, budget, store, TestMember.environment());

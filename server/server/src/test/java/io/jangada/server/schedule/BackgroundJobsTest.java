@@ -2,7 +2,7 @@ package io.jangada.server.schedule;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.node.internal.runtime.Part;
+import io.jangada.node.internal.runtime.Agent;
 
 import org.junit.jupiter.api.Test;
 
@@ -27,7 +27,7 @@ final class BackgroundJobsTest {
     }
 
     @Test
-    void blockedPartDelaysNoOther() throws InterruptedException {
+    void blockedAgentDelaysNoOther() throws InterruptedException {
         try (BackgroundJobs background = new BackgroundJobs()) {
             background.newBlockingSlot("first").start(this::blockedTurn);
             background.newBlockingSlot("second").start(this::blockedTurn);
@@ -50,11 +50,11 @@ final class BackgroundJobsTest {
     }
 
     @Test
-    void partIsClosedAfterTheTurnInProgressAndThenTheThreadsEnd() throws InterruptedException {
+    void agentIsClosedAfterTheTurnInProgressAndThenTheThreadsEnd() throws InterruptedException {
         CompletableFuture<Thread> closedOn = new CompletableFuture<>();
-        class Blocked implements Part, AutoCloseable {
+        class Blocked implements Agent, AutoCloseable {
             @Override
-            public boolean turn() {
+            public boolean doWork() {
                 return blockedTurn();
             }
 
@@ -80,11 +80,11 @@ final class BackgroundJobsTest {
     @Test
     void partGoesOnAfterAFailureAndIsClosedOnce() throws InterruptedException {
         AtomicInteger closes = new AtomicInteger();
-        class FailsOnce implements Part, AutoCloseable {
+        class FailsOnce implements Agent, AutoCloseable {
             private boolean failed;
 
             @Override
-            public boolean turn() {
+            public boolean doWork() {
                 if (!failed) {
                     failed = true;
                     throw new IllegalStateException("injected");

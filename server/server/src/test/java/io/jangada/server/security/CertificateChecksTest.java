@@ -15,7 +15,7 @@ import io.jangada.tls.Trust;
 import io.jangada.tls.internal.Authority;
 import io.jangada.transport.Address;
 import io.jangada.transport.PeerTls;
-import io.jangada.transport.internal.codec.Joining;
+import io.jangada.transport.internal.codec.JoinInfo;
 import io.jangada.transport.internal.socket.SeedCalls;
 import io.jangada.transport.internal.socket.ShadedPeerSockets;
 import io.jangada.transport.internal.socket.TransportSockets;
@@ -224,7 +224,7 @@ final class CertificateChecksTest {
         }
     }
 
-    private Joining callPeerPort(Supplier<TransportSockets> sockets) throws IOException {
+    private JoinInfo callPeerPort(Supplier<TransportSockets> sockets) throws IOException {
         Identity caller = Identity.of(file("caller.crt"), file("caller.key"));
         Trust trust = Trust.of(file("ca.crt"), file("revoked.crl"), Demands.NONE);
         PeerTls tls =

@@ -8,7 +8,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.jangada.client.Client;
-import io.jangada.embedded.internal.host.HostEnvironment;
+import io.jangada.embedded.internal.host.LifecycleEnvironment;
 import io.jangada.embedded.internal.host.LogLimits;
 import io.jangada.frontend.memory.MemoryAccount;
 import io.jangada.frontend.memory.MemoryBudget;
@@ -248,9 +248,9 @@ public final class TestMember implements AutoCloseable {
     }
 
     private static ServerEnvironment environment(AtomicLong skippedNanos) {
-        HostEnvironment system = ServerEnvironment.system().host();
-        HostEnvironment host =
-                new HostEnvironment(
+        LifecycleEnvironment system = ServerEnvironment.system().host();
+        LifecycleEnvironment host =
+                new LifecycleEnvironment(
                         () -> System.nanoTime() + skippedNanos.get(),
                         system.timer(),
                         system.sockets());

@@ -17,7 +17,7 @@ import io.jangada.api.etcdserverpb.MaintenanceGrpc;
 import io.jangada.api.etcdserverpb.StatusRequest;
 import io.jangada.api.etcdserverpb.StatusResponse;
 import io.jangada.kv.Key;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.kv.auth.Permission;
 import io.jangada.standby.source.SourceConnection.AuthVersion;
@@ -186,7 +186,7 @@ final class AuthVersions {
 
     private static Permission convert(io.jangada.api.authpb.Permission granted) {
         return new Permission(
-                new Span(keyOf(granted.getKey()), keyOf(granted.getRangeEnd())),
+                new KeyRange(keyOf(granted.getKey()), keyOf(granted.getRangeEnd())),
                 switch (granted.getPermType()) {
                     case READ -> Permission.Type.READ;
                     case WRITE -> Permission.Type.WRITE;

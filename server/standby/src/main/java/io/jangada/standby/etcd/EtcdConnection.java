@@ -17,7 +17,7 @@ import io.jangada.api.etcdserverpb.StatusResponse;
 import io.jangada.api.etcdserverpb.WatchCreateRequest;
 import io.jangada.api.internal.StatusVersions;
 import io.jangada.kv.KeyValue;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Snapshot;
@@ -108,10 +108,10 @@ final class EtcdConnection implements SourceConnection {
         return channel.call(KVGrpc.getRangeMethod(), request.build());
     }
 
-    private static RangeRequest.Builder localRange(Span span, long revision) {
+    private static RangeRequest.Builder localRange(KeyRange keyRange, long revision) {
         return RangeRequest.newBuilder()
-                .setKey(ByteString.copyFrom(span.key().buffer()))
-                .setRangeEnd(ByteString.copyFrom(span.end().buffer()))
+                .setKey(ByteString.copyFrom(keyRange.key().buffer()))
+                .setRangeEnd(ByteString.copyFrom(keyRange.end().buffer()))
                 .setRevision(revision)
                 .setSerializable(true);
     }
@@ -129,14 +129,14 @@ final class EtcdConnection implements SourceConnection {
     }
 
     @Override
-    public CompletableFuture<Long> count(Span span, long revision) {
-        return start(() -> range(localRange(span, revision).setCountOnly(true)).getCount());
+    public CompletableFuture<Long> count(KeyRange keyRange, long revision) {
+        return start(() -> range(localRange(keyRange, revision).setCountOnly(true)).getCount());
     }
 
     @Override
-    public CompletableFuture<List<KeyValue>> read(Span span, long revision, int limit) {
+    public CompletableFuture<List<KeyValue>> read(KeyRange keyRange, long revision, int limit) {
         return start(() ->
-                range(localRange(span, revision).setLimit(limit)).getKvsList().stream()
+                range(localRange(keyRange, revision).setLimit(limit)).getKvsList().stream()
                         .map(WatchCall::toPair)
                         .toList());
     }

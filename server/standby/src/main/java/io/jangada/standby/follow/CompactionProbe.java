@@ -1,6 +1,6 @@
 package io.jangada.standby.follow;
 
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.standby.source.StandbyException;
 
 import java.util.OptionalLong;
@@ -9,13 +9,13 @@ import java.util.concurrent.CompletableFuture;
 /** Finds out what the source has compacted, which no call of etcd tells directly. */
 final class CompactionProbe {
     /** One key, which need not exist. */
-    static final Span ANY_KEY = Span.of(Span.ALL.key());
+    static final KeyRange ANY_KEY = KeyRange.of(KeyRange.ALL.key());
 
     private CompactionProbe() {}
 
     /** Yields no count if the revision is compacted. */
-    static CompletableFuture<OptionalLong> countIfKept(SessionLink link, Span span, long revision) {
-        return link.ask(source -> source.count(span, revision))
+    static CompletableFuture<OptionalLong> countIfKept(SessionLink link, KeyRange keyRange, long revision) {
+        return link.ask(source -> source.count(keyRange, revision))
                 .handle((count, thrown) -> {
                     if (thrown == null) {
                         return OptionalLong.of(count);

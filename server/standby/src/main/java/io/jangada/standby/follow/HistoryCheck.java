@@ -4,7 +4,7 @@ import io.jangada.kv.Histories;
 import io.jangada.kv.Key;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Pin;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Store;
 import io.jangada.kv.internal.mvcc.KeyVersion;
 import io.jangada.kv.internal.mvcc.StoreHistory;
@@ -35,7 +35,7 @@ final class HistoryCheck {
     CompletableFuture<Void> run() {
         long keys = link.store().keys();
         CompletableFuture<Void> checked =
-                link.ask(source -> source.count(Span.ALL, revision))
+                link.ask(source -> source.count(KeyRange.ALL, revision))
                         .thenAccept(count -> {
                             if (count != keys) {
                                 throw mismatch(
@@ -67,7 +67,7 @@ final class HistoryCheck {
         long first = histories.ceiling(Math.max(oldest, histories.before(revision, KEYS_MAX)));
         try (Pin pin = Objects.requireNonNull(store.pin(Math.min(revision, first)))) {
             // The compact revision may have no event, so one key is taken from elsewhere.
-            pin.page(Span.ALL, 1, Long.MAX_VALUE, true).kvs().forEach(kv -> keys.add(kv.key()));
+            pin.page(KeyRange.ALL, 1, Long.MAX_VALUE, true).kvs().forEach(kv -> keys.add(kv.key()));
             for (long at = first; at <= revision; at = histories.ceiling(at + 1)) {
                 KeyVersion change = store.history().changes(at).peekVersion();
                 if (change != null) {
@@ -79,7 +79,7 @@ final class HistoryCheck {
     }
 
     private CompletableFuture<Void> compare(Key key) {
-        return link.ask(source -> source.read(Span.of(key), revision, 1))
+        return link.ask(source -> source.read(KeyRange.of(key), revision, 1))
                 .thenAccept(theirs -> {
                     KeyValue ours = Versions.read(link.store(), key);
                     if (!Versions.areSame(ours, theirs.isEmpty() ? null : theirs.getFirst())) {

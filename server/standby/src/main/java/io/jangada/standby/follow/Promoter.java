@@ -96,7 +96,7 @@ final class Promoter {
     /**
      * @param session null unless one streams revisions
      */
-    void turn(@Nullable FollowSession session) {
+    void doWork(@Nullable FollowSession session) {
         StandbyState state = log.state();
         Attempt attempt = state.attempt();
         // A source that continues this cluster's promotion has left that fence behind.

@@ -2,7 +2,7 @@ package io.jangada.standby.follow;
 
 import io.jangada.database.internal.codec.FieldEncoder;
 import io.jangada.kv.KeyValue;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.raft.Bytes;
 import io.jangada.standby.follow.WatchReader.Boundary;
 import io.jangada.standby.source.StandbyException;
@@ -183,7 +183,7 @@ final class RevisionStream {
     /** Yields false if the source has compacted that revision too. */
     private CompletableFuture<Boolean> countsMatch(Boundary end) {
         long keys = baseKeys + end.growth();
-        return CompactionProbe.countIfKept(link, Span.ALL, end.revision())
+        return CompactionProbe.countIfKept(link, KeyRange.ALL, end.revision())
                 .thenApply(after -> {
                     if (after.isPresent() && after.getAsLong() != keys) {
                         throw explain(

@@ -1,6 +1,6 @@
 package io.jangada.standby.follow;
 
-import io.jangada.node.internal.runtime.Part;
+import io.jangada.node.internal.runtime.Agent;
 import io.jangada.standby.follow.StandbyStatus.State;
 import io.jangada.standby.source.StandbyException;
 import io.jangada.standby.source.StandbyException.Kind;
@@ -19,10 +19,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The part that follows the source while its member leads a standby, one session at a time. Its
- * turns may wait for the disk. Any thread may call the public methods that are not the part's.
+ * The agent that follows the source while its member leads a standby, one session at a time. Its
+ * turns may wait for the disk. Any thread may call the public methods that are not the agent's.
  */
-public final class SourceFollower implements Part, AutoCloseable {
+public final class SourceFollower implements Agent, AutoCloseable {
     private static final System.Logger LOG = System.getLogger(SourceFollower.class.getName());
     private static final long POLL_NANOS = Duration.ofMillis(100).toNanos();
 
@@ -46,13 +46,13 @@ public final class SourceFollower implements Part, AutoCloseable {
     private volatile Progress progress = Progress.NONE;
     private volatile String fenceProblem = "";
 
-    // The part's thread owns the rest.
+    // The agent's thread owns the rest.
     private RetryPlan retries = new RetryPlan();
     private long term;
     private String endpoints = "";
     private boolean isStopped;
 
-    /** Shows a promotion that a fence has followed before this part's next turn. */
+    /** Shows a promotion that a fence has followed before this agent's next turn. */
     private long promotedAtRevision;
 
     private long notBeforeNanos;
@@ -89,7 +89,7 @@ public final class SourceFollower implements Part, AutoCloseable {
     }
 
     @Override
-    public boolean turn() {
+    public boolean doWork() {
         boolean more = loop.runSome();
         StandbyState state = machine.state();
         phases.log(state);
@@ -108,7 +108,7 @@ public final class SourceFollower implements Part, AutoCloseable {
         promotedAtRevision = state.promotion().firstRevision();
         if (promoter != null) {
             lead(state);
-            promoter.turn(session != null && session.isStreaming() ? session : null);
+            promoter.doWork(session != null && session.isStreaming() ? session : null);
         }
         fenceProblem = promoter == null ? "" : promoter.fenceProblem();
         oldSource.update(machine.state());

@@ -1,6 +1,6 @@
 package io.jangada.standby.follow;
 
-import io.jangada.node.internal.runtime.Part;
+import io.jangada.node.internal.runtime.Agent;
 import io.jangada.standby.source.SourceConnection;
 import io.jangada.standby.source.StandbyException;
 import io.jangada.standby.state.StandbyState;
@@ -20,7 +20,7 @@ import java.util.function.Consumer;
  * Makes a read of the standby linearizable: asks the source for its revision, and waits until the
  * store has it. The reads that arrive during one question share the next. Its turns never block.
  */
-public final class SourceReadBarrier implements Part, AutoCloseable {
+public final class SourceReadBarrier implements Agent, AutoCloseable {
     private static final long TIMEOUT_NANOS = Duration.ofSeconds(4).toNanos();
     private static final int PENDING_MAX = 1 << 16;
 
@@ -44,7 +44,7 @@ public final class SourceReadBarrier implements Part, AutoCloseable {
     private final Runnable wake;
     private final AtomicInteger pending = new AtomicInteger();
 
-    // Each read passes these in order. The part's thread owns them.
+    // Each read passes these in order. The agent's thread owns them.
     private final Deque<Read> unasked = new ArrayDeque<>();
     private final Deque<Read> asked = new ArrayDeque<>();
     private final Deque<Read> waiting = new ArrayDeque<>();
@@ -80,7 +80,7 @@ public final class SourceReadBarrier implements Part, AutoCloseable {
     }
 
     @Override
-    public boolean turn() {
+    public boolean doWork() {
         boolean more = loop.runSome();
         long revision = context.machine().store().revision();
         while (!waiting.isEmpty() && waiting.element().revision <= revision) {

@@ -4,7 +4,7 @@ import io.jangada.kv.Key;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Page;
 import io.jangada.kv.Pin;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.standby.source.SourceConnection;
 import io.jangada.standby.source.StandbyException;
 import io.jangada.standby.state.KeyText;
@@ -80,7 +80,7 @@ final class StandbyVerifier {
         private final SessionLink link = new SessionLink(context, loop);
         private final Pin pin = link.store().pin();
         private final MetadataVerifier metadata = new MetadataVerifier(link);
-        private Key from = Span.ALL.key();
+        private Key from = KeyRange.ALL.key();
         private long equalKeys;
         private String difference = "";
 
@@ -119,10 +119,10 @@ final class StandbyVerifier {
         }
 
         private CompletableFuture<Boolean> comparePage() {
-            Page page = pin.page(Span.from(from), PAGE_KEYS_MAX, PAGE_BYTES_MAX, false);
+            Page page = pin.page(KeyRange.from(from), PAGE_KEYS_MAX, PAGE_BYTES_MAX, false);
             Key next = page.next();
-            Span span = next == null ? Span.from(from) : Span.of(from, next);
-            return link.ask(source -> source.read(span, pin.revision(), page.kvs().size() + 1))
+            KeyRange keyRange = next == null ? KeyRange.from(from) : KeyRange.of(from, next);
+            return link.ask(source -> source.read(keyRange, pin.revision(), page.kvs().size() + 1))
                     .thenApply(theirs -> {
                         compare(page.kvs(), theirs);
                         from = next == null ? from : next;

@@ -1,13 +1,13 @@
 package io.jangada.standby.follow;
 
 import io.jangada.node.internal.runtime.Clock;
-import io.jangada.node.internal.runtime.Part;
+import io.jangada.node.internal.runtime.Agent;
 
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/** The tasks and timers of one {@link Part}, which run in its turns. */
+/** The tasks and timers of one {@link Agent}, which run in its turns. */
 final class TaskLoop {
     private static final int TASKS_PER_TURN_MAX = 256;
 

@@ -4,7 +4,7 @@ import io.jangada.kv.Key;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Range;
 import io.jangada.kv.Result;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Store;
 
 import org.jspecify.annotations.Nullable;
@@ -15,7 +15,7 @@ final class Versions {
 
     /** The current version of a key, or null. */
     static @Nullable KeyValue read(Store store, Key key) {
-        return store.range(Range.of(Span.of(key))) instanceof Result.RangeResult found
+        return store.range(Range.of(KeyRange.of(key))) instanceof Result.RangeResult found
                         && !found.kvs().isEmpty()
                 ? found.kvs().getFirst()
                 : null;

@@ -4,7 +4,7 @@ import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 
 import io.jangada.kv.Key;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.kv.auth.Permission;
 
@@ -17,8 +17,8 @@ import java.util.TreeMap;
 /** Hashes what etcd lists of its users and roles, which is all but the passwords. */
 final class AuthDigest {
 
-    private static final Comparator<Span> ORDER =
-            Comparator.comparing(Span::key).thenComparing(Span::end);
+    private static final Comparator<KeyRange> ORDER =
+            Comparator.comparing(KeyRange::key).thenComparing(KeyRange::end);
 
     private AuthDigest() {}
 
@@ -42,19 +42,19 @@ final class AuthDigest {
 
     /** As in a converted snapshot, a range has one type, and an empty key grants nothing. */
     private static void add(List<Permission> granted, Hasher hash) {
-        SortedMap<Span, Permission.Type> types = new TreeMap<>(ORDER);
+        SortedMap<KeyRange, Permission.Type> types = new TreeMap<>(ORDER);
         for (Permission permission : granted) {
-            if (!permission.span().key().isEmpty()) {
+            if (!permission.keyRange().key().isEmpty()) {
                 types.merge(
-                        permission.span(),
+                        permission.keyRange(),
                         permission.type(),
                         (one, other) -> one == other ? one : Permission.Type.READWRITE);
             }
         }
         hash.putInt(types.size());
-        types.forEach((span, type) -> {
+        types.forEach((keyRange, type) -> {
             add(type.name(), hash);
-            for (Key bound : List.of(span.key(), span.end())) {
+            for (Key bound : List.of(keyRange.key(), keyRange.end())) {
                 hash.putInt(bound.size()).putBytes(bound.buffer());
             }
         });

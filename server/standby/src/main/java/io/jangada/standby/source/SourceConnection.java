@@ -1,7 +1,7 @@
 package io.jangada.standby.source;
 
 import io.jangada.kv.KeyValue;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.raft.Bytes;
 
@@ -73,9 +73,9 @@ public interface SourceConnection extends AutoCloseable {
     CompletableFuture<LogEnd> logEnd();
 
     /** Counts keys. Like {@link #read}, it fails as {@code COMPACTED} if the revision is. */
-    CompletableFuture<Long> count(Span span, long revision);
+    CompletableFuture<Long> count(KeyRange keyRange, long revision);
 
-    CompletableFuture<List<KeyValue>> read(Span span, long revision, int limit);
+    CompletableFuture<List<KeyValue>> read(KeyRange keyRange, long revision, int limit);
 
     /** Returns the compact revision, which must be above {@code compacted}. */
     CompletableFuture<Long> compactRevisionAbove(long compacted);

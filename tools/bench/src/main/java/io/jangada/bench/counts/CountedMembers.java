@@ -7,7 +7,7 @@ import io.jangada.bench.cluster.ChildJvm;
 import io.jangada.bench.cluster.LoopbackPorts;
 import io.jangada.bench.cluster.Polling;
 import io.jangada.bench.cluster.ThreadUsage.Stage;
-import io.jangada.embedded.internal.host.HostEnvironment;
+import io.jangada.embedded.internal.host.LifecycleEnvironment;
 import io.jangada.frontend.memory.MemoryBudget;
 import io.jangada.node.SaveSnapshotOutcome;
 import io.jangada.node.storage.Limits;
@@ -131,8 +131,8 @@ final class CountedMembers {
         MemoryBudget budget =
                 MemoryBudget.ofHeap(MemoryBudget.heapShare(MemoryBudget.DEFAULT_BYTES));
         ServerEnvironment system = ServerEnvironment.system();
-        HostEnvironment host =
-                new HostEnvironment(
+        LifecycleEnvironment host =
+                new LifecycleEnvironment(
                         () -> System.nanoTime() + skippedNanos.get(),
                         system.host().timer(),
                         system.host().sockets());

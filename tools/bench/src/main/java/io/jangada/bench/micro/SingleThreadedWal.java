@@ -1,8 +1,8 @@
 package io.jangada.bench.micro;
 
-import io.jangada.node.internal.storage.Journal;
+import io.jangada.node.internal.storage.WriteAheadLog;
 import io.jangada.node.internal.storage.Lane;
-import io.jangada.node.internal.storage.Opening;
+import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.internal.storage.Recovery;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Identity;
@@ -20,8 +20,8 @@ import java.util.List;
  * Runs a new write-ahead log with all of its I/O on the calling thread. A real member preallocates
  * segments on a separate thread; here, zeroing them is part of the measurement.
  */
-final class SingleThreadedWal implements AutoCloseable, Journal.Listener {
-    private final Journal journal;
+final class SingleThreadedWal implements AutoCloseable, WriteAheadLog.Listener {
+    private final WriteAheadLog wal;
     private long write;
     private long durable;
     private long last;
@@ -29,27 +29,27 @@ final class SingleThreadedWal implements AutoCloseable, Journal.Listener {
 
     SingleThreadedWal(Disk disk) throws IOException {
         Identity identity = Identity.expected(1, new ServerId(1), 1, "bench");
-        journal =
+        wal =
                 switch (Recovery.open(disk, identity, true, Limits.DEFAULT)) {
-                    case Opening.Recovered recovered -> recovered.journal();
-                    case Opening.Refused(String reason) -> throw new IOException(reason);
+                    case RecoveryResult.Recovered recovered -> recovered.wal();
+                    case RecoveryResult.Refused(String reason) -> throw new IOException(reason);
                 };
-        journal.start(this, System::nanoTime);
+        wal.start(this, System::nanoTime);
         prepare();
     }
 
     private void prepare() {
         while (prepare) {
-            prepare = journal.turn(Lane.PREPARE);
+            prepare = wal.doWork(Lane.PREPARE);
         }
     }
 
     /** Appends one batch and returns when it is durable. */
     long append(List<Payload> payloads, Sizes sizes) {
         write++;
-        journal.append(write, Entries.of(last + 1, 1, sizes), payloads, false);
+        wal.append(write, Entries.of(last + 1, 1, sizes), payloads, false);
         while (durable < write) {
-            journal.turn(Lane.APPEND);
+            wal.doWork(Lane.APPEND);
             prepare();
         }
         last += payloads.size();
@@ -76,6 +76,6 @@ final class SingleThreadedWal implements AutoCloseable, Journal.Listener {
 
     @Override
     public void close() throws IOException {
-        journal.close();
+        wal.close();
     }
 }

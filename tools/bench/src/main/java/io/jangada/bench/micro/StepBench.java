@@ -12,7 +12,7 @@ import io.jangada.raft.internal.Input;
 import io.jangada.raft.internal.Output;
 import io.jangada.raft.internal.Probes;
 import io.jangada.raft.internal.Raft;
-import io.jangada.raft.internal.Start;
+import io.jangada.raft.internal.RecoveredState;
 
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
@@ -75,15 +75,15 @@ public class StepBench {
     }
 
     private static Raft server() {
-        Start start =
-                Start.of(
+        RecoveredState recovered =
+                RecoveredState.of(
                         SELF,
                         Members.of(SELF, SECOND, THIRD),
                         HardState.INITIAL,
                         Entries.none(1),
                         1,
                         1);
-        return new Raft(start, Settings.of(100, 1000), (min, max) -> min, Probes.NONE);
+        return new Raft(recovered, Settings.of(100, 1000), (min, max) -> min, Probes.NONE);
     }
 
     /**

@@ -5,7 +5,7 @@ import io.jangada.kv.Key;
 import io.jangada.kv.Put;
 import io.jangada.kv.Range;
 import io.jangada.kv.Result;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Store;
 import io.jangada.kv.Value;
 
@@ -71,6 +71,6 @@ public class StoreBench {
 
     @Benchmark
     public Result range() {
-        return store.range(Range.of(Span.of(keys[random.nextInt(KEYS)])));
+        return store.range(Range.of(KeyRange.of(keys[random.nextInt(KEYS)])));
     }
 }

@@ -369,7 +369,7 @@ final class SecureRunbooksIT {
         a.call(client -> client.put("damaged", marker));
         a.call(client -> client.put("later", "cut from the log too"));
         a.stop();
-        corruptJournal(a.data(), marker);
+        corruptWal(a.data(), marker);
         String data = a.data().toString();
         assertThat(run("verify", data).out()).endsWith("damaged\n");
         assertThat(run("repair", data).status()).isOne();
@@ -412,7 +412,7 @@ final class SecureRunbooksIT {
         Files.move(source, cert(name), StandardCopyOption.ATOMIC_MOVE);
     }
 
-    private static void corruptJournal(Path data, String text) throws IOException {
+    private static void corruptWal(Path data, String text) throws IOException {
         try (Stream<Path> files = Files.list(data.resolve("member"))) {
             for (Path file : files.filter(one -> one.toString().contains("segment-")).toList()) {
                 int at = Files.readString(file, StandardCharsets.ISO_8859_1).indexOf(text);

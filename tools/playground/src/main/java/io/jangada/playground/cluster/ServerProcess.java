@@ -22,7 +22,7 @@ import io.jangada.raft.internal.Input;
 import io.jangada.raft.internal.Output;
 import io.jangada.raft.internal.Probes;
 import io.jangada.raft.internal.Raft;
-import io.jangada.raft.internal.Start;
+import io.jangada.raft.internal.RecoveredState;
 import io.jangada.raft.internal.Timeouts;
 
 import org.jspecify.annotations.Nullable;
@@ -64,8 +64,8 @@ final class ServerProcess {
         Entries log = stored.retainedEntries();
         long prevTerm = stored.snapshot().lastIncludedTerm();
         environment.oracle.recovered(id, stored.hardState(), prevTerm, log, log.last() + 1);
-        Start start =
-                new Start(
+        RecoveredState recovered =
+                new RecoveredState(
                         id,
                         stored.snapshot(),
                         stored.hardState(),
@@ -75,7 +75,7 @@ final class ServerProcess {
                         firstReadToken);
         this.protocol =
                 Protocol.start(
-                        start,
+                        recovered,
                         ProtocolSettings.shipped(
                                 environment.coreSettings, timeouts, Probes.NONE, this::observe));
         this.raft = protocol.core();

@@ -126,7 +126,7 @@ final class BackupCluster {
     /** A second in which no job ends. */
     void tick() {
         skip(Duration.ofSeconds(1));
-        members.forEach(BackupMember::turn);
+        members.forEach(BackupMember::doWork);
     }
 
     void skip(Duration time) {

@@ -7,7 +7,7 @@ import io.jangada.kv.DeleteRange;
 import io.jangada.kv.Key;
 import io.jangada.kv.LeaseGrant;
 import io.jangada.kv.Put;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Value;
 import io.jangada.kv.auth.AuthCommand;
 import io.jangada.raft.Bytes;
@@ -30,7 +30,7 @@ public final class BackupLoad {
         long lease = choice.below(4);
         Value value = Value.of("v".repeat(choice.below(200)));
         return switch (choice.below(12)) {
-            case 0 -> encode(DeleteRange.of(Span.from(key)));
+            case 0 -> encode(DeleteRange.of(KeyRange.from(key)));
             case 1 -> encode(new Compact(revision - choice.below(3)));
             case 2 -> encode(new LeaseGrant(1 + lease, 60));
             case 3 -> Commands.encode(new AuthCommand.AddRole("r" + lease));

@@ -94,11 +94,11 @@ final class BackupMember implements BackupSource {
         return uploader.describeUnsaved();
     }
 
-    void turn() {
+    void doWork() {
         catchUp();
         if (isUp) {
-            exchange.turn();
-            while (uploader.turn()) {}
+            exchange.doWork();
+            while (uploader.doWork()) {}
         }
     }
 
@@ -107,7 +107,7 @@ final class BackupMember implements BackupSource {
             jobs.remove().run();
         }
         if (isUp) {
-            uploader.upkeep().turn();
+            uploader.upkeep().doWork();
         }
     }
 

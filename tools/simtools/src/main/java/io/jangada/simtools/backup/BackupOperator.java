@@ -251,7 +251,7 @@ final class BackupOperator {
         long acknowledged = cluster.log.lastIndex();
         cluster.elect(any(cluster.members));
         if (!leader.isLeader()) {
-            leader.turn();
+            leader.doWork();
         }
         cluster.leader = choice.happens(0.7) ? null : cluster.leader;
         boolean isTargetDown = choice.happens(0.2);

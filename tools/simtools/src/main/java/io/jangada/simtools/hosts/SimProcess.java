@@ -3,14 +3,14 @@ package io.jangada.simtools.hosts;
 import io.jangada.embedded.internal.group.HostFiles;
 import io.jangada.embedded.internal.group.HostPlatform;
 import io.jangada.embedded.internal.group.HostSettings;
-import io.jangada.embedded.internal.host.HostEnvironment;
+import io.jangada.embedded.internal.host.LifecycleEnvironment;
 import io.jangada.node.internal.budget.HostBudget;
-import io.jangada.node.internal.runtime.Chance;
-import io.jangada.node.internal.thread.PartRunner;
-import io.jangada.node.internal.thread.PartScheduler;
+import io.jangada.node.internal.runtime.RandomSource;
+import io.jangada.node.internal.thread.AgentRunner;
+import io.jangada.node.internal.thread.AgentScheduler;
 import io.jangada.raft.internal.Check;
 import io.jangada.sim.chance.Choice;
-import io.jangada.sim.internal.chance.MemberChance;
+import io.jangada.sim.internal.chance.MemberRandomSource;
 
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 
 /** One start of a host: its threads, clock and randomness, and its part of the network. */
-final class SimProcess implements HostPlatform, HostEnvironment.Timer {
+final class SimProcess implements HostPlatform, LifecycleEnvironment.Timer {
     /** No wait within a host is longer. */
     private static final long WAIT_NANOS_MAX = TimeUnit.MINUTES.toNanos(10);
 
@@ -136,7 +136,7 @@ final class SimProcess implements HostPlatform, HostEnvironment.Timer {
     @Override
     public Threads newThreads(HostSettings settings) {
         return new Threads(
-                new HostEnvironment(
+                new LifecycleEnvironment(
                         new SimScheduler(settings.limits().budget()),
                         this,
                         () -> sockets.forGroup(0)),
@@ -152,7 +152,7 @@ final class SimProcess implements HostPlatform, HostEnvironment.Timer {
         return sockets;
     }
 
-    private final class SimScheduler implements PartScheduler {
+    private final class SimScheduler implements AgentScheduler {
         private final HostBudget budget;
 
         SimScheduler(HostBudget budget) {
@@ -170,16 +170,16 @@ final class SimProcess implements HostPlatform, HostEnvironment.Timer {
         }
 
         @Override
-        public PartRunner newRunner(
+        public AgentRunner newRunner(
                 String memberId,
                 BiConsumer<String, Throwable> onFailure,
                 @Nullable ScheduledExecutorService loop) {
-            return new SimPartRunner(SimProcess.this, onFailure);
+            return new SimAgentRunner(SimProcess.this, onFailure);
         }
 
         @Override
-        public Chance newChance() {
-            return new MemberChance(choice);
+        public RandomSource newRandomSource() {
+            return new MemberRandomSource(choice);
         }
     }
 }

@@ -12,10 +12,10 @@ import io.jangada.kubernetes.MembershipReconciler;
 import io.jangada.kubernetes.PeerSurvey;
 import io.jangada.kubernetes.PodVolume;
 import io.jangada.kubernetes.StatefulSetConfig;
-import io.jangada.node.internal.storage.Opening;
+import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.raft.ServerId;
 import io.jangada.sim.internal.disk.SimDisk;
-import io.jangada.transport.internal.codec.Joining;
+import io.jangada.transport.internal.codec.JoinInfo;
 
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +36,7 @@ final class SimPod implements PeerSurvey {
     private static final long GRACE_NANOS = Duration.ofMinutes(2).toNanos();
     private static final long START_DELAY_NANOS_MAX = Duration.ofSeconds(4).toNanos();
 
-    private record Storage(Opening.Recovered log, DurableDatabase database) {}
+    private record Storage(RecoveryResult.Recovered log, DurableDatabase database) {}
 
     final int ordinal;
     @Nullable SimVolume volume;
@@ -221,8 +221,8 @@ final class SimPod implements PeerSurvey {
         }
         DurableDatabase database = own.openDatabase();
         switch (own.open(database, forceNewCluster, set.ownPeerUrls(), release.choice)) {
-            case Opening.Recovered log -> next.accept(new Storage(log, database));
-            case Opening.Refused(String reason) -> retry(reason, this::kill);
+            case RecoveryResult.Recovered log -> next.accept(new Storage(log, database));
+            case RecoveryResult.Refused(String reason) -> retry(reason, this::kill);
         }
     }
 
@@ -254,15 +254,15 @@ final class SimPod implements PeerSurvey {
     }
 
     private void reconcile(MembershipReconciler reconciler) {
-        reconciler.turn();
+        reconciler.doWork();
         schedule(reconciler.patience(Long.MAX_VALUE), () -> reconcile(reconciler));
     }
 
     @Override
-    public Map<String, Joining> ask(Predicate<Joining> enough) {
-        Map<String, Joining> responses = new LinkedHashMap<>();
+    public Map<String, JoinInfo> ask(Predicate<JoinInfo> enough) {
+        Map<String, JoinInfo> responses = new LinkedHashMap<>();
         for (SimPod peer : release.pods) {
-            Joining response = peer.member == null ? null : peer.member.describeCluster();
+            JoinInfo response = peer.member == null ? null : peer.member.describeCluster();
             if (response != null
                     && peer.ordinal != ordinal
                     && release.connects(ordinal, peer.ordinal)) {

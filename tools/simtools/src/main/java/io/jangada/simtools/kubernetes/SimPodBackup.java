@@ -75,11 +75,11 @@ final class SimPodBackup implements BackupSource {
                 new BackupUploader.Environment(
                         release::now, wallClock, () -> (int) release.choice.bits(), jobs::add);
         uploader = new BackupUploader(service.target, this, spool, service.schedule, environment);
-        idle.add(new CatchUpProbe(() -> member.read(ReadMode.READ_INDEX), spool, wallClock)::turn);
-        idle.add(new LineageExchange(this, spool, release::now)::turn);
+        idle.add(new CatchUpProbe(() -> member.read(ReadMode.READ_INDEX), spool, wallClock)::doWork);
+        idle.add(new LineageExchange(this, spool, release::now)::doWork);
         idle.add(this::upload);
         idle.add(this::runJobs);
-        idle.add(uploader.upkeep()::turn);
+        idle.add(uploader.upkeep()::doWork);
     }
 
     void tick() {
@@ -100,7 +100,7 @@ final class SimPodBackup implements BackupSource {
     }
 
     private void upload() {
-        while (!isStopping && uploader.turn()) {}
+        while (!isStopping && uploader.doWork()) {}
         if (isStopping) {
             uploader.close();
             pod.hasExited = true;

@@ -21,20 +21,20 @@ import io.jangada.node.VersionSupport;
 import io.jangada.node.internal.disk.FileLayout;
 import io.jangada.node.internal.handshake.MembershipView;
 import io.jangada.node.internal.member.Member;
-import io.jangada.node.internal.runtime.Part;
+import io.jangada.node.internal.runtime.Agent;
 import io.jangada.node.internal.storage.Lane;
-import io.jangada.node.internal.storage.Opening;
+import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.raft.Malformed;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Settings;
 import io.jangada.raft.Status;
-import io.jangada.sim.internal.chance.MemberChance;
+import io.jangada.sim.internal.chance.MemberRandomSource;
 import io.jangada.sim.internal.cluster.Handshakes;
 import io.jangada.sim.internal.load.SimThread;
 import io.jangada.simtools.backup.BackupLoad;
 import io.jangada.transport.Addresses;
-import io.jangada.transport.internal.codec.Joining;
+import io.jangada.transport.internal.codec.JoinInfo;
 
 import org.jspecify.annotations.Nullable;
 
@@ -77,7 +77,7 @@ final class SimPodMember implements PodMember {
             SimRelease release,
             int ordinal,
             SimVolume volume,
-            Opening.Recovered storage,
+            RecoveryResult.Recovered storage,
             DurableDatabase database) {
         this.release = release;
         this.ordinal = ordinal;
@@ -104,7 +104,7 @@ final class SimPodMember implements PodMember {
                                 database, new ChangeRecorder(database, spool), this::onApplied),
                         new PodTransport(),
                         release::now,
-                        new MemberChance(release.choice),
+                        new MemberRandomSource(release.choice),
                         new PodStop(),
                         new Member.Wakes(
                                 () -> wake(0),
@@ -119,13 +119,13 @@ final class SimPodMember implements PodMember {
         LANES.stream().map(member::disk).forEach(this::start);
     }
 
-    private void start(Part part) {
-        threads.add(new SimThread(release.run::after, () -> TURN_NANOS, () -> turn(part)));
+    private void start(Agent agent) {
+        threads.add(new SimThread(release.run::after, () -> TURN_NANOS, () -> doWork(agent)));
         threads.getLast().wake();
     }
 
-    private long turn(Part part) {
-        return hasExited ? Long.MAX_VALUE : part.turn() ? 0 : SimRelease.TICK_NANOS;
+    private long doWork(Agent agent) {
+        return hasExited ? Long.MAX_VALUE : agent.doWork() ? 0 : SimRelease.TICK_NANOS;
     }
 
     private void wake(int thread) {
@@ -174,10 +174,10 @@ final class SimPodMember implements PodMember {
     }
 
     /** The response to a survey; null while the configuration may be out of date. */
-    @Nullable Joining describeCluster() {
+    @Nullable JoinInfo describeCluster() {
         return committed.all().isEmpty() || !handshake.isSettled()
                 ? null
-                : new Joining(volume.record.clusterId(), "db", committed, addresses(committed));
+                : new JoinInfo(volume.record.clusterId(), "db", committed, addresses(committed));
     }
 
     private void receive(SimPodMember from, Frame frame) {

@@ -10,7 +10,7 @@ import io.jangada.kubernetes.PodVolume;
 import io.jangada.kv.Key;
 import io.jangada.kv.Range;
 import io.jangada.kv.Result;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Store;
 import io.jangada.kv.engine.MemoryEngineDirectory;
 import io.jangada.node.ClusterVersion;
@@ -18,7 +18,7 @@ import io.jangada.node.Image;
 import io.jangada.node.Seed;
 import io.jangada.node.boot.LogPosition;
 import io.jangada.node.internal.storage.NewCluster;
-import io.jangada.node.internal.storage.Opening;
+import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.internal.storage.Recovery;
 import io.jangada.node.internal.storage.Repair;
 import io.jangada.node.storage.Identity;
@@ -104,7 +104,7 @@ final class SimVolume {
     static List<String> writesIn(Store store) {
         var found =
                 (Result.RangeResult)
-                        store.range(Range.of(Span.prefix(Key.of(WRITE_PREFIX))).withKeysOnly());
+                        store.range(Range.of(KeyRange.prefix(Key.of(WRITE_PREFIX))).withKeysOnly());
         return found.kvs().stream()
                 .map(pair -> UTF_8.decode(pair.key().buffer()).toString())
                 .toList();
@@ -134,7 +134,7 @@ final class SimVolume {
     }
 
     /** Recovers the storage, and treats {@code --force-new-cluster} as the server does. */
-    Opening open(
+    RecoveryResult open(
             DurableDatabase database, boolean forceNewCluster, List<String> urls, Choice choice) {
         wasStarted = true;
         boolean wasForced = record.mode() == ClusterRecord.Mode.FORCED;
@@ -142,9 +142,9 @@ final class SimVolume {
             NewCluster cluster =
                     new NewCluster(
                             choice.bits(), new ForcedCluster(record, urls).create().members());
-            Opening forced =
+            RecoveryResult forced =
                     Recovery.forceNewCluster(disk, identity(), cluster, LIMITS, database::position);
-            if (forced instanceof Opening.Recovered) {
+            if (forced instanceof RecoveryResult.Recovered) {
                 record =
                         record.withClusterId(cluster.clusterId())
                                 .withMode(

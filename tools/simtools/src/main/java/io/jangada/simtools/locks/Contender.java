@@ -5,7 +5,7 @@ import io.jangada.kv.DeleteRange;
 import io.jangada.kv.Key;
 import io.jangada.kv.LeaseGrant;
 import io.jangada.kv.LeaseRevoke;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Txn;
 import io.jangada.raft.ServerId;
 
@@ -108,7 +108,7 @@ final class Contender {
 
     private void unlock(long created) {
         load.onReleased();
-        Span own = Span.of(key);
+        KeyRange own = KeyRange.of(key);
         Compare held = Compare.of(own, Compare.Target.CREATE, Compare.Relation.EQUAL, created);
         load.proposeUntilApplied(
                 new Txn(List.of(held), List.of(DeleteRange.of(own)), List.of()), this::finish);

@@ -6,7 +6,7 @@ import io.jangada.kv.Key;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Range;
 import io.jangada.kv.Result;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Store;
 import io.jangada.kv.auth.Caller;
 import io.jangada.node.Outcome;
@@ -35,7 +35,7 @@ import java.util.function.Consumer;
 
 /** Clients that contend for one lock, and the checks LK1 and LK2. One object serves one run. */
 public final class LockLoad implements Workload<Result>, HealingGoal {
-    static final Span QUEUE = Span.prefix(Key.of("lock/"));
+    static final KeyRange QUEUE = KeyRange.prefix(Key.of("lock/"));
 
     private static final long FAULT_PHASE_NANOS = Duration.ofSeconds(20).toNanos();
     private static final long PAUSE_NANOS_MAX = Duration.ofSeconds(3).toNanos();

@@ -6,7 +6,7 @@ import static io.jangada.simtools.nemesis.FaultScenarioRun.SETTLED;
 import io.jangada.sim.internal.chance.KeyedRandom;
 import io.jangada.sim.internal.world.ConfiguredWorld;
 import io.jangada.sim.internal.world.Setup;
-import io.jangada.sim.internal.world.Trouble;
+import io.jangada.sim.internal.world.Fault;
 import io.jangada.simtools.storage.RowTally;
 import io.jangada.simtools.storage.SeededRow;
 
@@ -45,21 +45,21 @@ public final class ClockFaultRow extends SeededRow {
     private static void run(long seed, boolean lease, RowTally tally) {
         KeyedRandom choice = KeyedRandom.of(seed, "clocks", lease ? 1 : 0);
         int members = choice.happens(0.5) ? 3 : 5;
-        List<Trouble> faults = new ArrayList<>();
-        List<Trouble.Link> links = FaultScenarioRun.linksOfLeader(members);
+        List<Fault> faults = new ArrayList<>();
+        List<Fault.Link> links = FaultScenarioRun.linksOfLeader(members);
         for (int cut = 0; cut < PARTITIONS; cut++) {
             long at = SETTLED + cut * INTERVAL_NANOS + choice.between(0, SECOND);
             for (int member = 1; member <= members; member++) {
                 double rate = lease ? ConfiguredWorld.LEASE_RATE_MAX : choice.logUniform(0.5, 2);
-                faults.add(new Trouble.Drift(at, member, rate));
+                faults.add(new Fault.Drift(at, member, rate));
             }
             if (lease) {
-                faults.add(new Trouble.Drift(at, 0, ConfiguredWorld.LEASE_RATE_MIN));
+                faults.add(new Fault.Drift(at, 0, ConfiguredWorld.LEASE_RATE_MIN));
             } else {
-                faults.add(new Trouble.Leap(at, choice.below(members + 1), drawJump(choice)));
+                faults.add(new Fault.Leap(at, choice.below(members + 1), drawJump(choice)));
             }
             faults.add(
-                    new Trouble.Cut(
+                    new Fault.Cut(
                             at + FaultScenarioRun.CORE.heartbeat(),
                             PARTITION_NANOS,
                             links,

@@ -5,7 +5,7 @@ import io.jangada.sim.internal.load.KeyValueLoad;
 import io.jangada.sim.internal.seed.Scene;
 import io.jangada.sim.internal.seed.SceneGenerator;
 import io.jangada.sim.internal.world.Setup;
-import io.jangada.sim.internal.world.Trouble;
+import io.jangada.sim.internal.world.Fault;
 import io.jangada.sim.seed.Family;
 import io.jangada.sim.world.World;
 import io.jangada.simtools.storage.RowTally;
@@ -38,10 +38,10 @@ public final class ClusterPowerCutRow extends SeededRow {
     private static void run(long seed, RowTally tally) {
         Scene calm = SceneGenerator.scene(Family.CALM, seed, (6 * CUTS + 1) * SECOND);
         List<Integer> all = IntStream.rangeClosed(1, calm.setup().members()).boxed().toList();
-        List<Trouble> cuts = new ArrayList<>();
+        List<Fault> cuts = new ArrayList<>();
         for (long cut = 0; cut < CUTS; cut++) {
             long moment = KeyedRandom.of(seed, "power", cut).between(0, 7 * SECOND / 10);
-            cuts.add(new Trouble.PowerCut((6 * cut + 1) * SECOND + moment, all, SECOND / 10));
+            cuts.add(new Fault.PowerCut((6 * cut + 1) * SECOND + moment, all, SECOND / 10));
         }
         KeyValueLoad.Size busy = new KeyValueLoad.Size(8, 8, SECOND / 20, 256);
         World.Run run = new Scene(seed, withSlowDisks(calm.setup()), busy, cuts).world().run();

@@ -1,11 +1,10 @@
 package io.jangada.simtools.nemesis;
 
-import io.jangada.node.internal.runtime.Part;
 import io.jangada.sim.internal.disk.SimDisk;
 import io.jangada.sim.internal.load.KeyValueLoad;
 import io.jangada.sim.internal.seed.Scene;
 import io.jangada.sim.internal.seed.SceneGenerator;
-import io.jangada.sim.internal.world.Trouble;
+import io.jangada.sim.internal.world.Fault;
 import io.jangada.sim.seed.Family;
 import io.jangada.sim.world.World;
 import io.jangada.simtools.storage.RowTally;
@@ -58,7 +57,7 @@ public final class DiskErrorRow extends ScoreboardRow {
     private boolean run(SimDisk.Kind kind, long number, RowTally tally) {
         Scene calm = SceneGenerator.scene(Family.CALM, SEED, seconds * SECOND);
         KeyValueLoad.Size busy = new KeyValueLoad.Size(3, 4, SECOND / 20, 256);
-        List<Trouble> faults = List.of(new Trouble.NthFault(0, 1, kind, number));
+        List<Fault> faults = List.of(new Fault.NthFault(0, 1, kind, number));
         World.Run run = new Scene(SEED, calm.setup().withMembers(3), busy, faults).world().run();
         if (run.coverage().of("disk fails at a number") == 0) {
             return false;

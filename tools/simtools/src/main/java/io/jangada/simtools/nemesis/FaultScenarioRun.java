@@ -8,7 +8,7 @@ import io.jangada.sim.internal.load.KeyValueLoad;
 import io.jangada.sim.internal.world.ConfiguredWorld;
 import io.jangada.sim.internal.world.Features;
 import io.jangada.sim.internal.world.Setup;
-import io.jangada.sim.internal.world.Trouble;
+import io.jangada.sim.internal.world.Fault;
 import io.jangada.sim.world.World;
 import io.jangada.simtools.storage.RowTally;
 
@@ -66,28 +66,28 @@ record FaultScenarioRun(World.Run run, LeaderTimeline leaders, List<ClientOperat
     }
 
     /** Returns the links to and from the current leader, for which member 0 stands. */
-    static List<Trouble.Link> linksOfLeader(int members) {
-        List<Trouble.Link> links = new ArrayList<>();
+    static List<Fault.Link> linksOfLeader(int members) {
+        List<Fault.Link> links = new ArrayList<>();
         for (int other = 1; other <= members; other++) {
-            links.add(new Trouble.Link(other, 0));
-            links.add(new Trouble.Link(0, other));
+            links.add(new Fault.Link(other, 0));
+            links.add(new Fault.Link(0, other));
         }
         return links;
     }
 
-    static FaultScenarioRun of(long seed, Setup setup, List<Trouble> faults) {
+    static FaultScenarioRun of(long seed, Setup setup, List<Fault> faults) {
         return of(seed, setup, BUSY, faults);
     }
 
     static FaultScenarioRun of(
-            long seed, Setup setup, KeyValueLoad.Size load, List<Trouble> faults) {
+            long seed, Setup setup, KeyValueLoad.Size load, List<Fault> faults) {
         return of(seed, setup, faults, new KeyValueLoad(load), features -> {});
     }
 
     static FaultScenarioRun of(
             long seed,
             Setup setup,
-            List<Trouble> faults,
+            List<Fault> faults,
             KeyValueLoad clients,
             Consumer<Features<?>> configure) {
         LeaderTimeline leaders = new LeaderTimeline();

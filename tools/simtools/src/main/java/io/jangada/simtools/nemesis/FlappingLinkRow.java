@@ -6,7 +6,7 @@ import static io.jangada.simtools.nemesis.FaultScenarioRun.SETTLED;
 
 import io.jangada.raft.Settings;
 import io.jangada.sim.internal.chance.KeyedRandom;
-import io.jangada.sim.internal.world.Trouble;
+import io.jangada.sim.internal.world.Fault;
 import io.jangada.simtools.storage.RowTally;
 import io.jangada.simtools.storage.SeededRow;
 
@@ -45,17 +45,17 @@ public final class FlappingLinkRow extends SeededRow {
     /** Runs one seed in which all links of the first {@code flapping} members flap. */
     private static void run(long seed, int flapping, RowTally tally) {
         KeyedRandom choice = KeyedRandom.of(seed, "flapping", flapping);
-        List<Trouble> cuts = new ArrayList<>();
+        List<Fault> cuts = new ArrayList<>();
         for (long at = SETTLED; at < END; at += INTERVAL_NANOS) {
-            List<Trouble.Link> links = new ArrayList<>();
+            List<Fault.Link> links = new ArrayList<>();
             for (int from = 1; from <= MEMBERS; from++) {
                 for (int to = 1; to <= MEMBERS; to++) {
                     if (from != to && Math.min(from, to) <= flapping && choice.happens(0.5)) {
-                        links.add(new Trouble.Link(from, to));
+                        links.add(new Fault.Link(from, to));
                     }
                 }
             }
-            cuts.add(new Trouble.Cut(at, INTERVAL_NANOS, links, "flap"));
+            cuts.add(new Fault.Cut(at, INTERVAL_NANOS, links, "flap"));
         }
         FaultScenarioRun result =
                 FaultScenarioRun.of(

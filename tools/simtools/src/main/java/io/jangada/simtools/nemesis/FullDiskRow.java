@@ -8,7 +8,7 @@ import static io.jangada.simtools.nemesis.FaultScenarioRun.SETTLED;
 import io.jangada.sim.internal.chance.KeyedRandom;
 import io.jangada.sim.internal.disk.SimDisk;
 import io.jangada.sim.internal.load.KeyValueLoad;
-import io.jangada.sim.internal.world.Trouble;
+import io.jangada.sim.internal.world.Fault;
 import io.jangada.simtools.storage.RowTally;
 import io.jangada.simtools.storage.SeededRow;
 
@@ -82,15 +82,15 @@ public final class FullDiskRow extends SeededRow {
         long at = SETTLED + choice.between(0, SECOND);
         long length = choice.between(2 * SECOND, 8 * SECOND);
         double share = choice.happens(0.3) ? 1 : choice.logUniform(0.05, 0.5);
-        List<Trouble> schedule = new ArrayList<>();
+        List<Fault> schedule = new ArrayList<>();
         int first = victim == Victim.LEADER ? 0 : 1;
         for (int member = first; member <= (victim == Victim.ALL ? 3 : first); member++) {
-            schedule.add(new Trouble.FullCopyOnWriteDisk(at, length, member, share));
+            schedule.add(new Fault.FullCopyOnWriteDisk(at, length, member, share));
         }
         // An election makes the members write their votes.
-        schedule.add(new Trouble.Crash(at + choice.between(0, length), 0, SECOND));
+        schedule.add(new Fault.Crash(at + choice.between(0, length), 0, SECOND));
         long cutAt = at + choice.between(length / 2, length + 6 * SECOND);
-        schedule.add(new Trouble.PowerCut(cutAt, List.of(1, 2, 3), SECOND));
+        schedule.add(new Fault.PowerCut(cutAt, List.of(1, 2, 3), SECOND));
         long end = Math.max(at + length, cutAt) + SECOND;
         FaultScenarioRun result =
                 FaultScenarioRun.of(
@@ -113,15 +113,15 @@ public final class FullDiskRow extends SeededRow {
         int members = choice.happens(0.5) ? 3 : 5;
         long at = SETTLED + choice.between(0, SECOND);
         long end = at + FAULT_NANOS;
-        List<Trouble> schedule = new ArrayList<>();
+        List<Fault> schedule = new ArrayList<>();
         int first = victim == Victim.LEADER ? 0 : 1;
         for (int member = first; member <= (victim == Victim.ALL ? members : first); member++) {
-            schedule.add(new Trouble.FullDisk(at, FAULT_NANOS, member));
+            schedule.add(new Fault.FullDisk(at, FAULT_NANOS, member));
             if (what != FailingOperation.FILES) {
                 SimDisk.Kind kind =
                         what == FailingOperation.WRITE ? SimDisk.Kind.WRITE : SimDisk.Kind.FORCE;
                 SimDisk.Fault fault = SimDisk.Fault.NO_SPACE;
-                schedule.add(new Trouble.DiskFault(at, member, kind, "segment", fault));
+                schedule.add(new Fault.DiskFault(at, member, kind, "segment", fault));
             }
         }
 

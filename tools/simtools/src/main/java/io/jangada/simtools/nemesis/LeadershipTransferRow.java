@@ -6,7 +6,7 @@ import static io.jangada.simtools.nemesis.FaultScenarioRun.SECOND;
 import static io.jangada.simtools.nemesis.FaultScenarioRun.SETTLED;
 
 import io.jangada.sim.internal.chance.KeyedRandom;
-import io.jangada.sim.internal.world.Trouble;
+import io.jangada.sim.internal.world.Fault;
 import io.jangada.simtools.storage.RowTally;
 import io.jangada.simtools.storage.SeededRow;
 
@@ -33,9 +33,9 @@ public final class LeadershipTransferRow extends SeededRow {
     private static void run(long seed, RowTally tally) {
         KeyedRandom choice = KeyedRandom.of(seed, "transfers", 0);
         int members = choice.happens(0.5) ? 3 : 5;
-        List<Trouble> transfers = new ArrayList<>();
+        List<Fault> transfers = new ArrayList<>();
         for (long at = SETTLED; at < END; at += choice.spread(MS, SECOND)) {
-            transfers.add(new Trouble.Transfer(at, 1 + choice.below(members)));
+            transfers.add(new Fault.Transfer(at, 1 + choice.below(members)));
         }
         FaultScenarioRun result =
                 FaultScenarioRun.of(seed, FaultScenarioRun.setup(members, END + SECOND), transfers);

@@ -4,7 +4,7 @@ import io.jangada.sim.internal.chance.KeyedRandom;
 import io.jangada.sim.internal.seed.Scene;
 import io.jangada.sim.internal.seed.SceneGenerator;
 import io.jangada.sim.internal.world.Setup;
-import io.jangada.sim.internal.world.Trouble;
+import io.jangada.sim.internal.world.Fault;
 import io.jangada.sim.seed.Family;
 import io.jangada.sim.world.World;
 import io.jangada.simtools.storage.RowTally;
@@ -48,20 +48,20 @@ public final class MembershipChurnRow extends SeededRow {
         Setup setup = drawn.setup();
         long election = setup.core().electionTimeoutMin();
         KeyedRandom choice = KeyedRandom.of(seed, "changes", 0);
-        List<Trouble> faults = new ArrayList<>();
+        List<Fault> faults = new ArrayList<>();
         long at = 4 * election;
         for (int i = 0; i < CHANGES_PER_RUN; i++) {
-            Trouble.What[] all = Trouble.What.values();
+            Fault.What[] all = Fault.What.values();
             int member = 1 + choice.below(setup.members());
             int other = 1 + choice.below(setup.members());
-            Trouble.What what = all[choice.below(all.length)];
-            faults.add(new Trouble.Change(at, 0, what, member, other));
+            Fault.What what = all[choice.below(all.length)];
+            faults.add(new Fault.Change(at, 0, what, member, other));
             long soon = at + choice.spread(MS / 10, 2 * setup.core().heartbeat());
             int crashed = choice.happens(0.5) ? 0 : member;
-            faults.add(new Trouble.Crash(soon, crashed, choice.between(MS, election)));
+            faults.add(new Fault.Crash(soon, crashed, choice.between(MS, election)));
             at += choice.between(3 * election, 6 * election);
         }
-        faults.sort(Comparator.comparingLong(Trouble::at));
+        faults.sort(Comparator.comparingLong(Fault::at));
         World.Run run = new Scene(seed, setup.lasting(at), drawn.load(), faults).world().run();
         tally.count("runs");
         tally.count(LEADERS, run.leaders());

@@ -5,7 +5,7 @@ import static io.jangada.simtools.nemesis.FaultScenarioRun.SECOND;
 
 import io.jangada.sim.internal.load.KeyValueLoad;
 import io.jangada.sim.internal.world.Setup;
-import io.jangada.sim.internal.world.Trouble;
+import io.jangada.sim.internal.world.Fault;
 import io.jangada.simtools.storage.RowTally;
 import io.jangada.simtools.storage.SeededRow;
 
@@ -41,8 +41,8 @@ public final class MessageStormRow extends SeededRow {
     }
 
     /** Returns this row's faults, which start after one second. */
-    static Trouble storm(long lengthNanos) {
-        return new Trouble.Storm(SECOND, lengthNanos, LOST, TWICE, LATE);
+    static Fault storm(long lengthNanos) {
+        return new Fault.Storm(SECOND, lengthNanos, LOST, TWICE, LATE);
     }
 
     /** Returns a cluster of three or five members whose messages do not keep their order. */

@@ -10,9 +10,9 @@ import io.jangada.sim.internal.chance.KeyedRandom;
 import io.jangada.sim.internal.load.KeyValueLoad;
 import io.jangada.sim.internal.world.Setup;
 import io.jangada.sim.internal.world.Setups;
-import io.jangada.sim.internal.world.Trouble;
-import io.jangada.sim.internal.world.Trouble.Activity;
-import io.jangada.sim.internal.world.Trouble.CrashInside;
+import io.jangada.sim.internal.world.Fault;
+import io.jangada.sim.internal.world.Fault.Activity;
+import io.jangada.sim.internal.world.Fault.CrashInside;
 import io.jangada.simtools.storage.RowTally;
 import io.jangada.simtools.storage.SeededRow;
 
@@ -58,7 +58,7 @@ public final class MidOperationCrashRow extends SeededRow {
 
     private static void run(long seed, RowTally tally) {
         KeyedRandom choice = KeyedRandom.of(seed, "crashes inside", 0);
-        List<Trouble> faults = new ArrayList<>();
+        List<Fault> faults = new ArrayList<>();
         long at = 2 * SECOND;
         for (int round = 0; round < ROUNDS; round++) {
             List<Activity> activities = new ArrayList<>(List.of(Activity.values()));
@@ -70,7 +70,7 @@ public final class MidOperationCrashRow extends SeededRow {
                 at += CYCLE;
             }
         }
-        faults.sort(Comparator.comparingLong(Trouble::at));
+        faults.sort(Comparator.comparingLong(Fault::at));
         Setup base = FaultScenarioRun.setup(3, CORE, FaultScenarioRun.PACE, at);
         Setup setup = Setups.withStorage(base, LIMITS, SNAPSHOTS);
         FaultScenarioRun result = FaultScenarioRun.of(seed, setup, LOAD, faults);
@@ -87,22 +87,22 @@ public final class MidOperationCrashRow extends SeededRow {
 
     /** Adds the faults that make a member start the activity and crash in the middle of it. */
     private static void addCrash(
-            List<Trouble> faults, long at, Activity activity, KeyedRandom choice) {
+            List<Fault> faults, long at, Activity activity, KeyedRandom choice) {
         int member = 1 + choice.below(3);
         switch (activity) {
             case RECOVERY, IMAGE, COMPACTION -> {}
-            case RECEPTION -> faults.add(new Trouble.Crash(at, member, 3 * ELECTION));
+            case RECEPTION -> faults.add(new Fault.Crash(at, member, 3 * ELECTION));
             case CUT -> {
                 member = 0;
-                List<Trouble.Link> links = new ArrayList<>();
+                List<Fault.Link> links = new ArrayList<>();
                 for (int other = 1; other <= 3; other++) {
-                    links.add(new Trouble.Link(0, other));
-                    links.add(new Trouble.Link(other, 0));
+                    links.add(new Fault.Link(0, other));
+                    links.add(new Fault.Link(other, 0));
                 }
                 long length = 2 * ELECTION + choice.between(0, ELECTION);
-                faults.add(new Trouble.Cut(at, length, links, "isolate"));
+                faults.add(new Fault.Cut(at, length, links, "isolate"));
             }
-            case VOTE -> faults.add(new Trouble.Transfer(at + 1, 1 + choice.below(3)));
+            case VOTE -> faults.add(new Fault.Transfer(at + 1, 1 + choice.below(3)));
         }
         int operation = choice.below(operations(activity));
         boolean recovers = activity == Activity.RECOVERY;

@@ -6,7 +6,7 @@ import static io.jangada.simtools.nemesis.FaultScenarioRun.SECOND;
 import static io.jangada.simtools.nemesis.FaultScenarioRun.SETTLED;
 
 import io.jangada.sim.internal.chance.KeyedRandom;
-import io.jangada.sim.internal.world.Trouble;
+import io.jangada.sim.internal.world.Fault;
 import io.jangada.simtools.storage.RowTally;
 import io.jangada.simtools.storage.SeededRow;
 
@@ -40,11 +40,11 @@ public final class OneWayPartitionRow extends SeededRow {
     private static void run(long seed, int members, boolean deaf, RowTally tally) {
         String name = (deaf ? "deaf leader of " : "mute leader of ") + members;
         long at = SETTLED + KeyedRandom.of(seed, "one way", 0).between(0, SECOND);
-        List<Trouble.Link> links = new ArrayList<>();
+        List<Fault.Link> links = new ArrayList<>();
         for (int other = 1; other <= members; other++) {
-            links.add(deaf ? new Trouble.Link(other, 0) : new Trouble.Link(0, other));
+            links.add(deaf ? new Fault.Link(other, 0) : new Fault.Link(0, other));
         }
-        Trouble cut = new Trouble.Cut(at, FAULT_NANOS, links, name);
+        Fault cut = new Fault.Cut(at, FAULT_NANOS, links, name);
         FaultScenarioRun result =
                 FaultScenarioRun.of(
                         seed, FaultScenarioRun.setup(members, at + FAULT_NANOS), List.of(cut));

@@ -5,7 +5,7 @@ import static io.jangada.simtools.nemesis.FaultScenarioRun.SECOND;
 import static io.jangada.simtools.nemesis.FaultScenarioRun.SETTLED;
 
 import io.jangada.sim.internal.chance.KeyedRandom;
-import io.jangada.sim.internal.world.Trouble;
+import io.jangada.sim.internal.world.Fault;
 import io.jangada.simtools.storage.RowTally;
 import io.jangada.simtools.storage.SeededRow;
 
@@ -81,7 +81,7 @@ public final class PartialPartitionRow extends SeededRow {
         KeyedRandom choice = KeyedRandom.of(seed, "partial " + topology.label(), 0);
         long at = SETTLED + choice.between(0, SECOND);
         long end = at + FAULT_NANOS;
-        List<Trouble> cuts =
+        List<Fault> cuts =
                 topology == Topology.FLAPS ? flaps(choice, at, end) : cut(topology, at);
         FaultScenarioRun result =
                 FaultScenarioRun.of(seed, FaultScenarioRun.setup(topology.members(), end), cuts);
@@ -114,35 +114,35 @@ public final class PartialPartitionRow extends SeededRow {
         }
     }
 
-    private static List<Trouble> cut(Topology topology, long at) {
-        List<Trouble.Link> links = new ArrayList<>();
+    private static List<Fault> cut(Topology topology, long at) {
+        List<Fault.Link> links = new ArrayList<>();
         for (int from = 1; from <= topology.members(); from++) {
             for (int to = 1; to <= topology.members(); to++) {
                 if (from != to && !topology.isConnected(from, to)) {
-                    links.add(new Trouble.Link(from, to));
+                    links.add(new Fault.Link(from, to));
                 }
             }
         }
-        return List.of(new Trouble.Cut(at, FAULT_NANOS, links, topology.label()));
+        return List.of(new Fault.Cut(at, FAULT_NANOS, links, topology.label()));
     }
 
     /** Models a half-failed switch: two links each drop one direction for random periods. */
-    private static List<Trouble> flaps(KeyedRandom choice, long at, long end) {
-        List<Trouble.Link> links =
+    private static List<Fault> flaps(KeyedRandom choice, long at, long end) {
+        List<Fault.Link> links =
                 new ArrayList<>(
                         List.of(
-                                new Trouble.Link(1, 2),
-                                new Trouble.Link(2, 3),
-                                new Trouble.Link(3, 1)));
+                                new Fault.Link(1, 2),
+                                new Fault.Link(2, 3),
+                                new Fault.Link(3, 1)));
         links.remove(choice.below(links.size()));
-        List<Trouble> flaps = new ArrayList<>();
-        for (Trouble.Link link : links) {
-            Trouble.Link way =
-                    choice.happens(0.5) ? link : new Trouble.Link(link.to(), link.from());
+        List<Fault> flaps = new ArrayList<>();
+        for (Fault.Link link : links) {
+            Fault.Link way =
+                    choice.happens(0.5) ? link : new Fault.Link(link.to(), link.from());
             long longest = choice.spread(ELECTION_TIMEOUT / 10, 5 * ELECTION_TIMEOUT);
             for (long moment = at; moment < end; ) {
                 long down = Math.min(end - moment, choice.between(longest / 4, longest));
-                flaps.add(new Trouble.Cut(moment, down, List.of(way), "flap"));
+                flaps.add(new Fault.Cut(moment, down, List.of(way), "flap"));
                 moment += down + choice.between(longest / 4, longest);
             }
         }

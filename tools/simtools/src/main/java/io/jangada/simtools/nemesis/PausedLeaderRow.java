@@ -6,7 +6,7 @@ import static io.jangada.simtools.nemesis.FaultScenarioRun.SETTLED;
 
 import io.jangada.sim.internal.chance.KeyedRandom;
 import io.jangada.sim.internal.world.Setup;
-import io.jangada.sim.internal.world.Trouble;
+import io.jangada.sim.internal.world.Fault;
 import io.jangada.simtools.storage.RowTally;
 import io.jangada.simtools.storage.SeededRow;
 
@@ -41,7 +41,7 @@ public final class PausedLeaderRow extends SeededRow {
         long end = at + PAUSE_NANOS;
         Setup setup = FaultScenarioRun.setup(members, end + 5 * SECOND);
         StaleReadDetector reader = new StaleReadDetector();
-        List<Trouble> faults = seed % 2 == 0 ? suspended(members, at, end) : paused(at);
+        List<Fault> faults = seed % 2 == 0 ? suspended(members, at, end) : paused(at);
         FaultScenarioRun result = reader.run(seed, setup, faults);
         tally.count(CASES);
         LeaderTimeline.Tenure old = result.requireLeaderAt(at, tally, "pause");
@@ -70,22 +70,22 @@ public final class PausedLeaderRow extends SeededRow {
     /**
      * The leader's clock keeps running, so it notices the missing heartbeats as soon as it resumes.
      */
-    private static List<Trouble> paused(long at) {
-        return List.of(new Trouble.Pause(at, 0, PAUSE_NANOS));
+    private static List<Fault> paused(long at) {
+        return List.of(new Fault.Pause(at, 0, PAUSE_NANOS));
     }
 
     /**
      * Models a suspended machine: its clock almost stops, and its network returns after it does.
      * Nothing tells it that it has been replaced when it handles the waiting reads.
      */
-    private static List<Trouble> suspended(int members, long at, long end) {
-        List<Trouble> faults = new ArrayList<>();
-        List<Trouble.Link> links = FaultScenarioRun.linksOfLeader(members);
-        faults.add(new Trouble.Pause(at, 0, PAUSE_NANOS));
-        faults.add(new Trouble.Drift(at, 0, STOPPED_CLOCK_RATE));
-        faults.add(new Trouble.Cut(at, PAUSE_NANOS + ELECTION_TIMEOUT / 2, links, "asleep"));
+    private static List<Fault> suspended(int members, long at, long end) {
+        List<Fault> faults = new ArrayList<>();
+        List<Fault.Link> links = FaultScenarioRun.linksOfLeader(members);
+        faults.add(new Fault.Pause(at, 0, PAUSE_NANOS));
+        faults.add(new Fault.Drift(at, 0, STOPPED_CLOCK_RATE));
+        faults.add(new Fault.Cut(at, PAUSE_NANOS + ELECTION_TIMEOUT / 2, links, "asleep"));
         for (int member = 1; member <= members; member++) {
-            faults.add(new Trouble.Drift(end, member, 1));
+            faults.add(new Fault.Drift(end, member, 1));
         }
         return faults;
     }

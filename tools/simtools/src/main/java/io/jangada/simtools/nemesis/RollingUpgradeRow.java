@@ -7,7 +7,7 @@ import io.jangada.sim.internal.load.KeyValueLoad;
 import io.jangada.sim.internal.seed.Scene;
 import io.jangada.sim.internal.world.Setup;
 import io.jangada.sim.internal.world.Setups;
-import io.jangada.sim.internal.world.Trouble;
+import io.jangada.sim.internal.world.Fault;
 import io.jangada.sim.world.World;
 import io.jangada.simtools.storage.RowTally;
 import io.jangada.simtools.storage.SeededRow;
@@ -45,7 +45,7 @@ public final class RollingUpgradeRow extends SeededRow {
 
     private static void run(long seed, RowTally tally) {
         Setup setup = Setups.withSnapshots(MessageStormRow.setup(seed, LENGTH_NANOS), SNAPSHOTS);
-        List<Trouble> faults = List.of(MessageStormRow.storm(LENGTH_NANOS));
+        List<Fault> faults = List.of(MessageStormRow.storm(LENGTH_NANOS));
         KeyValueLoad.Size load = new KeyValueLoad.Size(3, 4, SECOND / 2, 256);
         World.Run run = new Scene(seed, setup, load, faults).world().withRollingUpgrade().run();
         tally.count(RUNS);

@@ -13,7 +13,7 @@ import io.jangada.sim.internal.world.ConfiguredWorld;
 import io.jangada.sim.internal.world.SessionCase;
 import io.jangada.sim.internal.world.Setup;
 import io.jangada.sim.internal.world.Setups;
-import io.jangada.sim.internal.world.Trouble;
+import io.jangada.sim.internal.world.Fault;
 import io.jangada.sim.seed.Family;
 import io.jangada.sim.world.World;
 import io.jangada.simtools.storage.RowTally;
@@ -84,9 +84,9 @@ public final class SessionRetryRow extends ScoreboardRow {
         SnapshotPolicy snapshots =
                 new SnapshotPolicy(1L << 30, snapshotEntries, 60 * SECOND, 0, 0, 1L << 30, SECOND);
         Setup setup = Setups.withSnapshots(FaultScenarioRun.setup(3, 20 * SECOND), snapshots);
-        List<Trouble> faults = new ArrayList<>();
+        List<Fault> faults = new ArrayList<>();
         for (long at = 3 * SECOND; at < setup.troubled(); at += 7 * SECOND) {
-            faults.add(new Trouble.Crash(at, 0, 5 * SECOND));
+            faults.add(new Fault.Crash(at, 0, 5 * SECOND));
         }
         KeyValueLoad.Size size = new KeyValueLoad.Size(2, 4, SECOND / 10, 256);
         ConfiguredWorld<?> world = SessionLoad.world(1, setup, faults, size, flood);

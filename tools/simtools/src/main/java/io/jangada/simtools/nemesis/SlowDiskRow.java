@@ -7,7 +7,7 @@ import static io.jangada.simtools.nemesis.FaultScenarioRun.SETTLED;
 
 import io.jangada.sim.internal.chance.KeyedRandom;
 import io.jangada.sim.internal.world.Setup;
-import io.jangada.sim.internal.world.Trouble;
+import io.jangada.sim.internal.world.Fault;
 import io.jangada.simtools.storage.RowTally;
 import io.jangada.simtools.storage.SeededRow;
 
@@ -59,7 +59,7 @@ public final class SlowDiskRow extends SeededRow {
         int members = choice.happens(0.5) ? 3 : 5;
         long at = SETTLED + BASELINE_NANOS + choice.between(0, SECOND);
         long end = at + FAULT_NANOS;
-        List<Trouble> faults = List.of(new Trouble.SlowDisk(at, FAULT_NANOS, member, times));
+        List<Fault> faults = List.of(new Fault.SlowDisk(at, FAULT_NANOS, member, times));
         Setup setup = FaultScenarioRun.setup(members, FaultScenarioRun.CORE, PACE, end);
         FaultScenarioRun result = FaultScenarioRun.of(seed, setup, faults);
         LeaderTimeline.Tenure old = result.requireLeaderAt(at, tally, name);

@@ -8,8 +8,8 @@ import io.jangada.sim.internal.load.KeyValueLoad;
 import io.jangada.sim.internal.world.Features;
 import io.jangada.sim.internal.world.Setup;
 import io.jangada.sim.internal.world.Setups;
-import io.jangada.sim.internal.world.Trouble;
-import io.jangada.sim.internal.world.Trouble.Interrupt;
+import io.jangada.sim.internal.world.Fault;
+import io.jangada.sim.internal.world.Fault.Interrupt;
 import io.jangada.sim.world.Coverage;
 import io.jangada.simtools.storage.RowTally;
 import io.jangada.simtools.storage.ScoreboardRow;
@@ -60,7 +60,7 @@ public final class SnapshotInterruptionRow extends ScoreboardRow {
     @Override
     public List<Part> parts() {
         List<Part> parts = new ArrayList<>();
-        for (Trouble.How how : Trouble.How.values()) {
+        for (Fault.How how : Fault.How.values()) {
             for (int chunks = 1; chunks <= CHUNKS_MAX; chunks += step) {
                 int number = chunks;
                 parts.add(tally -> run(seed, how, number, tally));
@@ -69,8 +69,8 @@ public final class SnapshotInterruptionRow extends ScoreboardRow {
         return parts;
     }
 
-    private static void run(long seed, Trouble.How how, int chunks, RowTally tally) {
-        Trouble interrupt = new Interrupt(SECOND, 3, chunks, how);
+    private static void run(long seed, Fault.How how, int chunks, RowTally tally) {
+        Fault interrupt = new Interrupt(SECOND, 3, chunks, how);
         Setup base = FaultScenarioRun.setup(3, 10 * SECOND);
         Setup setup = Setups.withStorage(base, LIMITS, SNAPSHOTS);
         // The row compares the snapshot files of both members, and an engine's leader has none.
@@ -124,7 +124,7 @@ public final class SnapshotInterruptionRow extends ScoreboardRow {
         }
     }
 
-    private static String label(Trouble.How how) {
+    private static String label(Fault.How how) {
         return "interrupted by " + how.name().toLowerCase(Locale.ROOT).replace('_', ' ');
     }
 
@@ -132,7 +132,7 @@ public final class SnapshotInterruptionRow extends ScoreboardRow {
     protected boolean meetsCriterion(RowTally tally) {
         long chunks = tally.of(CHUNK_COUNT);
         return chunks > 0
-                && Stream.of(Trouble.How.values()).allMatch(how -> tally.of(label(how)) >= chunks);
+                && Stream.of(Fault.How.values()).allMatch(how -> tally.of(label(how)) >= chunks);
     }
 
     @Override
@@ -144,12 +144,12 @@ public final class SnapshotInterruptionRow extends ScoreboardRow {
                     + " leader crash, %,d by corruption in transit, %,d by corruption on disk; %,d"
                     + " chunks resent, 0 needlessly; all snapshots identical byte for byte",
                 CHUNK_COUNT,
-                label(Trouble.How.CONNECTION),
-                label(Trouble.How.PROCESS),
-                label(Trouble.How.POWER),
-                label(Trouble.How.LEADER),
-                label(Trouble.How.DAMAGE_ON_THE_WAY),
-                label(Trouble.How.DAMAGE_AT_REST),
+                label(Fault.How.CONNECTION),
+                label(Fault.How.PROCESS),
+                label(Fault.How.POWER),
+                label(Fault.How.LEADER),
+                label(Fault.How.DAMAGE_ON_THE_WAY),
+                label(Fault.How.DAMAGE_AT_REST),
                 Interrupt.AGAIN);
     }
 }

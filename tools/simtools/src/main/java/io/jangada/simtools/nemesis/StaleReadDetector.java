@@ -8,7 +8,7 @@ import io.jangada.sim.internal.history.Response;
 import io.jangada.sim.internal.load.KeyValueLoad;
 import io.jangada.sim.internal.world.Features;
 import io.jangada.sim.internal.world.Setup;
-import io.jangada.sim.internal.world.Trouble;
+import io.jangada.sim.internal.world.Fault;
 import io.jangada.sim.world.Cluster;
 
 import java.util.ArrayList;
@@ -37,7 +37,7 @@ final class StaleReadDetector extends KeyValueLoad {
     }
 
     /** Runs a scenario in which every other read asks for a lease, if the clocks allow that. */
-    FaultScenarioRun run(long seed, Setup setup, List<Trouble> faults) {
+    FaultScenarioRun run(long seed, Setup setup, List<Fault> faults) {
         return FaultScenarioRun.of(seed, setup, faults, this, Features::alwaysUseLeases);
     }
 

@@ -3,7 +3,7 @@ package io.jangada.simtools.operator;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.cluster.SeparateClusters;
 import io.jangada.sim.internal.cluster.SimWorld;
-import io.jangada.sim.internal.world.Trouble;
+import io.jangada.sim.internal.world.Fault;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -27,28 +27,28 @@ public final class Accidents {
         }
     }
 
-    private Trouble draw(SimWorld<?> world) {
+    private Fault draw(SimWorld<?> world) {
         long timeout = world.electionTimeout();
         long at = world.now() + choice.spread(timeout / 100, 3 * timeout);
         long length = choice.spread(timeout / 10, 3 * timeout);
         int members = world.setup().members();
         int member = choice.below(members + 1);
         return switch (choice.below(8)) {
-            case 0 -> new Trouble.Crash(at, member, length);
-            case 1 -> new Trouble.PowerCut(at, List.of(member), length);
+            case 0 -> new Fault.Crash(at, member, length);
+            case 1 -> new Fault.PowerCut(at, List.of(member), length);
             case 2 ->
-                    new Trouble.PowerCut(
+                    new Fault.PowerCut(
                             at, IntStream.rangeClosed(1, members).boxed().toList(), length);
-            case 3 -> new Trouble.CutOffStart(at, member, choice.below(START_OPERATIONS_MAX));
-            case 4 -> new Trouble.Pause(at, member, length);
-            case 5 -> new Trouble.Storm(at, length, 0.2, 0.2, 0.2);
+            case 3 -> new Fault.CutOffStart(at, member, choice.below(START_OPERATIONS_MAX));
+            case 4 -> new Fault.Pause(at, member, length);
+            case 5 -> new Fault.Storm(at, length, 0.2, 0.2, 0.2);
             case 6 -> isolation(world, at, 1 + choice.below(members), length);
             // A new leader dies about when it proposes the fork.
             default ->
-                    new Trouble.Elected(
+                    new Fault.Elected(
                             world.now(),
                             choice.spread(1000, timeout / 10),
-                            new Trouble.Crash(at, 0, length));
+                            new Fault.Crash(at, 0, length));
         };
     }
 
@@ -57,12 +57,12 @@ public final class Accidents {
         SeparateClusters.inject(world, isolation(world, world.now(), address + 1, nanos));
     }
 
-    private static Trouble isolation(SimWorld<?> world, long at, int member, long nanos) {
-        List<Trouble.Link> links = new ArrayList<>();
+    private static Fault isolation(SimWorld<?> world, long at, int member, long nanos) {
+        List<Fault.Link> links = new ArrayList<>();
         for (int peer = 1; peer <= world.setup().members(); peer++) {
-            links.add(new Trouble.Link(member, peer));
-            links.add(new Trouble.Link(peer, member));
+            links.add(new Fault.Link(member, peer));
+            links.add(new Fault.Link(peer, member));
         }
-        return new Trouble.Cut(at, nanos, links, "isolate");
+        return new Fault.Cut(at, nanos, links, "isolate");
     }
 }

@@ -6,7 +6,7 @@ import io.jangada.kv.History;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Range;
 import io.jangada.kv.Result;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Store;
 import io.jangada.simtools.backup.StoreBytes;
 
@@ -20,7 +20,7 @@ import java.util.List;
 record Backup(
         StoreBytes store, long digest, long revision, List<KeyValue> keys, Histories histories) {
     static Backup of(SimServer process, long digest) {
-        Result.RangeResult all = (Result.RangeResult) process.store().range(Range.of(Span.ALL));
+        Result.RangeResult all = (Result.RangeResult) process.store().range(Range.of(KeyRange.ALL));
         process.cluster.fleet.memory.observe(all.revision(), all.kvs());
         try (StoreImage image = process.database.snapshot()) {
             return new Backup(
@@ -34,7 +34,7 @@ record Backup(
 
     /** Checks FK3 on a restored store, before any client has used it. */
     void checkRestored(Store restored, Fleet fleet) {
-        Result past = restored.range(Range.of(Span.ALL).at(revision));
+        Result past = restored.range(Range.of(KeyRange.ALL).at(revision));
         fleet.require(
                 past instanceof Result.RangeResult found && found.kvs().equals(keys),
                 "FK3",

@@ -3,7 +3,7 @@ package io.jangada.simtools.operator;
 import io.jangada.node.boot.LogPosition;
 import io.jangada.node.internal.driver.CommitHint;
 import io.jangada.node.internal.member.Member;
-import io.jangada.node.internal.storage.Opening;
+import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.raft.Standing;
 import io.jangada.raft.Status;
 import io.jangada.raft.internal.Raft;
@@ -60,7 +60,7 @@ final class CommittedEntries implements Extension {
 
     /** A new process knows what its directory says. */
     @Override
-    public void onRecovered(SimHost<?> host, Opening.Recovered recovered) {
+    public void onRecovered(SimHost<?> host, RecoveryResult.Recovered recovered) {
         LogPosition hint = new CommitHint(host.disk.copy(), recovered.identity()).read();
         if (hint == null || hint.index() > recovered.log().last()) {
             known.remove(host.number);

@@ -10,7 +10,7 @@ import io.jangada.node.Seed;
 import io.jangada.node.boot.LogPosition;
 import io.jangada.node.internal.offline.UnconfirmedTail;
 import io.jangada.node.internal.storage.NewCluster;
-import io.jangada.node.internal.storage.Opening;
+import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.internal.storage.Recovery;
 import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Limits;
@@ -83,15 +83,15 @@ record DirectoryCopy(SimDisk disk, MemoryEngineDirectory engines, @Nullable Fork
         while (true) {
             try (DurableDatabase database = new DurableDatabase(engines.copy(), 1 << 16)) {
                 UnconfirmedTail tail = UnconfirmedTail.readBeforeForcing(forced);
-                Opening opening =
+                RecoveryResult recovery =
                         Recovery.forceNewCluster(forced, identity, alone, limits, database::open);
                 ViolationError.require(
-                        opening instanceof Opening.Recovered,
+                        recovery instanceof RecoveryResult.Recovered,
                         "FK6",
-                        "an intact directory cannot be forced: " + opening);
+                        "an intact directory cannot be forced: " + recovery);
                 long unconfirmed =
                         tail.count(
-                                (Opening.Recovered) opening, founders, database.position().index());
+                                (RecoveryResult.Recovered) recovery, founders, database.position().index());
                 return new DirectoryCopy(
                         forced.copy(),
                         engines,

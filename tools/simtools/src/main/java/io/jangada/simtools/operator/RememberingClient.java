@@ -10,7 +10,7 @@ import io.jangada.kv.KeyValue;
 import io.jangada.kv.Put;
 import io.jangada.kv.Range;
 import io.jangada.kv.Result;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Txn;
 import io.jangada.kv.Value;
 import io.jangada.kv.auth.Caller;
@@ -102,7 +102,7 @@ final class RememberingClient {
     private Command rareCommand(Key key) {
         return choice.happens(0.05)
                 ? new Compact(drawSeenRevision())
-                : DeleteRange.of(Span.of(key));
+                : DeleteRange.of(KeyRange.of(key));
     }
 
     private long drawSeenRevision() {
@@ -145,7 +145,7 @@ final class RememberingClient {
     }
 
     private void list(SimServer server) {
-        Result.RangeResult all = (Result.RangeResult) server.store().range(Range.of(Span.ALL));
+        Result.RangeResult all = (Result.RangeResult) server.store().range(Range.of(KeyRange.ALL));
         cache.clear();
         all.kvs().forEach(pair -> cache.put(pair.key(), pair));
         advance(server, all.revision());
@@ -160,7 +160,7 @@ final class RememberingClient {
 
     private void readPast(SimServer server) {
         long past = drawSeenRevision();
-        Result result = server.store().range(Range.of(Span.ALL).at(past));
+        Result result = server.store().range(Range.of(KeyRange.ALL).at(past));
         if (result instanceof Result.RangeResult all) {
             fleet.memory.observe(past, all.kvs());
         } else {
@@ -175,7 +175,7 @@ final class RememberingClient {
         }
         Compare isUnchanged =
                 Compare.of(
-                        Span.of(put.key()),
+                        KeyRange.of(put.key()),
                         Compare.Target.MOD,
                         Compare.Relation.EQUAL,
                         cached.modRevision());
@@ -209,7 +209,7 @@ final class RememberingClient {
             isComplete &= event.prev() == null || event.prev().equals(previous);
             fleet.memory.observe(next);
         }
-        Result.RangeResult all = (Result.RangeResult) server.store().range(Range.of(Span.ALL));
+        Result.RangeResult all = (Result.RangeResult) server.store().range(Range.of(KeyRange.ALL));
         fleet.require(
                 (isComplete && all.kvs().equals(List.copyOf(cache.values())))
                         || fleet.memory.isExcused(revision),

@@ -1,7 +1,7 @@
 package io.jangada.simtools.operator;
 
 import io.jangada.kv.Event;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Store;
 import io.jangada.kv.Watcher;
 import io.jangada.kv.Watches;
@@ -16,7 +16,7 @@ public final class ResumedWatch implements Watcher.Listener {
 
     public ResumedWatch(Store store, long from) {
         Watches watches = new Watches(() -> store);
-        Watcher watcher = new Watcher(Span.ALL, from, this);
+        Watcher watcher = new Watcher(KeyRange.ALL, from, this);
         watches.add(watcher);
         while (watches.doWork()) {}
         watches.remove(watcher);

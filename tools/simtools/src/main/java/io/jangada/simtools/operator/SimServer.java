@@ -77,7 +77,7 @@ final class SimServer implements EngineDatabase.Checker, TimerHost {
         starter = part;
         starterThread =
                 new SimThread(
-                        started, choice, () -> part.turn() ? 0 : part.patience(IDLE_NANOS_MAX));
+                        started, choice, () -> part.doWork() ? 0 : part.patience(IDLE_NANOS_MAX));
         starterThread.wake();
     }
 

@@ -2,7 +2,7 @@ package io.jangada.simtools.standby;
 
 import io.jangada.client.Watch;
 import io.jangada.kv.KeyValue;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Snapshot;
@@ -84,10 +84,10 @@ final class SimConnection implements SourceConnection {
     }
 
     @Override
-    public CompletableFuture<Long> count(Span span, long revision) {
+    public CompletableFuture<Long> count(KeyRange keyRange, long revision) {
         return call(() -> {
-            long count = range(span, revision).count();
-            if (outdatedCopy > 0 && span.equals(Span.ALL)) {
+            long count = range(keyRange, revision).count();
+            if (outdatedCopy > 0 && keyRange.equals(KeyRange.ALL)) {
                 source.cluster.count("watch continued a compacted copy");
                 outdatedCopy = 0;
             }
@@ -96,16 +96,16 @@ final class SimConnection implements SourceConnection {
     }
 
     @Override
-    public CompletableFuture<List<KeyValue>> read(Span span, long revision, int limit) {
-        return call(() -> range(span, revision).limit(limit).toList());
+    public CompletableFuture<List<KeyValue>> read(KeyRange keyRange, long revision, int limit) {
+        return call(() -> range(keyRange, revision).limit(limit).toList());
     }
 
-    private Stream<KeyValue> range(Span span, long revision) {
+    private Stream<KeyValue> range(KeyRange keyRange, long revision) {
         requireKept(revision);
         if (revision > data.store.revision()) {
             throw StandbyException.failed("revision " + revision + " is in the future");
         }
-        return data.keysAt(revision).stream().filter(kv -> span.contains(kv.key()));
+        return data.keysAt(revision).stream().filter(kv -> keyRange.contains(kv.key()));
     }
 
     private void requireKept(long revision) {

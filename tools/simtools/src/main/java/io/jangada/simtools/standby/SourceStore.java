@@ -3,12 +3,12 @@ package io.jangada.simtools.standby;
 import io.jangada.database.internal.snapshot.StoreSnapshotHeader;
 import io.jangada.database.internal.snapshot.StoreSnapshotWriter;
 import io.jangada.kv.Command;
-import io.jangada.kv.Image;
+import io.jangada.kv.StoreSnapshot;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Lease;
 import io.jangada.kv.Range;
 import io.jangada.kv.Result;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Store;
 import io.jangada.kv.auth.AuthCommand;
 import io.jangada.kv.auth.AuthStore;
@@ -90,7 +90,7 @@ final class SourceStore {
     }
 
     static List<KeyValue> keysOf(Store store) {
-        return List.copyOf(((Result.RangeResult) store.range(Range.of(Span.ALL))).kvs());
+        return List.copyOf(((Result.RangeResult) store.range(Range.of(KeyRange.ALL))).kvs());
     }
 
     static List<KeyValue> eventsOf(Store store, long revision) {
@@ -114,28 +114,28 @@ final class SourceStore {
     /** Encodes the store, with half of each lease's time used up. */
     Bytes snapshot(boolean dropsDeletes) {
         StoreSnapshotWriter writer = new StoreSnapshotWriter();
-        try (Image image = store.snapshot()) {
-            for (var order = image.nextEventOrder();
+        try (StoreSnapshot snapshot = store.snapshot()) {
+            for (var order = snapshot.nextEventOrder();
                     order != null;
-                    order = image.nextEventOrder()) {
-                if (!dropsDeletes || order.revision() != image.compactRevision()) {
+                    order = snapshot.nextEventOrder()) {
+                if (!dropsDeletes || order.revision() != snapshot.compactRevision()) {
                     writer.eventOrder(order);
                 }
             }
             writer.auth(auth.state());
             writer.header(
                     new StoreSnapshotHeader(
-                            image.revision(),
-                            image.compactRevision(),
+                            snapshot.revision(),
+                            snapshot.compactRevision(),
                             false,
                             0,
-                            image.leaseGrants(),
-                            image.leases().size(),
-                            image.histories()));
-            for (Lease lease : image.leases()) {
+                            snapshot.leaseGrants(),
+                            snapshot.leases().size(),
+                            snapshot.histories()));
+            for (Lease lease : snapshot.leases()) {
                 writer.lease(new Lease(lease.id(), lease.number(), lease.ttl(), lease.ttl() / 2));
             }
-            for (KeyValue version = image.next(); version != null; version = image.next()) {
+            for (KeyValue version = snapshot.next(); version != null; version = snapshot.next()) {
                 if (!dropsDeletes || !isCompactedDelete(version)) {
                     writer.version(version);
                 }

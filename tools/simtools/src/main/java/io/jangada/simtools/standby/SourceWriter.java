@@ -8,7 +8,7 @@ import io.jangada.kv.LeaseGrant;
 import io.jangada.kv.LeaseRevoke;
 import io.jangada.kv.Operation;
 import io.jangada.kv.Put;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Txn;
 import io.jangada.kv.Value;
 import io.jangada.kv.auth.AuthCommand;
@@ -41,7 +41,7 @@ record SourceWriter(SourceStore source, Choice choice, String prefix) {
             case 0, 1 -> source.apply(transaction());
             case 2, 10 -> source.apply(overlappingTransaction(2));
             case 11 -> grantAgain();
-            case 3 -> source.apply(new DeleteRange(Span.of(key(choice.below(KEYS))), false));
+            case 3 -> source.apply(new DeleteRange(KeyRange.of(key(choice.below(KEYS))), false));
             case 4 -> writeInBulk();
             case 5, 6 -> source.apply(new LeaseGrant(source.index, choice.between(4, 600)));
             case 7, 8 -> source.apply(new LeaseRevoke(lease(), 0));
@@ -66,7 +66,7 @@ record SourceWriter(SourceStore source, Choice choice, String prefix) {
         int first = choice.below(KEYS);
         for (int left = 2 + choice.below(4); left > 0; left--) {
             Key key = key((first + 5 * left) % KEYS);
-            operations.add(choice.happens(0.4) ? new DeleteRange(Span.of(key), false) : put(key));
+            operations.add(choice.happens(0.4) ? new DeleteRange(KeyRange.of(key), false) : put(key));
         }
         return new Txn(List.of(), operations, List.of());
     }
@@ -78,8 +78,8 @@ record SourceWriter(SourceStore source, Choice choice, String prefix) {
             Key key = key(choice.below(3));
             operations.add(
                     switch (choice.below(depth > 0 ? 6 : 4)) {
-                        case 0 -> new DeleteRange(Span.prefix(Key.of(prefix + "key/")), false);
-                        case 1 -> new DeleteRange(Span.of(key), false);
+                        case 0 -> new DeleteRange(KeyRange.prefix(Key.of(prefix + "key/")), false);
+                        case 1 -> new DeleteRange(KeyRange.of(key), false);
                         case 2, 3 -> put(key);
                         default -> overlappingTransaction(depth - 1);
                     });
@@ -97,7 +97,7 @@ record SourceWriter(SourceStore source, Choice choice, String prefix) {
 
     private void writeInBulk() {
         if (choice.happens(0.6)) {
-            source.apply(new DeleteRange(Span.prefix(Key.of(prefix + "bulk/")), false));
+            source.apply(new DeleteRange(KeyRange.prefix(Key.of(prefix + "bulk/")), false));
             return;
         }
         List<Operation> puts = new ArrayList<>();
@@ -130,14 +130,14 @@ record SourceWriter(SourceStore source, Choice choice, String prefix) {
             case 3 -> new AuthCommand.AddRole(role);
             case 4, 6 -> new AuthCommand.GrantRole(user, role);
             case 7 -> new AuthCommand.RevokeRole(user, role);
-            case 8 -> new AuthCommand.RevokePermission(role, Span.of(key(choice.below(3))));
+            case 8 -> new AuthCommand.RevokePermission(role, KeyRange.of(key(choice.below(3))));
             case 9, 10 -> new AuthCommand.Enable();
             case 11 -> new AuthCommand.Disable();
             case 5, 12 ->
                     new AuthCommand.GrantPermission(
                             role,
                             new Permission(
-                                    Span.of(key(choice.below(3))), Permission.Type.READWRITE));
+                                    KeyRange.of(key(choice.below(3))), Permission.Type.READWRITE));
             default -> new AuthCommand.ChangePassword(user, "hash" + source.index);
         };
     }

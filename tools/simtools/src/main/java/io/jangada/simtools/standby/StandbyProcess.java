@@ -5,12 +5,12 @@ import io.jangada.database.internal.engine.MirrorRecords;
 import io.jangada.kv.Event;
 import io.jangada.kv.Result;
 import io.jangada.kv.ResultBudget;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Store;
 import io.jangada.kv.Watcher;
 import io.jangada.kv.Watches;
 import io.jangada.node.Outcome;
-import io.jangada.node.internal.runtime.Part;
+import io.jangada.node.internal.runtime.Agent;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Standing;
 import io.jangada.sim.chance.Choice;
@@ -44,7 +44,7 @@ final class StandbyProcess implements EngineDatabase.Checker, StandbyHost {
     private final StandbyLoad load;
     private final DurableDatabase database;
     private final BackupShadow backup;
-    private @Nullable Parts parts;
+    private @Nullable Parts agents;
     private long checkedRevision;
 
     /** The store at the last check, if authentication was on. */
@@ -69,8 +69,8 @@ final class StandbyProcess implements EngineDatabase.Checker, StandbyHost {
                             () -> wallClock(process),
                             choice::bits,
                             load.pieceBytes);
-            followerThread = new SimThread(process, choice, () -> turn(follower()));
-            barrierThread = new SimThread(process, choice, () -> turn(barrier()));
+            followerThread = new SimThread(process, choice, () -> doWork(follower()));
+            barrierThread = new SimThread(process, choice, () -> doWork(barrier()));
             follower = new SourceFollower(context, followerThread::wake);
             barrier = new SourceReadBarrier(context, barrierThread::wake);
         }
@@ -83,8 +83,8 @@ final class StandbyProcess implements EngineDatabase.Checker, StandbyHost {
         this.backup = new BackupShadow(database);
     }
 
-    private static long turn(Part part) {
-        return part.turn() ? 0 : part.patience(IDLE_MAX_NANOS);
+    private static long doWork(Agent agent) {
+        return agent.doWork() ? 0 : agent.patience(IDLE_MAX_NANOS);
     }
 
     /** The hosts' clocks differ by days. */
@@ -94,20 +94,20 @@ final class StandbyProcess implements EngineDatabase.Checker, StandbyHost {
 
     /** A promoted cluster watches its old source for a day, by its leader's clock. */
     boolean isDayAfterPromotion() {
-        return wallClock(parts().process).toEpochMilli() - machine.state().promotion().timeMillis()
+        return wallClock(agents().process).toEpochMilli() - machine.state().promotion().timeMillis()
                 >= Duration.ofDays(1).toMillis();
     }
 
-    private Parts parts() {
-        return Objects.requireNonNull(parts);
+    private Parts agents() {
+        return Objects.requireNonNull(agents);
     }
 
     SourceFollower follower() {
-        return parts().follower;
+        return agents().follower;
     }
 
     SourceReadBarrier barrier() {
-        return parts().barrier;
+        return agents().barrier;
     }
 
     /** The deletion of a piece may be in a commit that the store still holds back. */
@@ -118,9 +118,9 @@ final class StandbyProcess implements EngineDatabase.Checker, StandbyHost {
 
     @Override
     public void onStarted(HostProcess<Result> process) {
-        parts = new Parts(process, load.choice);
+        agents = new Parts(process, load.choice);
         load.processes.put(process.id(), this);
-        parts.followerThread.wake();
+        agents.followerThread.wake();
     }
 
     @Override
@@ -195,9 +195,9 @@ final class StandbyProcess implements EngineDatabase.Checker, StandbyHost {
 
     @Override
     public void applied(long index) {
-        if (parts != null) {
-            parts.followerThread.wake();
-            parts.barrier.onApplied();
+        if (agents != null) {
+            agents.followerThread.wake();
+            agents.barrier.onApplied();
         }
     }
 
@@ -211,13 +211,13 @@ final class StandbyProcess implements EngineDatabase.Checker, StandbyHost {
     /** Members start before the source, which needs the running cluster's clock. */
     @Override
     public long leaderTerm() {
-        var status = parts().process.member().status();
+        var status = agents().process.member().status();
         return load.isStarted() && status.role() == Standing.LEADER ? status.currentTerm() : 0;
     }
 
     @Override
     public int clusterVersion() {
-        return parts().process.member().clusterVersion();
+        return agents().process.member().clusterVersion();
     }
 
     @Override
@@ -237,13 +237,13 @@ final class StandbyProcess implements EngineDatabase.Checker, StandbyHost {
 
     @Override
     public CompletableFuture<Outcome<Result>> propose(Bytes command) {
-        return parts().process.member().propose(command);
+        return agents().process.member().propose(command);
     }
 
     /** A watcher that has all events so far. */
     private final class OpenWatch implements Watcher.Listener {
         private final Watches watches = new Watches(machine::store);
-        private final Watcher watcher = new Watcher(Span.ALL, machine.store().revision() + 1, this);
+        private final Watcher watcher = new Watcher(KeyRange.ALL, machine.store().revision() + 1, this);
         private boolean isCompacted;
 
         OpenWatch() {

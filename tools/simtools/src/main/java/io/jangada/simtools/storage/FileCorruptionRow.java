@@ -1,6 +1,6 @@
 package io.jangada.simtools.storage;
 
-import io.jangada.node.internal.storage.Opening;
+import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.raft.internal.Check;
 import io.jangada.raft.internal.HardState;
 import io.jangada.sim.internal.disk.Landing;
@@ -74,7 +74,7 @@ public final class FileCorruptionRow extends ScoreboardRow {
             int warningCount) {
         static StoredDirectory of(String name, SimDisk disk, boolean singleMember) {
             SimDisk copy = disk.copy();
-            if (!(WalHarness.open(copy, singleMember) instanceof Opening.Recovered recovered)) {
+            if (!(WalHarness.open(copy, singleMember) instanceof RecoveryResult.Recovered recovered)) {
                 throw new IllegalStateException("recovery refused the uncorrupted data directory");
             }
             WalModel found = new WalModel();
@@ -215,8 +215,8 @@ public final class FileCorruptionRow extends ScoreboardRow {
     private static String classify(
             StoredDirectory directory, SimDisk disk, String file, String kind) {
         return switch (WalHarness.open(disk, directory.singleMember)) {
-            case Opening.Refused(String reason) -> classifyRefusal(reason, file);
-            case Opening.Recovered recovered -> {
+            case RecoveryResult.Refused(String reason) -> classifyRefusal(reason, file);
+            case RecoveryResult.Recovered recovered -> {
                 WalModel found = new WalModel();
                 WalHarness.reopen(recovered, found);
                 boolean warned = recovered.warnings().size() > directory.warningCount;
@@ -247,7 +247,7 @@ public final class FileCorruptionRow extends ScoreboardRow {
     }
 
     private static String classifyLostTail(
-            StoredDirectory directory, SimDisk disk, Opening.Recovered recovered) {
+            StoredDirectory directory, SimDisk disk, RecoveryResult.Recovered recovered) {
         if (directory.singleMember) {
             boolean aside = disk.files().stream().anyMatch(name -> name.startsWith("aside-"));
             return aside ? ASIDE : "WRONG: cut";

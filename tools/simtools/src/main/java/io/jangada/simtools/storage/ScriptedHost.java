@@ -4,12 +4,12 @@ import io.jangada.kv.Key;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Range;
 import io.jangada.kv.Result;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Store;
 import io.jangada.node.ReadMode;
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.internal.member.Member;
-import io.jangada.node.internal.storage.Opening;
+import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.raft.ServerId;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.check.ViolationError;
@@ -93,7 +93,7 @@ final class ScriptedHost {
     /** Returns the keys that the latest process has applied. */
     List<Key> applied() {
         Store store = KeyValueLoad.store(host.monitor().machine());
-        var found = (Result.RangeResult) store.range(Range.of(Span.from(Key.of("a"))));
+        var found = (Result.RangeResult) store.range(Range.of(KeyRange.from(Key.of("a"))));
         return found.kvs().stream().map(KeyValue::key).toList();
     }
 
@@ -106,10 +106,10 @@ final class ScriptedHost {
     }
 
     /** Returns what a start would find after a power cut now. The disk does not change. */
-    Opening.Recovered inspect() {
+    RecoveryResult.Recovered inspect() {
         return switch (host.open(disk.worst())) {
-            case Opening.Recovered storage -> storage;
-            case Opening.Refused(String reason) ->
+            case RecoveryResult.Recovered storage -> storage;
+            case RecoveryResult.Refused(String reason) ->
                     throw new ViolationError("I21", id + " would refuse to start: " + reason);
         };
     }

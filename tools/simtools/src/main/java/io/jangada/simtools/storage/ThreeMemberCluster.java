@@ -7,7 +7,7 @@ import io.jangada.node.Outcome;
 import io.jangada.node.SaveSnapshotOutcome;
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.internal.member.Member;
-import io.jangada.node.internal.storage.Opening;
+import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.storage.Limits;
 import io.jangada.node.storage.ScrubPolicy;
 import io.jangada.raft.Settings;
@@ -238,7 +238,7 @@ final class ThreeMemberCluster implements Extension {
         }
         write(1);
         for (ScriptedHost host : hosts) {
-            Opening.Recovered found = host.inspect();
+            RecoveryResult.Recovered found = host.inspect();
             if (found.isLost() || found.suspectFrom() <= found.log().last()) {
                 throw new ViolationError(
                         "R6", host.id + " has not repaired its disk: " + found.warnings());

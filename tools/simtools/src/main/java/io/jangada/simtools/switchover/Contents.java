@@ -4,7 +4,7 @@ import io.jangada.kv.Histories;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Range;
 import io.jangada.kv.Result;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Store;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.standby.state.StandbyMachine;
@@ -33,7 +33,7 @@ record Contents(
         return new Contents(
                 store.revision(),
                 store.histories(),
-                List.copyOf(((Result.RangeResult) store.range(Range.of(Span.ALL))).kvs()),
+                List.copyOf(((Result.RangeResult) store.range(Range.of(KeyRange.ALL))).kvs()),
                 ttls,
                 new AuthStore.State(auth.enabled(), 0, auth.users(), auth.permissions()));
     }

@@ -11,7 +11,7 @@ import io.jangada.kv.LeaseGrant;
 import io.jangada.kv.LeaseRevoke;
 import io.jangada.kv.Put;
 import io.jangada.kv.Result;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Store;
 import io.jangada.kv.Value;
 import io.jangada.kv.auth.AuthCommand;
@@ -93,7 +93,7 @@ final class PairClient {
         long lease = 1L + choice.below(LEASES);
         Command command =
                 switch (choice.below(16)) {
-                    case 0, 1 -> DeleteRange.of(Span.of(key));
+                    case 0, 1 -> DeleteRange.of(KeyRange.of(key));
                     case 2, 3 -> new LeaseGrant(lease, choice.between(5, 600));
                     case 4 -> new LeaseRevoke(lease, 0);
                     case 5, 6 -> new Put(key, value, lease, false, false, false);

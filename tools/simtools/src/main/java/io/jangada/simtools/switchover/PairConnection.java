@@ -6,7 +6,7 @@ import io.jangada.kv.KeyValue;
 import io.jangada.kv.Lease;
 import io.jangada.kv.Range;
 import io.jangada.kv.Result;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Store;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.raft.Bytes;
@@ -76,18 +76,18 @@ final class PairConnection implements SourceConnection {
     }
 
     @Override
-    public CompletableFuture<Long> count(Span span, long revision) {
-        return ask(member -> (long) range(member.servedStore(), span, revision).size());
+    public CompletableFuture<Long> count(KeyRange keyRange, long revision) {
+        return ask(member -> (long) range(member.servedStore(), keyRange, revision).size());
     }
 
     @Override
-    public CompletableFuture<List<KeyValue>> read(Span span, long revision, int limit) {
+    public CompletableFuture<List<KeyValue>> read(KeyRange keyRange, long revision, int limit) {
         return ask(member ->
-                range(member.servedStore(), span, revision).stream().limit(limit).toList());
+                range(member.servedStore(), keyRange, revision).stream().limit(limit).toList());
     }
 
-    private static List<KeyValue> range(Store store, Span span, long revision) {
-        Result result = store.range(Range.of(span).at(revision));
+    private static List<KeyValue> range(Store store, KeyRange keyRange, long revision) {
+        Result result = store.range(Range.of(keyRange).at(revision));
         if (result instanceof Result.RangeResult found) {
             return List.copyOf(found.kvs());
         }

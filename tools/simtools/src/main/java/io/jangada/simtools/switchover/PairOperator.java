@@ -6,7 +6,7 @@ import io.jangada.raft.Bytes;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.check.ViolationError;
 import io.jangada.sim.internal.cluster.SeparateClusters;
-import io.jangada.sim.internal.world.Trouble;
+import io.jangada.sim.internal.world.Fault;
 import io.jangada.simtools.operator.Accidents;
 import io.jangada.standby.follow.PromotionMode;
 import io.jangada.standby.follow.RejoinRequest;
@@ -117,8 +117,8 @@ final class PairOperator {
             SeparateClusters.inject(
                     drawCluster().world,
                     choice.happens(0.5)
-                            ? new Trouble.Crash(pair.nowNanos(), 0, SECOND_NANOS)
-                            : new Trouble.Pause(
+                            ? new Fault.Crash(pair.nowNanos(), 0, SECOND_NANOS)
+                            : new Fault.Pause(
                                     pair.nowNanos(), 0, choice.between(1, 5 * SECOND_NANOS)));
         }
         if (choice.happens(0.6)) {

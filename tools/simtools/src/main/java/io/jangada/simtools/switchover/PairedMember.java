@@ -8,7 +8,7 @@ import io.jangada.node.Outcome;
 import io.jangada.node.ReadMode;
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.internal.member.Member;
-import io.jangada.node.internal.runtime.Part;
+import io.jangada.node.internal.runtime.Agent;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Standing;
 import io.jangada.sim.internal.load.EngineDatabase;
@@ -43,7 +43,7 @@ final class PairedMember implements EngineDatabase.Checker, StandbyHost {
     final StandbyMachine machine;
     private final BackupShadow backup;
     private final List<Runnable> waitingWatches = new ArrayList<>();
-    private @Nullable Parts parts;
+    private @Nullable Parts agents;
 
     /** What runs beside the member. */
     private final class Parts {
@@ -63,9 +63,9 @@ final class PairedMember implements EngineDatabase.Checker, StandbyHost {
                             () -> START_OF_RUN.plusNanos(cluster.pair.nowNanos()),
                             cluster.choice::bits,
                             cluster.pieceBytes);
-            followerThread = new SimThread(process, cluster.choice, () -> turn(parts().follower));
+            followerThread = new SimThread(process, cluster.choice, () -> doWork(agents().follower));
             SimThread barrierThread =
-                    new SimThread(process, cluster.choice, () -> turn(parts().barrier));
+                    new SimThread(process, cluster.choice, () -> doWork(agents().barrier));
             follower = new SourceFollower(context, followerThread::wake);
             barrier = new SourceReadBarrier(context, barrierThread::wake);
         }
@@ -78,20 +78,20 @@ final class PairedMember implements EngineDatabase.Checker, StandbyHost {
         this.backup = new BackupShadow(database);
     }
 
-    private static long turn(Part part) {
-        return part.turn() ? 0 : part.patience(IDLE_NANOS_MAX);
+    private static long doWork(Agent agent) {
+        return agent.doWork() ? 0 : agent.patience(IDLE_NANOS_MAX);
     }
 
-    private Parts parts() {
-        return Objects.requireNonNull(parts);
+    private Parts agents() {
+        return Objects.requireNonNull(agents);
     }
 
     SourceFollower follower() {
-        return parts().follower;
+        return agents().follower;
     }
 
     Member<Result> member() {
-        return parts().process.member();
+        return agents().process.member();
     }
 
     boolean isRunning() {
@@ -100,7 +100,7 @@ final class PairedMember implements EngineDatabase.Checker, StandbyHost {
 
     /** Runs {@code work} in this process, unless that ends first. */
     void execute(Runnable work) {
-        parts().process.after(1, work);
+        agents().process.after(1, work);
     }
 
     void afterNextBatch(Runnable watch) {
@@ -146,7 +146,7 @@ final class PairedMember implements EngineDatabase.Checker, StandbyHost {
                     requireCopy();
                     CompletableFuture<Void> done = new CompletableFuture<>();
                     if (hasSource()) {
-                        parts().barrier.await(failure -> finish(done, failure));
+                        agents().barrier.await(failure -> finish(done, failure));
                     } else {
                         done.complete(null);
                     }
@@ -165,9 +165,9 @@ final class PairedMember implements EngineDatabase.Checker, StandbyHost {
 
     @Override
     public void onStarted(HostProcess<Result> process) {
-        parts = new Parts(process);
+        agents = new Parts(process);
         cluster.members.add(this);
-        parts.followerThread.wake();
+        agents.followerThread.wake();
     }
 
     @Override
@@ -189,9 +189,9 @@ final class PairedMember implements EngineDatabase.Checker, StandbyHost {
 
     @Override
     public void applied(long index) {
-        if (parts != null) {
-            parts.followerThread.wake();
-            parts.barrier.onApplied();
+        if (agents != null) {
+            agents.followerThread.wake();
+            agents.barrier.onApplied();
             waitingWatches.forEach(this::execute);
             waitingWatches.clear();
         }

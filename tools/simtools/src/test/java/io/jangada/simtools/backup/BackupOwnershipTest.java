@@ -278,7 +278,7 @@ final class BackupOwnershipTest {
     void saveNeedsNoTimeToPass() {
         original.put("first", "");
         var uploader = original.members.getFirst().uploader;
-        uploader.setWake(uploader::turn);
+        uploader.setWake(uploader::doWork);
 
         assertThat(uploader.save()).isCompleted().isNotCompletedExceptionally();
     }

@@ -11,7 +11,7 @@ import io.jangada.raft.internal.Input;
 import io.jangada.raft.internal.Output;
 import io.jangada.raft.internal.Probes;
 import io.jangada.raft.internal.Raft;
-import io.jangada.raft.internal.Start;
+import io.jangada.raft.internal.RecoveredState;
 
 import org.junit.jupiter.api.Test;
 
@@ -25,7 +25,7 @@ final class LeaderTimelineTest {
     private final LeaderTimeline leaders = new LeaderTimeline();
     private final Raft any =
             new Raft(
-                    Start.of(ONE, Members.of(ONE, TWO), HardState.INITIAL, Entries.none(1), 1, 0),
+                    RecoveredState.of(ONE, Members.of(ONE, TWO), HardState.INITIAL, Entries.none(1), 1, 0),
                     FaultScenarioRun.CORE,
                     (min, _) -> min,
                     Probes.NONE);

@@ -2,7 +2,7 @@ package io.jangada.simtools.nemesis;
 
 import io.jangada.embedded.FailureReason;
 import io.jangada.embedded.RaftOutcome;
-import io.jangada.embedded.internal.host.HostEnvironment;
+import io.jangada.embedded.internal.host.LifecycleEnvironment;
 import io.jangada.embedded.internal.member.CommandPipeline;
 import io.jangada.embedded.internal.member.NodeOutcomes;
 import io.jangada.embedded.internal.member.RaftExceptions;
@@ -107,14 +107,14 @@ final class OrderedLoad implements Workload<Long> {
             this.cluster = cluster;
             this.number = number;
             this.choice = cluster.choice("ordered client", number);
-            HostEnvironment.Timer timer =
+            LifecycleEnvironment.Timer timer =
                     (task, delay, unit) -> {
                         FutureTask<Boolean> once = new FutureTask<>(task, true);
                         cluster.after(unit.toNanos(delay), once);
                         return once;
                     };
             var environment =
-                    new HostEnvironment(
+                    new LifecycleEnvironment(
                             cluster::now,
                             timer,
                             () -> {

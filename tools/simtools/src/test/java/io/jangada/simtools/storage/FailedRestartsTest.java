@@ -2,7 +2,7 @@ package io.jangada.simtools.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.node.internal.storage.Opening;
+import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.disk.SimDisk;
 import io.jangada.sim.internal.wal.WalHarness;
@@ -37,15 +37,15 @@ final class FailedRestartsTest {
             if (endsWithRoom) {
                 assertThat(WalHarness.open(disk, false))
                         .as("seed %d, with room", seed)
-                        .isInstanceOf(Opening.Recovered.class);
+                        .isInstanceOf(RecoveryResult.Recovered.class);
             }
             disk.powerCut(choice, false);
-            Opening opening = WalHarness.open(disk, false);
+            RecoveryResult recovery = WalHarness.open(disk, false);
 
-            assertThat(opening)
-                    .as("seed %d, after the power cut: %s", seed, opening)
+            assertThat(recovery)
+                    .as("seed %d, after the power cut: %s", seed, recovery)
                     .isInstanceOfSatisfying(
-                            Opening.Recovered.class,
+                            RecoveryResult.Recovered.class,
                             recovered -> assertThat(recovered.log().last()).isEqualTo(entries));
         }
         assertThat(refusals).isGreaterThan(SEEDS);
@@ -66,7 +66,7 @@ final class FailedRestartsTest {
     private void restartOnFullDisk(SimDisk disk, int times) {
         failureRate = 0.3;
         for (int i = 0; i < times; i++) {
-            if (WalHarness.open(disk, false) instanceof Opening.Refused) {
+            if (WalHarness.open(disk, false) instanceof RecoveryResult.Refused) {
                 refusals++;
             }
             disk.killed();

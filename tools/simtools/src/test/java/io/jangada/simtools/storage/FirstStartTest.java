@@ -3,7 +3,7 @@ package io.jangada.simtools.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.node.internal.boot.BootGuard;
-import io.jangada.node.internal.storage.Opening;
+import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.internal.storage.Recovery;
 import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Limits;
@@ -63,8 +63,8 @@ final class FirstStartTest {
     private static String start(SimDisk disk) {
         try {
             return switch (Recovery.open(disk, IDENTITY, false, LIMITS)) {
-                case Opening.Refused(String reason) -> reason;
-                case Opening.Recovered storage -> {
+                case RecoveryResult.Refused(String reason) -> reason;
+                case RecoveryResult.Recovered storage -> {
                     BootGuard _ = BootGuard.open(disk, storage.identity(), () -> 1, () -> 0);
                     yield "";
                 }

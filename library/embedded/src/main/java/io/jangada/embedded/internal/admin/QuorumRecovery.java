@@ -10,10 +10,10 @@ import io.jangada.embedded.internal.member.BlockingCall;
 import io.jangada.embedded.internal.offline.ForcedCluster;
 import io.jangada.node.internal.advice.StartRefusedException;
 import io.jangada.node.internal.offline.InterruptedForceCheck;
-import io.jangada.node.internal.runtime.Chance;
+import io.jangada.node.internal.runtime.RandomSource;
 import io.jangada.node.internal.storage.Inspection;
 import io.jangada.node.internal.storage.NewCluster;
-import io.jangada.node.internal.storage.Opening;
+import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Identity;
 import io.jangada.raft.Malformed;
@@ -116,13 +116,13 @@ public final class QuorumRecovery {
     private long force(ClusterRecord record, NewCluster alone) throws IOException {
         RecoveryPlan plan =
                 new RecoveryPlan(directory.openMemberDisk(), directory.limits(), null, alone);
-        Opening.Recovered storage;
+        RecoveryResult.Recovered storage;
         try {
-            storage = plan.run(record, Chance.system());
+            storage = plan.run(record, RandomSource.system());
         } catch (IOException refused) {
             throw refusal(StartRefusedException.refusalOf(refused).describe(directory.wording()));
         }
-        storage.journal().close();
+        storage.wal().close();
         storage.warnings().forEach(warning -> LOG.log(Level.WARNING, warning));
         return storage.identity().clusterId();
     }

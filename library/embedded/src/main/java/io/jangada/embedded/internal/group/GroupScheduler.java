@@ -1,9 +1,9 @@
 package io.jangada.embedded.internal.group;
 
 import io.jangada.node.internal.budget.HostBudget;
-import io.jangada.node.internal.runtime.Chance;
-import io.jangada.node.internal.thread.PartRunner;
-import io.jangada.node.internal.thread.PartScheduler;
+import io.jangada.node.internal.runtime.RandomSource;
+import io.jangada.node.internal.thread.AgentRunner;
+import io.jangada.node.internal.thread.AgentScheduler;
 
 import org.jspecify.annotations.Nullable;
 
@@ -11,8 +11,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BiConsumer;
 
 /** A host's scheduler as one of its groups sees it, which names that group in logs and errors. */
-public record GroupScheduler(PartScheduler shared, long group, GroupLogs logs)
-        implements PartScheduler {
+public record GroupScheduler(AgentScheduler shared, long group, GroupLogs logs)
+        implements AgentScheduler {
     @Override
     public long now() {
         return shared.now();
@@ -24,7 +24,7 @@ public record GroupScheduler(PartScheduler shared, long group, GroupLogs logs)
     }
 
     @Override
-    public PartRunner newRunner(
+    public AgentRunner newRunner(
             String memberId,
             BiConsumer<String, Throwable> onFailure,
             @Nullable ScheduledExecutorService loop) {
@@ -32,8 +32,8 @@ public record GroupScheduler(PartScheduler shared, long group, GroupLogs logs)
     }
 
     @Override
-    public Chance newChance() {
-        return shared.newChance();
+    public RandomSource newRandomSource() {
+        return shared.newRandomSource();
     }
 
     @Override

@@ -1,6 +1,6 @@
 package io.jangada.embedded.internal.group;
 
-import io.jangada.embedded.internal.host.HostEnvironment;
+import io.jangada.embedded.internal.host.LifecycleEnvironment;
 
 import java.time.Duration;
 import java.util.List;
@@ -67,7 +67,7 @@ final class GroupTasks {
 
     /** Waits for all of {@code steps}, or until none has ended for {@code patience}. */
     static void awaitWhileProgressing(
-            HostEnvironment environment,
+            LifecycleEnvironment environment,
             List<? extends CompletableFuture<?>> steps,
             Duration patience) {
         CompletableFuture<Void> all =

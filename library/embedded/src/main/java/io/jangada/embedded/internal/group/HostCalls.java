@@ -7,7 +7,7 @@ import io.jangada.embedded.internal.admin.Authorizer;
 import io.jangada.embedded.internal.group.HostRequest.Envelope;
 import io.jangada.embedded.internal.group.HostRequest.Response;
 import io.jangada.embedded.internal.group.HostRequest.Step;
-import io.jangada.embedded.internal.host.HostEnvironment;
+import io.jangada.embedded.internal.host.LifecycleEnvironment;
 import io.jangada.embedded.internal.host.RetryLoop;
 import io.jangada.embedded.internal.member.RaftExceptions;
 import io.jangada.embedded.internal.member.RequestGate;
@@ -93,7 +93,7 @@ public record HostCalls(
                     if (failure instanceof RaftException refusal) {
                         throw refusal;
                     }
-                    HostEnvironment environment = gate.environment();
+                    LifecycleEnvironment environment = gate.environment();
                     long elapsedNanos = environment.clock().now() - startNanos;
                     if (elapsedNanos >= timeoutOf(request).toNanos()
                             || (attempts >= ATTEMPTS_MIN

@@ -5,7 +5,7 @@ import io.jangada.embedded.internal.LibraryRecords;
 import io.jangada.embedded.internal.admin.SecretFile;
 import io.jangada.embedded.internal.admin.SecretStore;
 import io.jangada.embedded.internal.host.DataDirectory;
-import io.jangada.node.internal.runtime.Chance;
+import io.jangada.node.internal.runtime.RandomSource;
 import io.jangada.node.internal.sharedlog.GroupFiles;
 import io.jangada.node.internal.storage.DurableText;
 import io.jangada.node.internal.storage.ReadOnlyDisk;
@@ -81,7 +81,7 @@ public final class HostDirectory implements HostFiles {
 
     private static String lockOwner() {
         return "process %d (start %x)"
-                .formatted(ProcessHandle.current().pid(), Chance.system().bits());
+                .formatted(ProcessHandle.current().pid(), RandomSource.system().bits());
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.jangada.embedded.internal.group;
 
 import io.jangada.embedded.internal.admin.RemoteAccess;
-import io.jangada.embedded.internal.host.HostEnvironment;
+import io.jangada.embedded.internal.host.LifecycleEnvironment;
 import io.jangada.node.internal.sharedlog.SharedLog;
 import io.jangada.raft.Bytes;
 import io.jangada.transport.Address;
@@ -29,7 +29,7 @@ public interface HostPlatform {
      * @param logStarter runs the parts of the shared log on a runner of the environment
      */
     record Threads(
-            HostEnvironment environment,
+            LifecycleEnvironment environment,
             Executor callbacks,
             Executor lifecycle,
             Executor startup,

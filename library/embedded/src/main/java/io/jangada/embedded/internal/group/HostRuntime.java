@@ -6,12 +6,12 @@ import io.jangada.embedded.RaftHostListener;
 import io.jangada.embedded.internal.CallbackExecutor;
 import io.jangada.embedded.internal.admin.RemoteAccess;
 import io.jangada.embedded.internal.group.HostRequest.Response;
-import io.jangada.embedded.internal.host.HostEnvironment;
+import io.jangada.embedded.internal.host.LifecycleEnvironment;
 import io.jangada.embedded.internal.member.ReplicaBuilder;
 import io.jangada.embedded.internal.member.RequestGate;
 import io.jangada.embedded.internal.member.RunningMember;
-import io.jangada.node.internal.thread.PartRunner;
-import io.jangada.node.internal.thread.PartScheduler;
+import io.jangada.node.internal.thread.AgentRunner;
+import io.jangada.node.internal.thread.AgentScheduler;
 
 import org.jspecify.annotations.Nullable;
 
@@ -51,7 +51,7 @@ public final class HostRuntime<R> {
     private final StaleReplicaCheck staleReplicas;
     private final HealthExchange healthExchange;
     private final HostHealth health;
-    private final HostEnvironment environment;
+    private final LifecycleEnvironment environment;
     private final HostLeadership leadership = new HostLeadership();
 
     /** In the order of their release. */
@@ -174,11 +174,11 @@ public final class HostRuntime<R> {
             HostPlatform.Threads threads,
             ArrayDeque<Closeable> resources)
             throws IOException {
-        PartScheduler scheduler = threads.environment().clock();
+        AgentScheduler scheduler = threads.environment().clock();
         HostStorage storage = HostStorage.open(files, settings, scheduler);
         resources.push(storage);
         storage.log().warnings().forEach(warning -> LOG.log(Level.WARNING, warning));
-        PartRunner runner =
+        AgentRunner runner =
                 scheduler.newRunner(
                         "shared-log", (reason, cause) -> LOG.log(Level.ERROR, reason, cause), null);
         resources.push(() -> runner.stop(Thread.currentThread()));

@@ -3,7 +3,7 @@ package io.jangada.embedded.internal.group;
 import io.jangada.embedded.RaftTestHosts;
 import io.jangada.embedded.internal.LoopbackNetwork;
 import io.jangada.embedded.internal.admin.RemoteAccess;
-import io.jangada.embedded.internal.host.HostEnvironment;
+import io.jangada.embedded.internal.host.LifecycleEnvironment;
 import io.jangada.raft.Bytes;
 import io.jangada.transport.Address;
 import io.jangada.transport.internal.mux.HostRequestHandler;
@@ -18,11 +18,11 @@ import java.util.function.UnaryOperator;
 public final class LoopbackPlatform extends SystemPlatform {
     private final LoopbackNetwork loopback;
     private final long host;
-    private final UnaryOperator<HostEnvironment> clock;
+    private final UnaryOperator<LifecycleEnvironment> clock;
 
     /** {@code clock} gives an environment the test's wall clock. */
     public LoopbackPlatform(
-            LoopbackNetwork loopback, long host, UnaryOperator<HostEnvironment> clock) {
+            LoopbackNetwork loopback, long host, UnaryOperator<LifecycleEnvironment> clock) {
         this.loopback = loopback;
         this.host = host;
         this.clock = clock;

@@ -1,14 +1,14 @@
 package io.jangada.embedded.internal.group;
 
 import io.jangada.embedded.internal.host.ClusterRecord;
-import io.jangada.embedded.internal.host.Host;
-import io.jangada.embedded.internal.host.HostApplication;
-import io.jangada.embedded.internal.host.HostEnvironment;
+import io.jangada.embedded.internal.host.MemberLifecycle;
+import io.jangada.embedded.internal.host.MemberApplication;
+import io.jangada.embedded.internal.host.LifecycleEnvironment;
 import io.jangada.embedded.internal.host.RecoveryPlan;
 import io.jangada.embedded.internal.host.SeedClient;
 import io.jangada.embedded.internal.member.MemberBootstrap;
 import io.jangada.node.DurableStateMachine.Position;
-import io.jangada.node.internal.storage.Opening;
+import io.jangada.node.internal.storage.RecoveryResult;
 
 import org.jspecify.annotations.Nullable;
 
@@ -28,22 +28,22 @@ record ReplicaBootstrap(
         ReplicaDirectory directory,
         System.Logger log,
         @Nullable Supplier<Position> openMachine)
-        implements MemberBootstrap, HostApplication<IOException> {
+        implements MemberBootstrap, MemberApplication<IOException> {
     @Override
-    public Host<IOException> newHost(HostEnvironment environment) {
-        return new Host<>(directory, environment, record.name(), settings.tls());
+    public MemberLifecycle<IOException> newHost(LifecycleEnvironment environment) {
+        return new MemberLifecycle<>(directory, environment, record.name(), settings.tls());
     }
 
     @Override
-    public void open(Host<IOException> host) throws IOException {
-        host.open(this);
+    public void open(MemberLifecycle<IOException> lifecycle) throws IOException {
+        lifecycle.open(this);
         // A crash may have kept the id of a forced group from the catalog.
-        directory.markLive(record.withClusterId(host.storage().identity().clusterId()));
-        host.connect(
+        directory.markLive(record.withClusterId(lifecycle.storage().identity().clusterId()));
+        lifecycle.connect(
                 List.of(settings.listen()),
                 record.initialCluster(),
                 settings.limits().transport(),
-                host.environment().sockets());
+                lifecycle.environment().sockets());
     }
 
     @Override
@@ -62,13 +62,13 @@ record ReplicaBootstrap(
     }
 
     @Override
-    public void checkStorage(ClusterRecord stored, Opening.Recovered storage) throws IOException {
-        if (openMachine == null && storage.journal().recoveredFromCheckpoint()) {
+    public void checkStorage(ClusterRecord stored, RecoveryResult.Recovered storage) throws IOException {
+        if (openMachine == null && storage.wal().recoveredFromCheckpoint()) {
             throw directory.refusal(
                     "it belongs to a DurableStateMachine, but this state machine is none");
         }
         directory.copyEntry(
-                storage.journal().disk(),
+                storage.wal().disk(),
                 stored.withClusterId(storage.identity().clusterId()),
                 log);
         directory.syncIfNew();

@@ -6,7 +6,7 @@ import io.jangada.embedded.RaftListener;
 import io.jangada.embedded.RaftNodeBuilder;
 import io.jangada.embedded.internal.CallbackExecutor;
 import io.jangada.embedded.internal.LibraryDirectory;
-import io.jangada.embedded.internal.host.HostEnvironment;
+import io.jangada.embedded.internal.host.LifecycleEnvironment;
 import io.jangada.embedded.internal.member.MemberSettings;
 import io.jangada.embedded.internal.member.ReplicaBuilder;
 import io.jangada.embedded.internal.member.RunningMember;
@@ -26,7 +26,7 @@ import java.nio.file.Path;
 record ReplicaOpener<R>(
         HostSettings settings,
         ReplicaBuilder.Factory<R> factory,
-        HostEnvironment environment,
+        LifecycleEnvironment environment,
         HostPlatform.Network network,
         CallbackExecutor callbacks,
         HostLeadership leadership,
@@ -54,8 +54,8 @@ record ReplicaOpener<R>(
             throw failure;
         }
         Thread.interrupted(); // The factory may have set the flag of the host's thread.
-        HostEnvironment own =
-                new HostEnvironment(
+        LifecycleEnvironment own =
+                new LifecycleEnvironment(
                         new GroupScheduler(environment.clock(), group, logs),
                         environment.timer(),
                         () -> network.forGroup(group));

@@ -2,7 +2,7 @@ package io.jangada.embedded.internal.group;
 
 import io.jangada.embedded.internal.CallbackExecutor;
 import io.jangada.embedded.internal.admin.RemoteAccess;
-import io.jangada.embedded.internal.host.HostEnvironment;
+import io.jangada.embedded.internal.host.LifecycleEnvironment;
 import io.jangada.node.internal.sharedlog.SharedLog;
 import io.jangada.node.internal.thread.Place;
 import io.jangada.node.internal.thread.Placement;
@@ -49,8 +49,8 @@ public class SystemPlatform implements HostPlatform {
         String name = settings.address();
         Scheduler scheduler = new Scheduler(Placement.shared(name), settings.limits().budget());
         return new Threads(
-                new HostEnvironment(
-                        scheduler, HostEnvironment.systemTimer(), ShadedPeerSockets::new),
+                new LifecycleEnvironment(
+                        scheduler, LifecycleEnvironment.systemTimer(), ShadedPeerSockets::new),
                 scheduler.newExecutor(
                         Place.Pool.elastic(
                                 "jangada-callback-" + name,

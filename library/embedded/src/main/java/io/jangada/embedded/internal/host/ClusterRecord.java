@@ -1,15 +1,15 @@
 package io.jangada.embedded.internal.host;
 
-import io.jangada.node.internal.runtime.Chance;
+import io.jangada.node.internal.runtime.RandomSource;
 import io.jangada.node.internal.storage.Manifest;
-import io.jangada.node.internal.storage.Opening;
+import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Malformed;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.transport.Addresses;
-import io.jangada.transport.internal.codec.Joining;
+import io.jangada.transport.internal.codec.JoinInfo;
 
 import org.jspecify.annotations.Nullable;
 
@@ -89,7 +89,7 @@ public record ClusterRecord(
     }
 
     /** For the member {@code self} of the cluster that a seed has described. */
-    public static ClusterRecord joined(String name, ServerId self, Joining seed) {
+    public static ClusterRecord joined(String name, ServerId self, JoinInfo seed) {
         return of(
                 name, seed.clusterId(), self, seed.initialCluster(), Mode.JOINED, seed.addresses());
     }
@@ -152,21 +152,21 @@ public record ClusterRecord(
 
     /** The identity to check the storage against, with a new incarnation for an empty one. */
     public Identity expectedIdentity() {
-        return expectedIdentity(Chance.system());
+        return expectedIdentity(RandomSource.system());
     }
 
-    Identity expectedIdentity(Chance chance) {
-        return Identity.expected(clusterId, memberId, chance.bits(), name);
+    Identity expectedIdentity(RandomSource random) {
+        return Identity.expected(clusterId, memberId, random.bits(), name);
     }
 
     /** The latest configuration in {@code storage}, or the initial one if it holds none. */
-    public Members latestMembers(Opening.Recovered storage) {
+    public Members latestMembers(RecoveryResult.Recovered storage) {
         List<Members> stored = storedConfigurations(storage);
         return stored.isEmpty() ? initialConfiguration() : stored.getLast();
     }
 
     /** The configurations of the snapshot and then of the log. */
-    public static List<Members> storedConfigurations(Opening.Recovered storage) {
+    public static List<Members> storedConfigurations(RecoveryResult.Recovered storage) {
         List<Members> all = new ArrayList<>(storage.log().configurations().values());
         Manifest snapshot = storage.snapshot();
         if (snapshot != null) {

@@ -1,9 +1,9 @@
 package io.jangada.embedded.internal.host;
 
 import io.jangada.node.internal.advice.StartRefusedException;
-import io.jangada.node.internal.runtime.Chance;
+import io.jangada.node.internal.runtime.RandomSource;
 import io.jangada.node.internal.storage.NewCluster;
-import io.jangada.node.internal.storage.Opening;
+import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.internal.storage.Recovery;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Limits;
@@ -26,14 +26,14 @@ public record RecoveryPlan(
         @Nullable Supplier<? extends MachinePosition> openMachine,
         @Nullable NewCluster forced) {
     /**
-     * Recovers the storage of {@code record}'s member. The caller closes the journal.
+     * Recovers the storage of {@code record}'s member. The caller closes the WAL.
      *
      * @throws IOException if recovery refuses; see {@link StartRefusedException#refusalOf}
      */
-    public Opening.Recovered run(ClusterRecord record, Chance chance) throws IOException {
+    public RecoveryResult.Recovered run(ClusterRecord record, RandomSource random) throws IOException {
         return Recovery.openOrThrow(
                 disk,
-                record.expectedIdentity(chance),
+                record.expectedIdentity(random),
                 record.isOnlyMember(),
                 limits,
                 forced,

@@ -21,7 +21,7 @@ public final class RetryLoop<T extends @Nullable Object> {
 
     /** What a product's failures mean. */
     public interface Policy {
-        HostEnvironment environment();
+        LifecycleEnvironment environment();
 
         /** The failure of a request whose first attempt has not ended in time. */
         Throwable noResponse(Duration timeout);

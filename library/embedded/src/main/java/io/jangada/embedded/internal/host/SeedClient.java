@@ -3,7 +3,7 @@ package io.jangada.embedded.internal.host;
 import io.jangada.raft.ServerId;
 import io.jangada.transport.Address;
 import io.jangada.transport.PeerTls;
-import io.jangada.transport.internal.codec.Joining;
+import io.jangada.transport.internal.codec.JoinInfo;
 import io.jangada.transport.internal.socket.SeedCalls;
 
 import org.jspecify.annotations.Nullable;
@@ -20,7 +20,7 @@ import java.util.SortedMap;
 import java.util.function.Predicate;
 
 /** Asks running members for their cluster's identity and configuration. All methods block. */
-public record SeedClient(HostEnvironment environment, String token, @Nullable PeerTls tls) {
+public record SeedClient(LifecycleEnvironment environment, String token, @Nullable PeerTls tls) {
     private static final System.Logger LOG = System.getLogger(SeedClient.class.getName());
 
     /**
@@ -39,7 +39,7 @@ public record SeedClient(HostEnvironment environment, String token, @Nullable Pe
     /** The outcome of a discovery. Peers are named by their URLs. */
     public sealed interface Result {}
 
-    public record Found(String peer, Joining response) implements Result {}
+    public record Found(String peer, JoinInfo response) implements Result {}
 
     /**
      * No response contains the member.
@@ -59,14 +59,14 @@ public record SeedClient(HostEnvironment environment, String token, @Nullable Pe
      * @param clusterId the expected cluster ID, or 0 for any
      * @param containsMember whether a response contains the member in question
      */
-    public record Query(long clusterId, Predicate<Joining> containsMember, Duration callTimeout) {}
+    public record Query(long clusterId, Predicate<JoinInfo> containsMember, Duration callTimeout) {}
 
     /**
      * Returns the cluster in which another founder has known a member at {@code ownUrls}, or null.
      * The ids of a restored or forced cluster do not follow from the settings, and a founder that
      * has lost its directory needs them to be re-admitted.
      */
-    public @Nullable Joining findFormerCluster(ClusterRecord founding, List<String> ownUrls) {
+    public @Nullable JoinInfo findFormerCluster(ClusterRecord founding, List<String> ownUrls) {
         SortedMap<ServerId, List<Address>> others = founding.addresses().sockets();
         others.remove(founding.memberId());
         List<Address> founders = others.values().stream().flatMap(List::stream).toList();
@@ -77,7 +77,7 @@ public record SeedClient(HostEnvironment environment, String token, @Nullable Pe
     public boolean confirmsRemoval(ClusterRecord record, Duration callTimeout) {
         List<String> peers =
                 record.addresses().urls().values().stream().flatMap(List::stream).toList();
-        Predicate<Joining> listsMember = seed -> seed.members().all().contains(record.memberId());
+        Predicate<JoinInfo> listsMember = seed -> seed.members().all().contains(record.memberId());
         Query query = new Query(record.clusterId(), listsMember, callTimeout);
         return discover(peers, query, Duration.ZERO) instanceof NotFound absent
                 && absent.confirmed();
@@ -95,11 +95,11 @@ public record SeedClient(HostEnvironment environment, String token, @Nullable Pe
         Set<String> urls = new LinkedHashSet<>(seeds);
         long startNanos = environment.clock().now();
         while (true) {
-            LinkedHashMap<String, Joining> responses = new LinkedHashMap<>();
+            LinkedHashMap<String, JoinInfo> responses = new LinkedHashMap<>();
             LinkedHashMap<String, IOException> failures = new LinkedHashMap<>();
             for (String url : List.copyOf(urls)) {
                 try {
-                    Joining response = fetch(url, query);
+                    JoinInfo response = fetch(url, query);
                     if (query.containsMember().test(response)) {
                         return new Found(url, response);
                     }
@@ -125,11 +125,11 @@ public record SeedClient(HostEnvironment environment, String token, @Nullable Pe
      * Asks each of {@code seeds} once, until a response contains the member. Returns the responses
      * by URL.
      */
-    public Map<String, Joining> askOnce(List<String> seeds, Query query) {
-        Map<String, Joining> responses = new LinkedHashMap<>();
+    public Map<String, JoinInfo> askOnce(List<String> seeds, Query query) {
+        Map<String, JoinInfo> responses = new LinkedHashMap<>();
         for (String url : seeds) {
             try {
-                Joining response = fetch(url, query);
+                JoinInfo response = fetch(url, query);
                 responses.put(url, response);
                 if (query.containsMember().test(response)) {
                     break;
@@ -141,12 +141,12 @@ public record SeedClient(HostEnvironment environment, String token, @Nullable Pe
         return responses;
     }
 
-    private Joining fetch(String url, Query query) throws IOException {
+    private JoinInfo fetch(String url, Query query) throws IOException {
         Address peer = Address.ofListener(url);
         if (peer == null) {
             throw new IOException("the URL is malformed");
         }
-        Joining response =
+        JoinInfo response =
                 SeedCalls.fetchMembers(peer, tls, query.callTimeout(), environment.sockets());
         if (query.clusterId() != 0 && response.clusterId() != query.clusterId()) {
             throw new IOException("the peer belongs to another cluster");
@@ -154,7 +154,7 @@ public record SeedClient(HostEnvironment environment, String token, @Nullable Pe
         return response;
     }
 
-    private static Duration negativeResultWait(Map<String, Joining> responses) {
+    private static Duration negativeResultWait(Map<String, JoinInfo> responses) {
         boolean allResponded =
                 responses.values().stream()
                         .flatMap(response -> response.addresses().urls().values().stream())
@@ -163,7 +163,7 @@ public record SeedClient(HostEnvironment environment, String token, @Nullable Pe
     }
 
     /** Whether a majority of the voters in {@code response} have given that same response. */
-    public static boolean hasMajority(Joining response, Map<String, Joining> responses) {
+    public static boolean hasMajority(JoinInfo response, Map<String, JoinInfo> responses) {
         long agreeing =
                 response.members().voters().stream()
                         .map(voter -> response.addresses().urls().getOrDefault(voter, List.of()))

@@ -4,7 +4,7 @@ import io.jangada.embedded.FailureReason;
 import io.jangada.embedded.Positioned;
 import io.jangada.embedded.RaftPosition;
 import io.jangada.embedded.internal.Arguments;
-import io.jangada.embedded.internal.host.HostEnvironment;
+import io.jangada.embedded.internal.host.LifecycleEnvironment;
 import io.jangada.embedded.internal.remote.ClientRequest;
 import io.jangada.embedded.internal.remote.ClientResponse;
 import io.jangada.embedded.internal.remote.PollRequests;
@@ -30,7 +30,7 @@ public final class ClientPolls {
             ClientRequests<?> requests,
             Map<String, EventBuffer<?>> topics,
             long clusterId,
-            HostEnvironment environment) {
+            LifecycleEnvironment environment) {
         this.requests = requests;
         this.node = requests.node();
         this.topics = topics;

@@ -8,20 +8,20 @@ import io.jangada.embedded.internal.LibraryRecords;
 import io.jangada.embedded.internal.PeerUrls;
 import io.jangada.embedded.internal.TlsSource;
 import io.jangada.embedded.internal.host.ClusterRecord;
-import io.jangada.embedded.internal.host.Host;
-import io.jangada.embedded.internal.host.HostApplication;
-import io.jangada.embedded.internal.host.HostEnvironment;
+import io.jangada.embedded.internal.host.MemberLifecycle;
+import io.jangada.embedded.internal.host.MemberApplication;
+import io.jangada.embedded.internal.host.LifecycleEnvironment;
 import io.jangada.embedded.internal.host.ListenProbe;
 import io.jangada.embedded.internal.host.RecoveryPlan;
 import io.jangada.embedded.internal.host.SeedClient;
 import io.jangada.node.DurableStateMachine.Position;
-import io.jangada.node.internal.storage.Opening;
+import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.storage.Limits;
 import io.jangada.raft.Malformed;
 import io.jangada.raft.ServerId;
 import io.jangada.transport.Address;
 import io.jangada.transport.TransportLimits;
-import io.jangada.transport.internal.codec.Joining;
+import io.jangada.transport.internal.codec.JoinInfo;
 
 import org.jspecify.annotations.Nullable;
 
@@ -35,8 +35,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
 
-/** Holds a {@link RaftNodeBuilder}'s settings against the directory that a {@link Host} opens. */
-public final class LibraryBootstrap implements MemberBootstrap, HostApplication<IOException> {
+/** Holds a {@link RaftNodeBuilder}'s settings against the directory that a {@link MemberLifecycle} opens. */
+public final class LibraryBootstrap implements MemberBootstrap, MemberApplication<IOException> {
     private static final System.Logger LOG = System.getLogger(RaftNode.class.getName());
     private static final SeedClient.Query ANY_CLUSTER =
             new SeedClient.Query(0, response -> true, Duration.ofSeconds(5));
@@ -61,18 +61,18 @@ public final class LibraryBootstrap implements MemberBootstrap, HostApplication<
     }
 
     @Override
-    public Host<IOException> newHost(HostEnvironment environment) {
-        return new Host<>(directory, environment, settings.cluster(), settings.tls());
+    public MemberLifecycle<IOException> newHost(LifecycleEnvironment environment) {
+        return new MemberLifecycle<>(directory, environment, settings.cluster(), settings.tls());
     }
 
     @Override
-    public void open(Host<IOException> host) throws IOException {
-        host.open(this);
-        host.connect(
+    public void open(MemberLifecycle<IOException> lifecycle) throws IOException {
+        lifecycle.open(this);
+        lifecycle.connect(
                 List.of(Objects.requireNonNull(listen)),
-                host.record().initialCluster(),
+                lifecycle.record().initialCluster(),
                 TransportLimits.DEFAULT,
-                host.environment().sockets());
+                lifecycle.environment().sockets());
     }
 
     @Override
@@ -104,8 +104,8 @@ public final class LibraryBootstrap implements MemberBootstrap, HostApplication<
     }
 
     @Override
-    public void checkStorage(ClusterRecord record, Opening.Recovered storage) throws IOException {
-        if (openMachine == null && storage.journal().recoveredFromCheckpoint()) {
+    public void checkStorage(ClusterRecord record, RecoveryResult.Recovered storage) throws IOException {
+        if (openMachine == null && storage.wal().recoveredFromCheckpoint()) {
             throw refusal("belongs to a DurableStateMachine, but this state machine is none");
         }
         storage.warnings().forEach(warning -> LOG.log(Level.WARNING, warning));
@@ -119,7 +119,7 @@ public final class LibraryBootstrap implements MemberBootstrap, HostApplication<
         ClusterRecord founding =
                 LibraryRecords.founding(settings.cluster(), self, settings.founders());
         List<String> own = settings.founders().urls().getOrDefault(self, List.of());
-        Joining former = seeds.findFormerCluster(founding, own);
+        JoinInfo former = seeds.findFormerCluster(founding, own);
         if (former == null
                 || !hasOwnName(former)
                 || !own.equals(former.addresses().urls().get(self))) {
@@ -136,7 +136,7 @@ public final class LibraryBootstrap implements MemberBootstrap, HostApplication<
     private ClusterRecord join(SeedClient seeds) throws IOException {
         SeedClient.Result result =
                 seeds.discover(settings.seeds(), ANY_CLUSTER, settings.joinTimeout());
-        if (result instanceof SeedClient.Found(String seed, Joining cluster)) {
+        if (result instanceof SeedClient.Found(String seed, JoinInfo cluster)) {
             if (!hasOwnName(cluster)) {
                 String name = Arguments.quote(cluster.initialCluster().split(" ", 2)[0]);
                 throw new IOException(
@@ -158,7 +158,7 @@ public final class LibraryBootstrap implements MemberBootstrap, HostApplication<
                         .formatted(settings.joinTimeout().toMillis(), failures));
     }
 
-    private boolean hasOwnName(Joining cluster) {
+    private boolean hasOwnName(JoinInfo cluster) {
         return cluster.initialCluster().startsWith(settings.cluster() + " ")
                 && cluster.initialCluster().lines().count() == 1;
     }
@@ -197,7 +197,7 @@ public final class LibraryBootstrap implements MemberBootstrap, HostApplication<
      * The directory's record overrides the builder. While the member has no data, a difference is
      * probably a corrected mistake, and ignoring it would leave the member unable to connect.
      */
-    private void checkSameBootstrap(ClusterRecord stored, Opening.Recovered recovered)
+    private void checkSameBootstrap(ClusterRecord stored, RecoveryResult.Recovered recovered)
             throws IOException {
         boolean differs =
                 stored.isJoined()
@@ -226,7 +226,7 @@ public final class LibraryBootstrap implements MemberBootstrap, HostApplication<
     }
 
     /** A founder's own URLs. The builder or the log may know of a move that the other lacks. */
-    private @Nullable List<String> currentUrls(ClusterRecord stored, Opening.Recovered recovered)
+    private @Nullable List<String> currentUrls(ClusterRecord stored, RecoveryResult.Recovered recovered)
             throws IOException {
         List<String> founded = stored.addresses().urls().get(self);
         List<String> configured = settings.founders().urls().getOrDefault(self, founded);

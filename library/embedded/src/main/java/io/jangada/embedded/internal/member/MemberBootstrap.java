@@ -2,8 +2,8 @@ package io.jangada.embedded.internal.member;
 
 import io.jangada.embedded.RaftHost;
 import io.jangada.embedded.RaftNode;
-import io.jangada.embedded.internal.host.Host;
-import io.jangada.embedded.internal.host.HostEnvironment;
+import io.jangada.embedded.internal.host.MemberLifecycle;
+import io.jangada.embedded.internal.host.LifecycleEnvironment;
 import io.jangada.node.DurableStateMachine;
 
 import org.jspecify.annotations.Nullable;
@@ -11,15 +11,15 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.util.function.Supplier;
 
-/** Prepares the {@link Host} of a {@link RaftNode}, alone or within a {@link RaftHost}. */
+/** Prepares the {@link MemberLifecycle} of a {@link RaftNode}, alone or within a {@link RaftHost}. */
 public interface MemberBootstrap {
     interface Factory {
         /** {@code openMachine} is null unless the state machine is durable. */
         MemberBootstrap create(@Nullable Supplier<DurableStateMachine.Position> openMachine);
     }
 
-    Host<IOException> newHost(HostEnvironment environment);
+    MemberLifecycle<IOException> newHost(LifecycleEnvironment environment);
 
     /** Does everything that does not change the state machine. */
-    void open(Host<IOException> host) throws IOException;
+    void open(MemberLifecycle<IOException> lifecycle) throws IOException;
 }

@@ -3,7 +3,7 @@ package io.jangada.embedded.internal.member;
 import io.jangada.embedded.Membership;
 import io.jangada.embedded.RaftListener;
 import io.jangada.embedded.RaftNode;
-import io.jangada.embedded.internal.host.HostEnvironment;
+import io.jangada.embedded.internal.host.LifecycleEnvironment;
 import io.jangada.embedded.internal.member.EventQueue.Event;
 import io.jangada.node.NodeListener;
 import io.jangada.node.Stop;
@@ -89,7 +89,7 @@ public final class MemberEvents implements NodeListener, Stop {
      * Waits for the node's first report: its membership and then its role, or its failure. The
      * application's logger or state machine may hold that up.
      */
-    void awaitInitialState(HostEnvironment environment, Duration timeout) {
+    void awaitInitialState(LifecycleEnvironment environment, Duration timeout) {
         environment.await(firstRole, timeout.toNanos());
     }
 

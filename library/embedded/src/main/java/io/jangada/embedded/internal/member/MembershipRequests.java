@@ -5,7 +5,7 @@ import io.jangada.embedded.Membership;
 import io.jangada.embedded.RaftException;
 import io.jangada.embedded.RaftNode;
 import io.jangada.embedded.internal.PeerUrls;
-import io.jangada.embedded.internal.host.Host;
+import io.jangada.embedded.internal.host.MemberLifecycle;
 import io.jangada.embedded.internal.membership.MembershipChange;
 import io.jangada.embedded.internal.membership.MembershipChange.Conflict;
 import io.jangada.embedded.internal.membership.MembershipChanger;
@@ -31,7 +31,7 @@ import java.util.concurrent.CompletableFuture;
  */
 public record MembershipRequests(
         NodeRuntime<?> node,
-        Host<?> host,
+        MemberLifecycle<?> host,
         MemberEvents events,
         RequestGate gate,
         long electionTimeoutNanos) {

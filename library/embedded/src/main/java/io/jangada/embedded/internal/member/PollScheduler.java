@@ -2,7 +2,7 @@ package io.jangada.embedded.internal.member;
 
 import io.jangada.embedded.FailureReason;
 import io.jangada.embedded.RaftPosition;
-import io.jangada.embedded.internal.host.HostEnvironment;
+import io.jangada.embedded.internal.host.LifecycleEnvironment;
 import io.jangada.embedded.internal.remote.PollRequests;
 import io.jangada.embedded.internal.remote.PollResponse;
 import io.jangada.node.Readiness;
@@ -63,7 +63,7 @@ final class PollScheduler {
     }
 
     private final NodeRuntime<?> node;
-    private final HostEnvironment environment;
+    private final LifecycleEnvironment environment;
 
     // Guarded by this, under which no future completes.
     private final Set<Poll> pending = new HashSet<>();
@@ -75,7 +75,7 @@ final class PollScheduler {
 
     private boolean awaitingEntry;
 
-    PollScheduler(NodeRuntime<?> node, HostEnvironment environment) {
+    PollScheduler(NodeRuntime<?> node, LifecycleEnvironment environment) {
         this.node = node;
         this.environment = environment;
     }

@@ -5,7 +5,7 @@ import io.jangada.embedded.RaftHost;
 import io.jangada.embedded.RaftNodeBuilder;
 import io.jangada.embedded.ReplicaFactory;
 import io.jangada.embedded.internal.ClientPortSettings;
-import io.jangada.embedded.internal.host.HostEnvironment;
+import io.jangada.embedded.internal.host.LifecycleEnvironment;
 import io.jangada.node.Config;
 import io.jangada.node.StateMachine;
 
@@ -44,7 +44,7 @@ public interface ReplicaBuilder<R> {
 
     RunningMember<R> start(
             MemberSettings settings,
-            HostEnvironment environment,
+            LifecycleEnvironment environment,
             MemberBootstrap.Factory bootstraps)
             throws IOException;
 }

@@ -3,7 +3,7 @@ package io.jangada.embedded.internal.member;
 import io.jangada.embedded.FailureReason;
 import io.jangada.embedded.RaftException;
 import io.jangada.embedded.RaftOutcome;
-import io.jangada.embedded.internal.host.HostEnvironment;
+import io.jangada.embedded.internal.host.LifecycleEnvironment;
 import io.jangada.embedded.internal.host.RetryLoop;
 import io.jangada.node.internal.member.NodeRuntime;
 
@@ -27,7 +27,7 @@ public final class RequestGate implements RetryLoop.Policy {
     /** Above the node's own limits for proposals and reads together. */
     static final int PENDING_MAX = 1 << 17;
 
-    private final HostEnvironment environment;
+    private final LifecycleEnvironment environment;
     private final Executor executor;
     private final Supplier<@Nullable String> stopReason;
     private final AtomicInteger pending = new AtomicInteger();
@@ -37,14 +37,14 @@ public final class RequestGate implements RetryLoop.Policy {
      * @param stopReason why the member takes no requests, or null if it does
      */
     public RequestGate(
-            HostEnvironment environment, Executor executor, Supplier<@Nullable String> stopReason) {
+            LifecycleEnvironment environment, Executor executor, Supplier<@Nullable String> stopReason) {
         this.environment = environment;
         this.executor = executor;
         this.stopReason = stopReason;
     }
 
     @Override
-    public HostEnvironment environment() {
+    public LifecycleEnvironment environment() {
         return environment;
     }
 

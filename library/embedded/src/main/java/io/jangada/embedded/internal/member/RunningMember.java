@@ -4,7 +4,7 @@ import io.jangada.embedded.RaftNode;
 import io.jangada.embedded.internal.CallbackExecutor;
 import io.jangada.embedded.internal.ClientPortRequest;
 import io.jangada.embedded.internal.PeerUrls;
-import io.jangada.embedded.internal.host.Host;
+import io.jangada.embedded.internal.host.MemberLifecycle;
 import io.jangada.embedded.internal.stopcheck.StopCheck;
 import io.jangada.node.Config;
 import io.jangada.node.StateMachine;
@@ -34,7 +34,7 @@ import java.util.function.Supplier;
 public final class RunningMember<R> {
     private final ServerId self;
     private final MemberSettings settings;
-    private final Host<?> host;
+    private final MemberLifecycle<?> lifecycle;
     private final StateMachine<R> machine;
     private final BootGuard bootGuard;
     private final RaftNode<R> facade;
@@ -64,27 +64,27 @@ public final class RunningMember<R> {
 
     public RunningMember(
             MemberSettings settings,
-            Host<?> host,
+            MemberLifecycle<?> lifecycle,
             StateMachine<R> machine,
             Function<RunningMember<R>, RaftNode<R>> newFacade)
             throws IOException {
         Config config = settings.config();
-        PeerTransport transport = host.transport();
-        long clusterId = host.storage().identity().clusterId();
+        PeerTransport transport = lifecycle.transport();
+        long clusterId = lifecycle.storage().identity().clusterId();
         this.self = config.self();
         this.settings = settings;
-        this.host = host;
+        this.lifecycle = lifecycle;
         this.machine = machine;
-        this.bootGuard = host.bootGuard();
+        this.bootGuard = lifecycle.bootGuard();
         this.callbacks =
                 settings.executor() instanceof CallbackExecutor shared
                         ? shared
                         : new CallbackExecutor("jangada-callback-" + self, settings.executor());
-        this.events = new MemberEvents(self, callbacks, host.environment().clock()::logger);
-        this.gate = new RequestGate(host.environment(), callbacks, this::stopReason);
+        this.events = new MemberEvents(self, callbacks, lifecycle.environment().clock()::logger);
+        this.gate = new RequestGate(lifecycle.environment(), callbacks, this::stopReason);
         try {
             this.node =
-                    host.start(
+                    lifecycle.start(
                             config, machine, transport, events, this::nameOf, settings.versions());
         } catch (UncheckedIOException unbound) {
             throw new IOException(unbound.getMessage(), unbound.getCause());
@@ -93,9 +93,9 @@ public final class RunningMember<R> {
         this.proposals = new ProposalSubmitter<>(node, machine);
         this.requestTimeout = settings.requestTimeout();
         this.electionTimeoutNanos = config.core().electionTimeoutMin();
-        this.changer = new MembershipRequests(node, host, events, gate, electionTimeoutNanos);
+        this.changer = new MembershipRequests(node, lifecycle, events, gate, electionTimeoutNanos);
         this.transfers = new TransferForwarder(node, transport, gate, requestTimeout);
-        this.stopCheck = new StopCheck(node, host, node::readiness);
+        this.stopCheck = new StopCheck(node, lifecycle, node::readiness);
         this.comparer = new StateComparer(node, transport, gate, settings);
         transport.setRequestHandler(
                 stopCheck.answerBefore(
@@ -103,11 +103,11 @@ public final class RunningMember<R> {
                                 settings.clientPort(), comparer.answerBefore(transfers))));
         this.clientRequests = new ClientRequests<>(node, proposals, machine, settings.queries());
         this.clientPolls =
-                new ClientPolls(clientRequests, settings.topics(), clusterId, host.environment());
+                new ClientPolls(clientRequests, settings.topics(), clusterId, lifecycle.environment());
         this.backups = new BackupSource(node, gate, settings, clusterId);
         settings.listeners().forEach(events::addListener);
         node.addListener(events);
-        events.awaitInitialState(host.environment(), requestTimeout);
+        events.awaitInitialState(lifecycle.environment(), requestTimeout);
         this.facade = newFacade.apply(this);
     }
 
@@ -195,7 +195,7 @@ public final class RunningMember<R> {
     }
 
     public PeerTransport transport() {
-        return host.transport();
+        return lifecycle.transport();
     }
 
     public Duration requestTimeout() {
@@ -236,11 +236,11 @@ public final class RunningMember<R> {
                 return explained;
             }
             String founding = bootGuard.founding().describe();
-            String member = host.wording().id(self);
+            String member = lifecycle.wording().id(self);
             return founding != null
                     ? founding
                     : "the peers refuse the directory of member %s, which is an older or a second copy; run %s"
-                            .formatted(member, new Advice(host.wording()).readmitCommand(member));
+                            .formatted(member, new Advice(lifecycle.wording()).readmitCommand(member));
         }
         return reason;
     }
@@ -258,7 +258,7 @@ public final class RunningMember<R> {
                 node.whenClosed().whenComplete((none, failure) -> releaseDirectory());
         var unused = released.whenComplete((none, failure) -> closed.complete(null));
         if (running) {
-            host.drain();
+            lifecycle.drain();
             node.stop(settings.closeTimeout());
         } else {
             node.close(settings.closeTimeout());
@@ -272,7 +272,7 @@ public final class RunningMember<R> {
 
     private void releaseDirectory() {
         try {
-            host.close();
+            lifecycle.close();
         } finally {
             if (!callbacks.equals(settings.executor())) {
                 callbacks.shutdown();
@@ -282,7 +282,7 @@ public final class RunningMember<R> {
 
     /** Allows for the three election timeouts that another caller may spend before it closes. */
     private void awaitClosed() {
-        host.environment()
+        lifecycle.environment()
                 .await(closed, settings.closeTimeout().toNanos() + 3 * electionTimeoutNanos);
         if (!closed.isDone()) {
             throw new UncheckedIOException(

@@ -11,7 +11,7 @@ import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.transport.internal.codec.ProtoReader;
 import io.jangada.transport.internal.codec.ProtoWriter;
-import io.jangada.transport.internal.connection.Answerer;
+import io.jangada.transport.internal.connection.PeerRpcHandler;
 import io.jangada.transport.internal.connection.PeerTransport;
 
 import org.jspecify.annotations.Nullable;
@@ -61,7 +61,7 @@ public final class StateComparer {
     }
 
     /** Returns a handler that responds to the peers' polls, and passes on all other requests. */
-    Answerer answerBefore(Answerer others) {
+    PeerRpcHandler answerBefore(PeerRpcHandler others) {
         return (ServerId from, Bytes request, Consumer<@Nullable Bytes> callback) -> {
             if (request.size() == MARKER_BYTES && request.at(0) == KIND) {
                 callback.accept(encode(node.pollDigest(request)));

@@ -11,7 +11,7 @@ import io.jangada.raft.Members;
 import io.jangada.raft.Refusal;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Status;
-import io.jangada.transport.internal.connection.Answerer;
+import io.jangada.transport.internal.connection.PeerRpcHandler;
 import io.jangada.transport.internal.connection.PeerTransport;
 
 import org.jspecify.annotations.Nullable;
@@ -27,7 +27,7 @@ import java.util.function.Consumer;
  */
 public record TransferForwarder(
         NodeRuntime<?> node, PeerTransport transport, RequestGate gate, Duration timeout)
-        implements Answerer {
+        implements PeerRpcHandler {
     /** The response if the target did not take over. Any other makes the requester look again. */
     private static final Bytes FAILED = Bytes.owned(new byte[] {1});
 

@@ -1,7 +1,7 @@
 package io.jangada.embedded.internal.offline;
 
 import io.jangada.embedded.internal.host.ClusterRecord;
-import io.jangada.node.internal.runtime.Chance;
+import io.jangada.node.internal.runtime.RandomSource;
 import io.jangada.node.internal.storage.NewCluster;
 import io.jangada.raft.Malformed;
 import io.jangada.raft.Members;
@@ -23,7 +23,7 @@ public record ForcedCluster(ClusterRecord survivor, List<String> defaultUrls) {
     public NewCluster create() {
         ServerId self = survivor.memberId();
         return new NewCluster(
-                Chance.system().bits(),
+                RandomSource.system().bits(),
                 latest -> Addresses.NONE.with(self, peerUrls(latest)).storeIn(Members.of(self)));
     }
 

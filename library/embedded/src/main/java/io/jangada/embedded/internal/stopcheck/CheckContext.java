@@ -1,6 +1,6 @@
 package io.jangada.embedded.internal.stopcheck;
 
-import io.jangada.embedded.internal.host.Host;
+import io.jangada.embedded.internal.host.MemberLifecycle;
 import io.jangada.node.Readiness;
 import io.jangada.node.internal.member.NodeRuntime;
 import io.jangada.raft.Bytes;
@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** The member that a check runs on, with its clock and its calls to peers. Nothing here blocks. */
-record CheckContext(NodeRuntime<?> node, Host<?> host, Supplier<Readiness> readiness) {
+record CheckContext(NodeRuntime<?> node, MemberLifecycle<?> host, Supplier<Readiness> readiness) {
 
     ServerId self() {
         return node.status().self();

@@ -1,12 +1,12 @@
 package io.jangada.embedded.internal.stopcheck;
 
-import io.jangada.embedded.internal.host.Host;
+import io.jangada.embedded.internal.host.MemberLifecycle;
 import io.jangada.node.Readiness;
 import io.jangada.node.internal.member.NodeRuntime;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
 import io.jangada.transport.internal.codec.ProtoWriter;
-import io.jangada.transport.internal.connection.Answerer;
+import io.jangada.transport.internal.connection.PeerRpcHandler;
 
 import org.jspecify.annotations.Nullable;
 
@@ -39,11 +39,11 @@ public final class StopCheck {
     private long lastStartNanos;
 
     /**
-     * @param host has started {@code node}
+     * @param lifecycle has started {@code node}
      * @param readiness this member's, as its product defines it
      */
-    public StopCheck(NodeRuntime<?> node, Host<?> host, Supplier<Readiness> readiness) {
-        this.context = new CheckContext(node, host, readiness);
+    public StopCheck(NodeRuntime<?> node, MemberLifecycle<?> lifecycle, Supplier<Readiness> readiness) {
+        this.context = new CheckContext(node, lifecycle, readiness);
         this.lastStartNanos = context.now() - SURVEY_INTERVAL_NANOS;
     }
 
@@ -76,7 +76,7 @@ public final class StopCheck {
     }
 
     /** Returns a handler that responds to the peers' surveys, and passes on all other requests. */
-    public Answerer answerBefore(Answerer others) {
+    public PeerRpcHandler answerBefore(PeerRpcHandler others) {
         return (ServerId from, Bytes request, Consumer<@Nullable Bytes> callback) -> {
             if (request.equals(PING)) {
                 callback.accept(PING_RESPONSE);

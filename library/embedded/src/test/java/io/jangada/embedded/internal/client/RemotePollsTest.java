@@ -3,7 +3,7 @@ package io.jangada.embedded.internal.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.embedded.internal.PeerUrls;
-import io.jangada.embedded.internal.host.HostEnvironment;
+import io.jangada.embedded.internal.host.LifecycleEnvironment;
 import io.jangada.embedded.internal.member.RequestGate;
 import io.jangada.embedded.internal.remote.ClientRequest;
 import io.jangada.transport.internal.rpc.ClientChannels;
@@ -20,7 +20,7 @@ final class RemotePollsTest {
     void equalPollsShareACallWhileTheEventLoopIsBusy() {
         var channels = new ClientChannels(null);
         var environment =
-                new HostEnvironment(
+                new LifecycleEnvironment(
                         System::nanoTime, channels.loop()::schedule, ShadedPeerSockets::new);
         var cluster = new RemoteCluster("test", List.of(), new PeerUrls(false, false), channels);
         var polls =

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.embedded.FailureReason;
 import io.jangada.embedded.TestCluster;
 import io.jangada.embedded.internal.CallbackExecutor;
-import io.jangada.embedded.internal.host.HostEnvironment;
+import io.jangada.embedded.internal.host.LifecycleEnvironment;
 import io.jangada.transport.internal.socket.ShadedPeerSockets;
 
 import org.junit.jupiter.api.Test;
@@ -25,7 +25,7 @@ class RequestGateTest {
         Queue<Runnable> tasks = new ArrayDeque<>();
         RequestGate gate =
                 new RequestGate(
-                        HostEnvironment.system(ShadedPeerSockets::new), tasks::add, () -> null);
+                        LifecycleEnvironment.system(ShadedPeerSockets::new), tasks::add, () -> null);
         CompletableFuture<Integer> done = CompletableFuture.completedFuture(1);
         for (int request = 0; request < RequestGate.PENDING_MAX; request++) {
             var _ = gate.submit(() -> done);
@@ -59,7 +59,7 @@ class RequestGateTest {
         CallbackExecutor executor = new CallbackExecutor("callback", null);
         RequestGate gate =
                 new RequestGate(
-                        HostEnvironment.system(ShadedPeerSockets::new), executor, () -> null);
+                        LifecycleEnvironment.system(ShadedPeerSockets::new), executor, () -> null);
         CompletableFuture<Integer> batch = new CompletableFuture<>();
         CompletableFuture<Integer> later = new CompletableFuture<>();
         CompletableFuture<Integer> nested = gate.submit(() -> later);

@@ -6,7 +6,7 @@ import io.jangada.embedded.FailureReason;
 import io.jangada.embedded.RaftException;
 import io.jangada.embedded.RaftOutcome;
 import io.jangada.embedded.TestCluster;
-import io.jangada.embedded.internal.host.HostEnvironment;
+import io.jangada.embedded.internal.host.LifecycleEnvironment;
 import io.jangada.embedded.internal.host.RetryLoop;
 import io.jangada.node.Reason;
 import io.jangada.transport.internal.socket.ShadedPeerSockets;
@@ -33,7 +33,7 @@ class RetryLoopTest {
                 RetryLoop.<Long>run(
                         TestCluster.PATIENCE,
                         new RequestGate(
-                                HostEnvironment.system(ShadedPeerSockets::new),
+                                LifecycleEnvironment.system(ShadedPeerSockets::new),
                                 Runnable::run,
                                 () -> null),
                         loop -> {
@@ -61,7 +61,7 @@ class RetryLoopTest {
                 RetryLoop.run(
                         Duration.ofMillis(1),
                         new RequestGate(
-                                HostEnvironment.system(ShadedPeerSockets::new),
+                                LifecycleEnvironment.system(ShadedPeerSockets::new),
                                 Runnable::run,
                                 () -> null),
                         loop -> read.thenRun(loop::beginWrite).thenRun(() -> sent.set(true)));

@@ -14,7 +14,7 @@ import io.jangada.node.internal.queue.PendingReads;
 import io.jangada.node.internal.queue.SnapshotChunkQueue;
 import io.jangada.node.internal.queue.SnapshotImport;
 import io.jangada.node.internal.runtime.Clock;
-import io.jangada.node.internal.runtime.Part;
+import io.jangada.node.internal.runtime.Agent;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
@@ -39,7 +39,7 @@ import java.util.function.LongUnaryOperator;
  * ends at a time limit, so that a backlog does not hold back the results of entries that are
  * applied.
  */
-public final class Applier<R> implements Part {
+public final class Applier<R> implements Agent {
     /** {@link StateMachine#maintain} is promised two calls a second. */
     static final long POLL_NANOS = 500_000_000L;
 
@@ -278,7 +278,7 @@ public final class Applier<R> implements Part {
     }
 
     @Override
-    public boolean turn() {
+    public boolean doWork() {
         asleep = false;
         if (status.isStopped() || status.hasFailed()) {
             return false;

@@ -59,6 +59,6 @@ final class CaptureScheduler {
     /** Returns whether a capture in progress had work. */
     boolean continueCapture() {
         status.setActivity(Activity.SNAPSHOTTING, status.lastApplied());
-        return capture.turn(status.lastApplied());
+        return capture.doWork(status.lastApplied());
     }
 }

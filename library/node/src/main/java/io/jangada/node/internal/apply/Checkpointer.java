@@ -59,11 +59,11 @@ public final class Checkpointer implements SnapshotCapture {
     @Override
     public void request(long lastApplied) {
         checkpointRequested = true;
-        turn(lastApplied);
+        doWork(lastApplied);
     }
 
     @Override
-    public boolean turn(long lastApplied) {
+    public boolean doWork(long lastApplied) {
 
         if (!adapter.isReplaying()) {
             // A pending checkpoint is not replaced, or a slow flush would never complete one.

@@ -5,7 +5,7 @@ import io.jangada.node.internal.budget.MemoryShare;
 import io.jangada.node.internal.protocol.DamagedEntries;
 import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.internal.queue.DriverInbox.FetchedToApply;
-import io.jangada.node.internal.storage.Journal;
+import io.jangada.node.internal.storage.WriteAheadLog;
 import io.jangada.node.internal.wire.Payloads;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Entries;
@@ -23,7 +23,7 @@ public final class CommitDispatcher<R> {
     private static final int BATCH_ENTRIES_MAX = 1024;
     private static final long BATCH_BYTES_MAX = 1 << 20;
 
-    private final Journal journal;
+    private final WriteAheadLog wal;
     private final Applier<R> applier;
     private final DriverInbox inbox;
     private final Config config;
@@ -52,7 +52,7 @@ public final class CommitDispatcher<R> {
 
     /** Starts after {@code index}; the applier receives everything up to there as a snapshot. */
     public CommitDispatcher(
-            Journal journal,
+            WriteAheadLog wal,
             Applier<R> applier,
             DriverInbox inbox,
             Config config,
@@ -64,7 +64,7 @@ public final class CommitDispatcher<R> {
         this.termAt = termAt;
         this.commitIndex = index;
         this.dispatchedIndex = index;
-        this.journal = journal;
+        this.wal = wal;
         this.applier = applier;
         this.inbox = inbox;
         this.config = config;
@@ -142,7 +142,7 @@ public final class CommitDispatcher<R> {
             long first = dispatchedIndex + 1;
             long known = first <= durableIndex ? Math.min(commitIndex, durableIndex) : commitIndex;
             long last = Math.min(known, dispatchedIndex + BATCH_ENTRIES_MAX);
-            List<Payload> cached = journal.cached(first, last);
+            List<Payload> cached = wal.cached(first, last);
             if (cached != null) {
                 passToApplier(first, firstBatchOf(cached));
             } else if (first > durableIndex || damaged.get(first) != null || !fetch(first, last)) {
@@ -153,7 +153,7 @@ public final class CommitDispatcher<R> {
 
     /** Releases the cached entries that the applier was given, up to {@code replicatedIndex}. */
     public void releaseCached(long replicatedIndex) {
-        journal.releaseCached(Math.min(dispatchedIndex, replicatedIndex));
+        wal.releaseCached(Math.min(dispatchedIndex, replicatedIndex));
     }
 
     private long batchBytesMax() {
@@ -189,7 +189,7 @@ public final class CommitDispatcher<R> {
         long before = restoreCount;
         damageReportsAtFetch = damaged.reports();
         fetching =
-                journal.fetch(
+                wal.fetch(
                         first,
                         last,
                         Math.min(batchBytesMax(), config.applyBytesMax()),

@@ -9,14 +9,14 @@ public sealed interface SnapshotCapture permits FullSnapshotCapture, Checkpointe
     void request(long lastApplied);
 
     /** Continues what is pending between two batches, and returns whether it did anything. */
-    default boolean turn(long lastApplied) {
+    default boolean doWork(long lastApplied) {
         return false;
     }
 
     /** Called when a snapshot has replaced the state. */
     default void onRestored() {}
 
-    /** How long the apply thread may sleep before the next {@link #turn}. */
+    /** How long the apply thread may sleep before the next {@link #doWork}. */
     default long patience(long usualNanos) {
         return usualNanos;
     }

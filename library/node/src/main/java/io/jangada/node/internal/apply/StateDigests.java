@@ -4,7 +4,7 @@ import io.jangada.node.Image;
 import io.jangada.node.StateMachine;
 import io.jangada.node.internal.queue.DriverInbox.SnapshotFailed.Step;
 import io.jangada.node.internal.runtime.DigestProgress;
-import io.jangada.node.internal.runtime.Part;
+import io.jangada.node.internal.runtime.Agent;
 import io.jangada.node.internal.timer.TimerBackup;
 import io.jangada.node.internal.timer.TimerTable;
 import io.jangada.node.internal.wire.EntryContent;
@@ -107,13 +107,13 @@ public final class StateDigests {
         }
     }
 
-    /** Returns a part that hashes one chunk before each turn of the snapshot thread's part. */
-    public Part before(Part snapshotWorker) {
-        return new Part() {
+    /** Returns an agent that hashes one chunk before each turn of the snapshot thread's agent. */
+    public Agent before(Agent snapshotWorker) {
+        return new Agent() {
             @Override
-            public boolean turn() {
+            public boolean doWork() {
                 boolean hashed = hashNextChunk();
-                return snapshotWorker.turn() || hashed;
+                return snapshotWorker.doWork() || hashed;
             }
 
             @Override

@@ -11,10 +11,10 @@ import io.jangada.node.internal.protocol.admission.BootRules.RefusedDirectory;
 import io.jangada.node.internal.protocol.admission.BootState;
 import io.jangada.node.internal.protocol.admission.CloneDetector;
 import io.jangada.node.internal.protocol.admission.Divergence;
-import io.jangada.node.internal.runtime.Chance;
+import io.jangada.node.internal.runtime.RandomSource;
 import io.jangada.node.internal.runtime.Clock;
 import io.jangada.node.internal.storage.BootFile;
-import io.jangada.node.internal.storage.Opening;
+import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Identity;
 import io.jangada.raft.Members;
@@ -127,9 +127,9 @@ public final class BootGuard {
     }
 
     /** Like the other {@code open}, on the disk of {@code storage}. */
-    public static BootGuard open(Opening.Recovered storage, Chance chance, Clock clock)
+    public static BootGuard open(RecoveryResult.Recovered storage, RandomSource chance, Clock clock)
             throws IOException {
-        return open(storage.journal().disk(), storage.identity(), chance::bits, clock::now);
+        return open(storage.wal().disk(), storage.identity(), chance::bits, clock::now);
     }
 
     /**

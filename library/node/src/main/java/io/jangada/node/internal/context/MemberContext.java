@@ -12,7 +12,7 @@ import io.jangada.node.internal.queue.PendingProposals;
 import io.jangada.node.internal.queue.PendingReads;
 import io.jangada.node.internal.runtime.Clock;
 import io.jangada.node.internal.snapshot.SnapshotWorker;
-import io.jangada.node.internal.storage.Journal;
+import io.jangada.node.internal.storage.WriteAheadLog;
 
 /**
  * The ports, queues and workers of one member, which the parts of its driver share.
@@ -23,7 +23,7 @@ public record MemberContext<R>(
         Config config,
         long boot,
         Clock clock,
-        Journal journal,
+        WriteAheadLog wal,
         Transport transport,
         MessageSender sender,
         DriverInbox inbox,
@@ -40,7 +40,7 @@ public record MemberContext<R>(
 
     /** Whether the log or a durable state machine lacks disk space. Any thread. */
     public boolean isDiskFull() {
-        return journal.isDiskFull() || applier.isDiskFull();
+        return wal.isDiskFull() || applier.isDiskFull();
     }
 
     public void requestTurn() {

@@ -8,7 +8,7 @@ import java.io.IOException;
 
 /**
  * A disk that does not allocate a file's blocks when it creates the file. A new segment then says
- * nothing about the free space, so the journal asks. A shared log makes its submitted writes
+ * nothing about the free space, so the WAL asks. A shared log makes its submitted writes
  * durable, and completes them in the files after a crash. Only {@link #writeAndWait} blocks.
  */
 public interface SparseDisk extends Disk {
@@ -24,7 +24,7 @@ public interface SparseDisk extends Disk {
     /** Sets what runs, on any thread, when appends need wait no longer. It must not block. */
     void setRoomSignal(Runnable signal);
 
-    /** The disk space that one journal's log may take before it crowds the others out. */
+    /** The disk space that one WAL's log may take before it crowds the others out. */
     long logShareBytes();
 
     /** Whether {@link #writeAndWait} may be called. */

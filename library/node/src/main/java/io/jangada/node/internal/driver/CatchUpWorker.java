@@ -1,7 +1,7 @@
 package io.jangada.node.internal.driver;
 
 import io.jangada.node.boot.LogPosition;
-import io.jangada.node.internal.runtime.Part;
+import io.jangada.node.internal.runtime.Agent;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -11,7 +11,7 @@ import java.util.function.Supplier;
  * {@link StartupGate} opens. From then on it keeps the {@link CommitHint} current, so a hint also
  * proves that the directory once held the complete state.
  */
-public final class CatchUpWorker implements Part {
+public final class CatchUpWorker implements Agent {
     /** The pause between two turns that have work. The first commit ends it early. */
     private final long pauseNanos;
 
@@ -44,14 +44,14 @@ public final class CatchUpWorker implements Part {
     }
 
     /**
-     * Sets what the driver calls when this part is idle and has new work. Before the first turn.
+     * Sets what the driver calls when this agent is idle and has new work. Before the first turn.
      */
     public void setWake(Runnable wake) {
         this.wake = wake;
     }
 
     @Override
-    public boolean turn() {
+    public boolean doWork() {
         if (!started) {
             started = true;
 

@@ -33,13 +33,13 @@ import io.jangada.node.internal.queue.RequestQueue;
 import io.jangada.node.internal.read.ReadDispatcher;
 import io.jangada.node.internal.recorder.FlightRecorder;
 import io.jangada.node.internal.repair.RepairCoordinator;
-import io.jangada.node.internal.runtime.Chance;
-import io.jangada.node.internal.runtime.Part;
+import io.jangada.node.internal.runtime.RandomSource;
+import io.jangada.node.internal.runtime.Agent;
 import io.jangada.node.internal.snapshot.SnapshotContext;
 import io.jangada.node.internal.snapshot.SnapshotCoordinator;
 import io.jangada.node.internal.snapshot.SnapshotSaver;
-import io.jangada.node.internal.storage.Journal;
-import io.jangada.node.internal.storage.Opening;
+import io.jangada.node.internal.storage.WriteAheadLog;
+import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.internal.wire.PeerCodec;
 import io.jangada.node.internal.wire.PeerMessage;
 import io.jangada.node.storage.Payload;
@@ -50,7 +50,7 @@ import io.jangada.raft.internal.Input;
 import io.jangada.raft.internal.LostEntriesException;
 import io.jangada.raft.internal.Output;
 import io.jangada.raft.internal.Raft;
-import io.jangada.raft.internal.Start;
+import io.jangada.raft.internal.RecoveredState;
 
 import org.jspecify.annotations.Nullable;
 
@@ -62,10 +62,10 @@ import java.util.Objects;
 
 /**
  * The event loop around the {@link Protocol}: drains the inbox, steps the protocol, and executes
- * its outputs in order. It routes each event and output to the part that it concerns, and decides
+ * its outputs in order. It routes each event and output to the agent that it concerns, and decides
  * nothing. It runs on the Raft thread; all other threads reach the protocol through the inbox.
  */
-public final class Driver<R> implements Part, ProtocolRunner {
+public final class Driver<R> implements Agent, ProtocolRunner {
     private static final System.Logger LOG = System.getLogger(Protocol.class.getName());
 
     /** A constant is interned with its class; the first use of a bare literal would allocate. */
@@ -104,40 +104,40 @@ public final class Driver<R> implements Part, ProtocolRunner {
     private volatile boolean stopped;
 
     /**
-     * Starts the protocol on a journal that has started.
+     * Starts the protocol on a WAL that has started.
      *
      * @param applyRequests the requests that wait for the apply thread, which the driver expires
      */
     public Driver(
             MemberContext<R> member,
-            Opening.Recovered storage,
+            RecoveryResult.Recovered storage,
             CommitHint hintFile,
-            Chance chance,
+            RandomSource random,
             Member.Instruments instruments,
             LatencyReporter latencies,
             List<RequestQueue<?>> applyRequests) {
         Config config = member.config();
-        Journal journal = member.journal();
+        WriteAheadLog wal = member.wal();
         BootGuard guard = member.inbox().bootGuard();
-        Start start = RecoveredStart.of(config, storage, chance);
-        DiskStage slowDisk = new DiskStage(chance, member.electionTimeoutNanos());
+        RecoveredState recovered = RecoveredStart.of(config, storage, random);
+        DiskStage slowDisk = new DiskStage(random, member.electionTimeoutNanos());
         this.member = member;
         this.turnNanos = member.clock().now();
         this.lastTickNanos = turnNanos - config.tick();
         this.pacer = new TickPacer(config, turnNanos);
         this.recorder =
                 new FlightRecorder(
-                        journal.disk(), config.blackBoxBytes(), config.self(), config.core());
+                        wal.disk(), config.blackBoxBytes(), config.self(), config.core());
         this.protocol =
                 Protocol.start(
-                        start,
+                        recovered,
                         new ProtocolSettings(
                                 config.core(),
                                 recorder.recordDraws(slowDisk),
                                 instruments.probes(),
                                 recorder.recordSteps(instruments.observer()),
                                 config.priority(),
-                                journal.payloadBytesMax(),
+                                wal.payloadBytesMax(),
                                 guard::hasHandshake,
                                 QuiescenceCoordinator.isEnabled(member)));
         Raft raft = protocol.core();
@@ -151,7 +151,7 @@ public final class Driver<R> implements Part, ProtocolRunner {
                         raft,
                         hint,
                         new LogPosition(machine.index(), machine.term()),
-                        journal::firstSuspectIndex,
+                        wal::firstSuspectIndex,
                         this::onDiverged);
         published.localState().setHint(hint);
         Divergence divergence = guard.divergence();
@@ -162,14 +162,14 @@ public final class Driver<R> implements Part, ProtocolRunner {
         this.reads = new ReadDispatcher(member, this);
         this.commits =
                 new CommitDispatcher<>(
-                        journal,
+                        wal,
                         member.applier(),
                         member.inbox(),
                         config,
                         member.budget().unapplied,
                         raft::term,
                         protocol.damaged(),
-                        start.snapshot().lastIncludedIndex());
+                        recovered.snapshot().lastIncludedIndex());
         this.monitor = new ProgressMonitor(member, this, slowDisk, lastTickNanos);
         this.leadership = new LeadershipCoordinator(this, monitor);
         this.membership = new MembershipCoordinator(member, this, boots::absentFounders);
@@ -179,12 +179,12 @@ public final class Driver<R> implements Part, ProtocolRunner {
                                 config,
                                 protocol,
                                 this::step,
-                                journal,
+                                wal,
                                 member.snapshotWorker(),
                                 member.applier(),
                                 member.log()),
                         commits,
-                        start.snapshot(),
+                        recovered.snapshot(),
                         member::requestTurn,
                         lastTickNanos);
         this.repairs =
@@ -198,20 +198,20 @@ public final class Driver<R> implements Part, ProtocolRunner {
         this.requestQueues = new ArrayList<>(applyRequests);
         requestQueues.add(snapshots.saver().requests().queue());
         this.quiescence = new QuiescenceCoordinator(member, this, requestQueues, this::needsGroup);
-        resume(start);
+        resume(recovered);
     }
 
-    private void resume(Start start) {
+    private void resume(RecoveredState recovered) {
         long commitIndex = published.status().commitIndex();
-        step(new ProtocolInput.Started(member.journal().recoveredDamage()));
+        step(new ProtocolInput.Started(member.wal().recoveredDamage()));
         repairs.publishCounts();
-        snapshots.installer().start(start.snapshot(), commitIndex);
+        snapshots.installer().start(recovered.snapshot(), commitIndex);
         snapshots.strategy().start();
         membership.tracker().update(protocol.core(), commitIndex, turnNanos);
     }
 
     @Override
-    public boolean turn() {
+    public boolean doWork() {
         if (stopped) {
             return false;
         }
@@ -549,7 +549,7 @@ public final class Driver<R> implements Part, ProtocolRunner {
                 admission,
                 diskFull,
                 monitor.disk().isSlow(),
-                member.journal().firstSuspectIndex(),
+                member.wal().firstSuspectIndex(),
                 snapshots.installer().isStateLost(),
                 monitor.apply().isBehind(),
                 member.applier().lastApplied(),
@@ -596,10 +596,10 @@ public final class Driver<R> implements Part, ProtocolRunner {
     private void execute(Output output, ProtocolInput input) {
         Raft raft = protocol.core();
         switch (output) {
-            case Output.SaveHardState(var hardState) -> member.journal().save(hardState);
+            case Output.SaveHardState(var hardState) -> member.wal().save(hardState);
             case Output.Append append -> {
                 List<Payload> payloads = input.payloadsFor(append);
-                member.journal()
+                member.wal()
                         .append(append.write(), append.entries(), payloads, append.truncates());
                 proposals.forwarder().onAppended();
                 published.latencies().onAppended(append.entries().last(), raft);

@@ -1,6 +1,6 @@
 package io.jangada.node.internal.log;
 
-import io.jangada.node.internal.runtime.Part;
+import io.jangada.node.internal.runtime.Agent;
 
 import java.lang.System.Logger.Level;
 import java.util.concurrent.Executor;
@@ -13,7 +13,7 @@ import java.util.function.Supplier;
  * Carries log lines from the Raft thread to a thread that may block on the logger. A full queue
  * drops the new line, and the number of dropped lines is logged once the logger has caught up.
  */
-public final class AsyncLogger implements Part, Executor {
+public final class AsyncLogger implements Agent, Executor {
     static final int LINES_MAX = 1024;
 
     private final LinkedBlockingQueue<Runnable> lines = new LinkedBlockingQueue<>(LINES_MAX);
@@ -42,7 +42,7 @@ public final class AsyncLogger implements Part, Executor {
     }
 
     @Override
-    public boolean turn() {
+    public boolean doWork() {
         Runnable line = lines.poll();
         if (line != null) {
             write(line);
@@ -60,7 +60,7 @@ public final class AsyncLogger implements Part, Executor {
     public void flush() {
         boolean more = true;
         while (more) {
-            more = turn();
+            more = doWork();
         }
     }
 

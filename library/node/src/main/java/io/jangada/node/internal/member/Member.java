@@ -38,11 +38,11 @@ import io.jangada.node.internal.context.MemberContext;
 import io.jangada.node.internal.driver.CatchUpWorker;
 import io.jangada.node.internal.driver.CommitHint;
 import io.jangada.node.internal.driver.Driver;
-import io.jangada.node.internal.driver.JournalEvents;
+import io.jangada.node.internal.driver.WalEvents;
 import io.jangada.node.internal.driver.LatencyReporter;
 import io.jangada.node.internal.driver.ReadinessRules;
 import io.jangada.node.internal.driver.StartupGate;
-import io.jangada.node.internal.observe.Fill;
+import io.jangada.node.internal.observe.QueueDepths;
 import io.jangada.node.internal.observe.Observer;
 import io.jangada.node.internal.observe.SessionObserver;
 import io.jangada.node.internal.progress.FollowerTracker;
@@ -54,15 +54,15 @@ import io.jangada.node.internal.queue.PendingProposals;
 import io.jangada.node.internal.queue.PendingReads;
 import io.jangada.node.internal.queue.ProposalCompletion;
 import io.jangada.node.internal.queue.SnapshotImport;
-import io.jangada.node.internal.runtime.Chance;
+import io.jangada.node.internal.runtime.RandomSource;
 import io.jangada.node.internal.runtime.Clock;
-import io.jangada.node.internal.runtime.Part;
+import io.jangada.node.internal.runtime.Agent;
 import io.jangada.node.internal.session.ByteQueue;
 import io.jangada.node.internal.snapshot.SnapshotExporter;
 import io.jangada.node.internal.snapshot.SnapshotWorker;
-import io.jangada.node.internal.storage.Journal;
+import io.jangada.node.internal.storage.WriteAheadLog;
 import io.jangada.node.internal.storage.Lane;
-import io.jangada.node.internal.storage.Opening;
+import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.internal.timing.PhaseListeners;
 import io.jangada.node.internal.wire.Fragment;
 import io.jangada.node.internal.wire.ProposalId;
@@ -94,21 +94,21 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * One Raft member without threads: a set of passive {@link Part}s that do nothing until their
- * {@code turn()} is called. {@link Node} runs each part on its own thread, and the simulator runs
+ * One Raft member without threads: a set of passive {@link Agent}s that do nothing until their
+ * {@code doWork()} is called. {@link Node} runs each agent on its own thread, and the simulator runs
  * them one at a time on virtual time. Most applications should use {@link Node}.
  *
- * <p>The request methods are thread-safe. Each part must be run by one thread at a time.
+ * <p>The request methods are thread-safe. Each agent must be run by one thread at a time.
  *
  * @param <R> the result type of the state machine
  */
 public final class Member<R> {
     /**
-     * Callbacks that wake the thread of a {@link Part} after work was queued for it. Any thread may
+     * Callbacks that wake the thread of an {@link Agent} after work was queued for it. Any thread may
      * call them, and they must not block.
      */
     public record Wakes(Runnable driver, Runnable apply, Runnable snapshot, Consumer<Lane> disk) {
-        /** No callbacks, for a caller that polls all parts. */
+        /** No callbacks, for a caller that polls all agents. */
         public static final Wakes NONE = new Wakes(() -> {}, () -> {}, () -> {}, ignored -> {});
     }
 
@@ -130,14 +130,14 @@ public final class Member<R> {
     /** How long a member applies commands, or runs queries, before it yields a shared thread. */
     private static final long SHARED_TURN_NANOS = 5_000_000;
 
-    // Node adds the parts that need real threads to these two.
+    // Node adds the agents that need real threads to these two.
     public final MemberContext<R> context;
     public final Driver<R> driver;
 
     private final Config config;
     private final Clock clock;
     private final Wakes wakes;
-    private final Journal journal;
+    private final WriteAheadLog wal;
     private final DriverInbox inbox;
     private final PendingProposals<R> proposals;
     private final PendingReads reads;
@@ -160,12 +160,12 @@ public final class Member<R> {
      */
     public Member(
             Config config,
-            Opening.Recovered storage,
+            RecoveryResult.Recovered storage,
             BootGuard guard,
             StateMachine<R> machine,
             Transport transport,
             Clock clock,
-            Chance chance,
+            RandomSource random,
             Stop stop,
             Wakes wakes,
             Instruments instruments,
@@ -178,7 +178,7 @@ public final class Member<R> {
         this.config = config;
         this.clock = clock;
         this.wakes = wakes;
-        this.journal = storage.journal();
+        this.wal = storage.wal();
         this.inbox =
                 new DriverInbox(
                         config.framesMax(),
@@ -192,11 +192,11 @@ public final class Member<R> {
                 new PendingProposals<>(
                         config.proposalsMax(), config.proposalBytesMax(), budget.proposals);
         this.reads = new PendingReads(config.readsMax());
-        long boot = chance.bits();
+        long boot = random.bits();
         SnapshotGuard snapshotGuard = new SnapshotGuard(inbox, wakes.snapshot());
         this.applier =
                 new Applier<>(
-                        adapt(machine, journal, state),
+                        adapt(machine, wal, state),
                         proposals,
                         reads,
                         config.self(),
@@ -210,12 +210,12 @@ public final class Member<R> {
         this.queries = new QueryRunner(applier, config.readsMax(), clock, turnNanos);
         this.indexWaiters = new IndexWaiters(applier, config.readsMax());
         LatencyReporter latencies = new LatencyReporter(clock);
-        journal.start(new JournalEvents(inbox, latencies, wakes.disk(), budget), clock::now);
+        wal.start(new WalEvents(inbox, latencies, wakes.disk(), budget), clock::now);
         SnapshotExporter exporter =
                 machine instanceof DurableStateMachine
                         ? new SnapshotExporter(
-                                journal.disk(),
-                                journal.snapshots().chunkBytes(),
+                                wal.disk(),
+                                wal.snapshots().chunkBytes(),
                                 config.snapshots().bytesPerSecond(),
                                 budget.newSnapshotShare(),
                                 inbox,
@@ -223,7 +223,7 @@ public final class Member<R> {
                         : null;
         this.snapshotWorker =
                 new SnapshotWorker(
-                        journal.snapshots(),
+                        wal.snapshots(),
                         snapshotGuard,
                         config.snapshots(),
                         clock,
@@ -243,9 +243,9 @@ public final class Member<R> {
                         config,
                         boot,
                         clock,
-                        journal,
+                        wal,
                         transport,
-                        new MessageSender(transport, journal, inbox, config),
+                        new MessageSender(transport, wal, inbox, config),
                         inbox,
                         proposals,
                         reads,
@@ -254,13 +254,13 @@ public final class Member<R> {
                         stop,
                         budget,
                         new DriverLog());
-        CommitHint hint = new CommitHint(journal.disk(), storage.identity());
+        CommitHint hint = new CommitHint(wal.disk(), storage.identity());
         this.driver =
                 new Driver<>(
                         context,
                         storage,
                         hint,
-                        chance,
+                        random,
                         instruments,
                         latencies,
                         List.of(queries.queue(), indexWaiters.queue(), applier.backups().queue()));
@@ -277,13 +277,13 @@ public final class Member<R> {
                         budget.idle.hintPauseNanos());
         this.sessions = new SessionProposer<>(this, applier.entries().sessions().hasCodec());
         budget.open();
-        journal.setScrubPolicy(ScrubPolicy.DEFAULT);
+        wal.setScrubPolicy(ScrubPolicy.DEFAULT);
     }
 
     private static <R> StateMachine<R> adapt(
-            StateMachine<R> machine, Journal journal, NodeState state) {
-        requireFits(machine, journal);
-        MachinePosition stored = journal.machinePosition();
+            StateMachine<R> machine, WriteAheadLog wal, NodeState state) {
+        requireFits(machine, wal);
+        MachinePosition stored = wal.machinePosition();
         return machine instanceof DurableStateMachine<R> durable && stored != null
                 ? new DurableMachineAdapter<>(
                         durable,
@@ -293,9 +293,9 @@ public final class Member<R> {
     }
 
     /** Checks that the storage was opened for this kind of state machine. */
-    static void requireFits(StateMachine<?> machine, Journal journal) {
+    static void requireFits(StateMachine<?> machine, WriteAheadLog wal) {
         String name = machine.getClass().getName();
-        MachinePosition stored = journal.machinePosition();
+        MachinePosition stored = wal.machinePosition();
         if (machine instanceof DurableStateMachine) {
             if (stored == null) {
                 throw new IllegalArgumentException(
@@ -303,7 +303,7 @@ public final class Member<R> {
                                 + " is a DurableStateMachine, so pass its open method to"
                                 + " Recovery.open");
             }
-        } else if (journal.recoveredFromCheckpoint() || (stored != null && stored.index() > 0)) {
+        } else if (wal.recoveredFromCheckpoint() || (stored != null && stored.index() > 0)) {
             throw new IllegalArgumentException(
                     "the data directory belongs to a DurableStateMachine, but "
                             + name
@@ -402,7 +402,7 @@ public final class Member<R> {
 
     /** The largest command that fits into one log entry. */
     private int entryCommandBytesMax() {
-        return journal.payloadBytesMax() - ProposalId.BYTES;
+        return wal.payloadBytesMax() - ProposalId.BYTES;
     }
 
     private boolean isTooLarge(PendingProposal<R> pending) {
@@ -421,8 +421,8 @@ public final class Member<R> {
         }
         return switch (applier.spaceEffect(command)) {
             case GROWS -> false;
-            case NEUTRAL -> !journal.isWaitingForSpace() && !journal.isReserveLow();
-            case FREES -> !journal.isWaitingForSpace();
+            case NEUTRAL -> !wal.isWaitingForSpace() && !wal.isReserveLow();
+            case FREES -> !wal.isWaitingForSpace();
         };
     }
 
@@ -565,12 +565,12 @@ public final class Member<R> {
         return startupGate.isOpen() && !driver.isRefused();
     }
 
-    /** See {@link Node#readiness}. It relies on the part {@link #catchUpWorker}. */
+    /** See {@link Node#readiness}. It relies on the agent {@link #catchUpWorker}. */
     public Readiness readiness() {
         return readiness.current();
     }
 
-    /** See {@link Node#loadLocalState}. It relies on the part {@link #catchUpWorker}. */
+    /** See {@link Node#loadLocalState}. It relies on the agent {@link #catchUpWorker}. */
     public Readiness loadLocalState() {
         Readiness now = readiness();
         if (now.cause() == Readiness.Cause.STOPPED || now.cause() == Readiness.Cause.REPAIRING) {
@@ -645,7 +645,7 @@ public final class Member<R> {
         return done;
     }
 
-    /** Reports that a part has failed; the driver then stops the whole member. */
+    /** Reports that an agent has failed; the driver then stops the whole member. */
     void fail(String what, Throwable cause) {
         inbox.report(new DriverInbox.FatalError(what, cause));
     }
@@ -656,35 +656,35 @@ public final class Member<R> {
     }
 
     /**
-     * Returns the part that runs the Raft protocol. Run it every {@link Config#tick}, or when its
-     * {@link Part#patience} says so.
+     * Returns the agent that runs the Raft protocol. Run it every {@link Config#tick}, or when its
+     * {@link Agent#patience} says so.
      */
-    public Part driver() {
+    public Agent driver() {
         return driver;
     }
 
-    /** Returns the part that does one kind of the write-ahead log's I/O. */
-    public Part disk(Lane lane) {
-        return new Part() {
+    /** Returns the agent that does one kind of the write-ahead log's I/O. */
+    public Agent disk(Lane lane) {
+        return new Agent() {
             @Override
-            public boolean turn() {
-                return journal.turn(lane);
+            public boolean doWork() {
+                return wal.doWork(lane);
             }
 
             @Override
             public long patience(long usual) {
-                return journal.patience(lane, usual);
+                return wal.patience(lane, usual);
             }
         };
     }
 
-    /** Returns the part that applies committed entries. It makes all calls to the state machine. */
-    public Part applier() {
-        return new Part() {
+    /** Returns the agent that applies committed entries. It makes all calls to the state machine. */
+    public Agent applier() {
+        return new Agent() {
             @Override
-            public boolean turn() {
+            public boolean doWork() {
                 driver.monitor().apply().onTurnStarted();
-                boolean worked = applier.turn();
+                boolean worked = applier.doWork();
                 indexWaiters.completeApplied();
                 worked |= queries.runQueued();
                 driver.onApplierTurnEnded();
@@ -699,25 +699,25 @@ public final class Member<R> {
     }
 
     /**
-     * Returns the part that writes, sends, downloads and reads snapshots. Run it when it is woken,
-     * and when its {@link Part#patience} says so.
+     * Returns the agent that writes, sends, downloads and reads snapshots. Run it when it is woken,
+     * and when its {@link Agent#patience} says so.
      */
-    public Part snapshotWorker() {
+    public Agent snapshotWorker() {
         return applier.digests().before(snapshotWorker);
     }
 
     /**
-     * Returns the part that makes the first read after a start, and then notes the commit index on
-     * disk. Run it when its {@link Part#patience} says so, and after the driver has called {@code
+     * Returns the agent that makes the first read after a start, and then notes the commit index on
+     * disk. Run it when its {@link Agent#patience} says so, and after the driver has called {@code
      * wake}. A member works without it, but then catches up only with the application's first read.
      */
-    public Part catchUpWorker(Runnable wake) {
+    public Agent catchUpWorker(Runnable wake) {
         catchUp.setWake(wake);
         return catchUp;
     }
 
-    /** Returns the part that writes the flight recorder's buffered records to its file. */
-    public Part flightRecorder() {
+    /** Returns the agent that writes the flight recorder's buffered records to its file. */
+    public Agent flightRecorder() {
         return driver.recorder();
     }
 
@@ -760,7 +760,7 @@ public final class Member<R> {
 
     /** See {@link Node#setScrubPolicy}. */
     public void setScrubPolicy(ScrubPolicy policy) {
-        journal.setScrubPolicy(Objects.requireNonNull(policy, "policy"));
+        wal.setScrubPolicy(Objects.requireNonNull(policy, "policy"));
     }
 
     /** See {@link Node#metrics}. */
@@ -776,7 +776,7 @@ public final class Member<R> {
                 driver.leader().changes(),
                 applier.entries().duplicates(),
                 inbox.dropped(),
-                journal.bytes(),
+                wal.bytes(),
                 snapshotWorker.downloadProgress().bytes(),
                 snapshotWorker.downloadProgress().totalBytes(),
                 driver.commits().restoreCount(),
@@ -784,11 +784,11 @@ public final class Member<R> {
     }
 
     /**
-     * Returns the current queue depths. Only a thread that runs all parts may call this, between
+     * Returns the current queue depths. Only a thread that runs all agents may call this, between
      * two turns.
      */
-    public Fill queueDepths() {
-        return new Fill(
+    public QueueDepths queueDepths() {
+        return new QueueDepths(
                 proposals.pending(),
                 proposals.bytes(),
                 reads.pending(),
@@ -798,14 +798,14 @@ public final class Member<R> {
                 inbox.chunkFrames(),
                 inbox.chunkBytes(),
                 driver.commits().unappliedBytes(),
-                journal.queuedBytes(),
-                journal.recentBytes(),
+                wal.queuedBytes(),
+                wal.recentBytes(),
                 applier.entries().trackedBoots());
     }
 
     /**
      * Fails all pending requests with {@link Reason#STOPPED} and closes the files. Call it after
-     * the last turn of every part.
+     * the last turn of every agent.
      *
      * @throws UncheckedIOException if the write-ahead log cannot be closed
      */
@@ -814,9 +814,9 @@ public final class Member<R> {
         driver.stopAndFailRequests();
         applier.digests().close();
         snapshotWorker.close();
-        driver.recorder().turn();
+        driver.recorder().doWork();
         try {
-            journal.close();
+            wal.close();
         } catch (IOException failure) {
             throw new UncheckedIOException("the write-ahead log could not be closed", failure);
         }

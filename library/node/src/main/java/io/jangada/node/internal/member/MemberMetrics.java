@@ -12,15 +12,15 @@ import java.util.Optional;
 /** Reads the metrics from the parts of a member. */
 final class MemberMetrics implements NodeMetrics {
     private final Driver<?> driver;
-    private final MemberContext<?> parts;
+    private final MemberContext<?> context;
     private final QueryRunner queries;
     private final DriverInbox inbox;
 
-    MemberMetrics(Driver<?> driver, MemberContext<?> parts, QueryRunner queries) {
+    MemberMetrics(Driver<?> driver, MemberContext<?> context, QueryRunner queries) {
         this.driver = driver;
-        this.parts = parts;
+        this.context = context;
         this.queries = queries;
-        this.inbox = parts.inbox();
+        this.inbox = context.inbox();
     }
 
     @Override
@@ -30,12 +30,12 @@ final class MemberMetrics implements NodeMetrics {
 
     @Override
     public long pendingProposalBytes() {
-        return parts.proposals().bytes();
+        return context.proposals().bytes();
     }
 
     @Override
     public int pendingReads() {
-        return parts.reads().pending();
+        return context.reads().pending();
     }
 
     @Override
@@ -50,12 +50,12 @@ final class MemberMetrics implements NodeMetrics {
 
     @Override
     public long walQueuedBytes() {
-        return parts.journal().queuedBytes();
+        return context.wal().queuedBytes();
     }
 
     @Override
     public long bufferedBytes() {
-        return parts.journal().recentBytes() + inbox.appendBytes() + inbox.chunkBytes();
+        return context.wal().recentBytes() + inbox.appendBytes() + inbox.chunkBytes();
     }
 
     @Override
@@ -65,17 +65,17 @@ final class MemberMetrics implements NodeMetrics {
 
     @Override
     public long snapshotFailures() {
-        return parts.snapshotWorker().guard().failures();
+        return context.snapshotWorker().guard().failures();
     }
 
     @Override
     public Optional<Throwable> lastSnapshotFailure() {
-        return Optional.ofNullable(parts.snapshotWorker().guard().lastFailure());
+        return Optional.ofNullable(context.snapshotWorker().guard().lastFailure());
     }
 
     @Override
     public long snapshotBytes() {
-        return parts.snapshotWorker().newestBytes();
+        return context.snapshotWorker().newestBytes();
     }
 
     @Override
@@ -105,12 +105,12 @@ final class MemberMetrics implements NodeMetrics {
 
     @Override
     public long scrubbedBytes() {
-        return parts.journal().scrubbedBytes();
+        return context.wal().scrubbedBytes();
     }
 
     @Override
     public long scrubPasses() {
-        return parts.journal().scrubPasses();
+        return context.wal().scrubPasses();
     }
 
     @Override

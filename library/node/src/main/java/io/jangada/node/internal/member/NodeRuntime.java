@@ -42,15 +42,15 @@ import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.internal.queue.DriverInbox.SnapshotFailed.Step;
 import io.jangada.node.internal.queue.PendingProposal;
 import io.jangada.node.internal.queue.RequestWatchdog;
-import io.jangada.node.internal.runtime.Chance;
+import io.jangada.node.internal.runtime.RandomSource;
 import io.jangada.node.internal.runtime.DigestProgress;
-import io.jangada.node.internal.runtime.Part;
+import io.jangada.node.internal.runtime.Agent;
 import io.jangada.node.internal.storage.Lane;
-import io.jangada.node.internal.storage.Opening;
+import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.internal.storage.Recovery;
 import io.jangada.node.internal.thread.HandOver;
-import io.jangada.node.internal.thread.PartRunner;
-import io.jangada.node.internal.thread.PartScheduler;
+import io.jangada.node.internal.thread.AgentRunner;
+import io.jangada.node.internal.thread.AgentScheduler;
 import io.jangada.node.internal.thread.WakeSignal;
 import io.jangada.node.internal.timer.TimerApplier;
 import io.jangada.node.session.RequestId;
@@ -96,7 +96,7 @@ import java.util.function.Supplier;
 public final class NodeRuntime<R> extends Node<R> {
     private static final System.Logger LOG = System.getLogger(Node.class.getName());
 
-    /** Parts are woken for their work, or state their own deadlines. */
+    /** Agents are woken for their work, or state their own deadlines. */
     private static final long UNTIMED_IDLE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /** How long {@link #close} waits for a durable state machine's flush, and how often it asks. */
@@ -112,13 +112,13 @@ public final class NodeRuntime<R> extends Node<R> {
     private final Member<R> member;
     private final CommandValidator commands;
     private final Transport transport;
-    private final PartRunner threads;
+    private final AgentRunner threads;
     private final System.Logger logger;
     private final AsyncLogger log;
     private final RequestWatchdog watchdog;
 
     /** Apart from the other threads, because it runs until they have ended. */
-    private final PartRunner watchdogThread;
+    private final AgentRunner watchdogThread;
 
     private final AtomicBoolean closing = new AtomicBoolean();
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
@@ -127,11 +127,11 @@ public final class NodeRuntime<R> extends Node<R> {
     /** Starts the threads, but not the transport. */
     private NodeRuntime(
             Config config,
-            Opening.Recovered storage,
+            RecoveryResult.Recovered storage,
             BootGuard guard,
             StateMachine<R> machine,
             Transport transport,
-            PartScheduler scheduler,
+            AgentScheduler scheduler,
             Stop stop,
             Function<ServerId, String> names,
             VersionSupport versions) {
@@ -162,7 +162,7 @@ public final class NodeRuntime<R> extends Node<R> {
                         machine,
                         transport,
                         scheduler,
-                        scheduler.newChance(),
+                        scheduler.newRandomSource(),
                         stop,
                         new Member.Wakes(driver, apply, snapshot, wakeDisk),
                         new Member.Instruments(Probes.NONE, events),
@@ -205,7 +205,7 @@ public final class NodeRuntime<R> extends Node<R> {
                         member.driver.requestQueues(),
                         watchdogSignal);
         threads.setFailureSignal(watchdog::alert);
-        Part raft = beforeEachTurn(member.context.applier()::wakeForMaintenance, member.driver());
+        Agent raft = beforeEachTurn(member.context.applier()::wakeForMaintenance, member.driver());
         threads.startNonBlocking(
                 "raft", append.deferDuring(watchdog.watch(raft)), driver, idleNanos);
         var stalls =
@@ -308,17 +308,17 @@ public final class NodeRuntime<R> extends Node<R> {
         }
     }
 
-    private static Part beforeEachTurn(Runnable action, Part part) {
-        return new Part() {
+    private static Agent beforeEachTurn(Runnable action, Agent agent) {
+        return new Agent() {
             @Override
-            public boolean turn() {
+            public boolean doWork() {
                 action.run();
-                return part.turn();
+                return agent.doWork();
             }
 
             @Override
             public long patience(long usual) {
-                return part.patience(usual);
+                return agent.patience(usual);
             }
         };
     }
@@ -335,17 +335,17 @@ public final class NodeRuntime<R> extends Node<R> {
         requireImplemented(versions);
         TimerApplier.requireUsable(machine, versions);
         Members members = config.members();
-        PartScheduler scheduler = System::nanoTime;
-        Chance chance = scheduler.newChance();
+        AgentScheduler scheduler = System::nanoTime;
+        RandomSource random = scheduler.newRandomSource();
         Disk disk = FileDisk.open(directory);
 
         Identity identity =
                 Identity.expected(
                         clusterIdOf(disk),
                         config.self(),
-                        chance.bits(),
+                        random.bits(),
                         members.voters().toString());
-        Opening.Recovered storage =
+        RecoveryResult.Recovered storage =
                 Recovery.openOrThrow(
                         disk,
                         identity,
@@ -356,12 +356,12 @@ public final class NodeRuntime<R> extends Node<R> {
         BootGuard guard;
         Transport transport;
         try {
-            Member.requireFits(machine, storage.journal());
-            guard = BootGuard.open(storage, chance, scheduler);
+            Member.requireFits(machine, storage.wal());
+            guard = BootGuard.open(storage, random, scheduler);
             guard.setWording(NodeWording.INSTANCE);
             transport = network.apply(storage.identity());
         } catch (IOException | RuntimeException failure) {
-            storage.journal().close();
+            storage.wal().close();
             throw failure;
         }
         return start(
@@ -383,11 +383,11 @@ public final class NodeRuntime<R> extends Node<R> {
      */
     public static <R> NodeRuntime<R> start(
             Config config,
-            Opening.Recovered storage,
+            RecoveryResult.Recovered storage,
             BootGuard guard,
             StateMachine<R> machine,
             Transport transport,
-            PartScheduler scheduler,
+            AgentScheduler scheduler,
             Stop stop,
             Function<ServerId, String> names,
             VersionSupport versions) {

@@ -7,7 +7,7 @@ import io.jangada.node.internal.disk.RecoveryException;
 import io.jangada.node.internal.driver.CommitHint;
 import io.jangada.node.internal.recovery.RecoveryReader;
 import io.jangada.node.internal.storage.Manifest;
-import io.jangada.node.internal.storage.Opening;
+import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Payload;
@@ -50,7 +50,7 @@ public record UnconfirmedTail(@Nullable LogPosition hint, @Nullable HardState vo
      * @param founders the configuration before any that the storage holds
      * @param machineIndex the last entry that the durable state machine has stored
      */
-    public long count(Opening.Recovered forced, Members founders, long machineIndex) {
+    public long count(RecoveryResult.Recovered forced, Members founders, long machineIndex) {
         Entries log = forced.log();
         Manifest snapshot = forced.snapshot();
         long committed =

@@ -99,7 +99,7 @@ public final class ProgressMonitor {
         long elapsedNanos = Math.min(now - lastTickNanos, member.electionTimeoutNanos() / 2);
         lastTickNanos = now;
         Status status = protocol.core().status();
-        disk.update(now, member.journal().writeInFlightNanos(now), status);
+        disk.update(now, member.wal().writeInFlightNanos(now), status);
 
         boolean termDurable = protocol.core().durableTerm() == status.currentTerm();
         boolean othersAhead =
@@ -140,7 +140,7 @@ public final class ProgressMonitor {
         boolean forwarding = followed != null && member.proposals().pending() > 0;
         if (forward.update(elapsedNanos, isLeader, forwarding, member.proposals().appliedSequence())
                 && followed != null) {
-            int largeBytes = Math.min(Probe.LARGE_BYTES, member.journal().payloadBytesMax());
+            int largeBytes = Math.min(Probe.LARGE_BYTES, member.wal().payloadBytesMax());
             int bytes = forward.stall() == null ? Probe.BYTES_MIN : largeBytes;
             var probe = new Probe(protocol.core().durableTerm(), bytes);
             member.sender().send(followed, new PeerMessage.Progress(probe));

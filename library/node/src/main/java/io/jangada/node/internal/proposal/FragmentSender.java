@@ -1,6 +1,6 @@
 package io.jangada.node.internal.proposal;
 
-import io.jangada.node.internal.storage.Journal;
+import io.jangada.node.internal.storage.WriteAheadLog;
 import io.jangada.node.internal.wire.Fragment;
 import io.jangada.node.internal.wire.ProposalId;
 import io.jangada.raft.Bytes;
@@ -42,11 +42,11 @@ public final class FragmentSender {
      * @param assembledBytes returns how much this member has applied of its command with the given
      *     sequence number
      */
-    public FragmentSender(Settings core, Journal journal, LongToIntFunction assembledBytes) {
-        long payloadBytes = Math.min(core.appendBytesMax(), journal.payloadBytesMax());
+    public FragmentSender(Settings core, WriteAheadLog wal, LongToIntFunction assembledBytes) {
+        long payloadBytes = Math.min(core.appendBytesMax(), wal.payloadBytesMax());
         this.partBytes = (int) Math.max(1, payloadBytes - Fragment.HEADER_BYTES);
         this.windowBytesMax =
-                Math.clamp(journal.queueBytesMax() / WINDOWS_PER_QUEUE, 1, core.windowBytesMax());
+                Math.clamp(wal.queueBytesMax() / WINDOWS_PER_QUEUE, 1, core.windowBytesMax());
         this.windowBytes = windowBytesMax;
         this.timeoutNanos = core.electionTimeoutMin();
         this.assembledBytes = assembledBytes;

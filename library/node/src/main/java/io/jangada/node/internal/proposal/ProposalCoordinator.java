@@ -12,7 +12,7 @@ import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.internal.queue.ForwardWindow;
 import io.jangada.node.internal.queue.PendingProposals;
 import io.jangada.node.internal.session.SessionExpirer;
-import io.jangada.node.internal.storage.Journal;
+import io.jangada.node.internal.storage.WriteAheadLog;
 import io.jangada.node.internal.timing.Phase;
 import io.jangada.node.internal.wire.EntryCodec;
 import io.jangada.node.internal.wire.PeerMessage;
@@ -38,7 +38,7 @@ public final class ProposalCoordinator<R> {
     private final ProtocolRunner runner;
     private final Consumer<DriverInbox.FrameReceived> receive;
     private final KnownLeader leader;
-    private final Journal journal;
+    private final WriteAheadLog wal;
     private final Applier<R> applier;
     private final PendingProposals<R> proposals;
     private final ProposalBatcher batcher = new ProposalBatcher();
@@ -59,7 +59,7 @@ public final class ProposalCoordinator<R> {
         this.runner = runner;
         this.receive = receive;
         this.leader = runner.leader();
-        this.journal = member.journal();
+        this.wal = member.wal();
         this.applier = member.applier();
         this.proposals = member.proposals();
         this.time = new TimeProposer(member, runner, this::proposeNodeCommand);
@@ -76,7 +76,7 @@ public final class ProposalCoordinator<R> {
                         config.core().appendBytesMax());
         this.sessionExpirer =
                 new SessionExpirer(
-                        applier.state().sessions(), journal.payloadBytesMax() - ProposalId.BYTES);
+                        applier.state().sessions(), wal.payloadBytesMax() - ProposalId.BYTES);
     }
 
     public EntryPhaseTracker phases() {
@@ -154,15 +154,15 @@ public final class ProposalCoordinator<R> {
 
     private boolean maySend() {
         return leader.id() != null
-                && !journal.full()
+                && !wal.full()
                 && leavesRoomForForwards()
                 && time.admitsCommands();
     }
 
     /** A leader's own proposals can wait, whereas it drops forwarded ones at a full queue. */
     private boolean leavesRoomForForwards() {
-        return journal.queuedBytes()
-                        <= Math.max(ForwardWindow.BYTES_MIN, journal.queueBytesMax() / 2)
+        return wal.queuedBytes()
+                        <= Math.max(ForwardWindow.BYTES_MIN, wal.queueBytesMax() / 2)
                 || !leader.isSelf();
     }
 
@@ -184,7 +184,7 @@ public final class ProposalCoordinator<R> {
     public boolean proposeNodeCommand(Payload payload) {
         Raft raft = runner.protocol().core();
         long before = raft.status().lastLogIndex();
-        if (!journal.full()) {
+        if (!wal.full()) {
             step(List.of(payload));
         }
         return raft.status().lastLogIndex() > before;
@@ -196,7 +196,7 @@ public final class ProposalCoordinator<R> {
 
     /** Like {@link #proposeEmptyEntry}, but a link that loses large packets loses this one. */
     public void proposeTestEntry() {
-        int bytes = Math.min(Probe.LARGE_BYTES, journal.payloadBytesMax()) - ProposalId.BYTES;
+        int bytes = Math.min(Probe.LARGE_BYTES, wal.payloadBytesMax()) - ProposalId.BYTES;
         // Recovery would take zeros for a torn write.
         proposeDuplicate(Bytes.utf8("p".repeat(bytes)));
     }
@@ -235,11 +235,11 @@ public final class ProposalCoordinator<R> {
      */
     public boolean admitsForward(List<Payload> forwarded) {
         for (Payload payload : forwarded) {
-            if (!EntryCodec.isForwardable(payload) || payload.size() > journal.payloadBytesMax()) {
+            if (!EntryCodec.isForwardable(payload) || payload.size() > wal.payloadBytesMax()) {
                 return false;
             }
         }
-        return !journal.full() && time.admitsCommands();
+        return !wal.full() && time.admitsCommands();
     }
 
     /** Also called when the same leader starts a new term, which may lose proposals too. */
@@ -260,7 +260,7 @@ public final class ProposalCoordinator<R> {
         proposals.updateLimit(now, proposalLimit);
         if (leader.id() == null) {
             forwarder.enterUnsent(Phase.QUORUM);
-        } else if (forwarder.unsentCount() > 0 && (journal.full() || !leavesRoomForForwards())) {
+        } else if (forwarder.unsentCount() > 0 && (wal.full() || !leavesRoomForForwards())) {
             forwarder.enterUnsent(Phase.DISK);
         }
     }

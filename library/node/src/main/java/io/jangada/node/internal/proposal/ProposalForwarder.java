@@ -57,9 +57,9 @@ public final class ProposalForwarder<R> {
         this.fragments =
                 new FragmentSender(
                         config.core(),
-                        member.journal(),
+                        member.wal(),
                         member.applier().entries()::assembledBytes);
-        this.window = new ForwardWindow(member.journal().queueBytesMax());
+        this.window = new ForwardWindow(member.wal().queueBytesMax());
     }
 
     /** Resends all sent proposals because they may be lost. Duplicates are harmless. */

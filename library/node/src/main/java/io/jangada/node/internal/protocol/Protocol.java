@@ -18,7 +18,7 @@ import io.jangada.raft.internal.Input;
 import io.jangada.raft.internal.PeerStatus;
 import io.jangada.raft.internal.Raft;
 import io.jangada.raft.internal.RepairInput;
-import io.jangada.raft.internal.Start;
+import io.jangada.raft.internal.RecoveredState;
 
 import org.jspecify.annotations.Nullable;
 
@@ -61,9 +61,9 @@ public final class Protocol {
     }
 
     /** Creates a follower from its recovered state. Its timers run from its first step. */
-    public static Protocol start(Start start, ProtocolSettings settings) {
-        boolean forced = SoleVoterRule.endsWithForcedConfiguration(start.log(), start.prevTerm());
-        Raft raft = new Raft(start, settings.core(), settings.timeouts(), settings.probes());
+    public static Protocol start(RecoveredState recovered, ProtocolSettings settings) {
+        boolean forced = SoleVoterRule.endsWithForcedConfiguration(recovered.log(), recovered.prevTerm());
+        Raft raft = new Raft(recovered, settings.core(), settings.timeouts(), settings.probes());
         raft.disableAutomaticPromotion();
         Protocol protocol = new Protocol(raft, settings, forced);
         protocol.startup = forced ? Startup.FORCED : Startup.ORDINARY;

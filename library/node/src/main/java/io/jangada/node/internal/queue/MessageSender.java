@@ -3,7 +3,7 @@ package io.jangada.node.internal.queue;
 import io.jangada.node.Config;
 import io.jangada.node.Frame;
 import io.jangada.node.Transport;
-import io.jangada.node.internal.storage.Journal;
+import io.jangada.node.internal.storage.WriteAheadLog;
 import io.jangada.node.internal.wire.PeerCodec;
 import io.jangada.node.internal.wire.PeerMessage;
 import io.jangada.node.storage.Payload;
@@ -24,7 +24,7 @@ import java.util.TreeMap;
  */
 public final class MessageSender {
     private final Transport transport;
-    private final Journal journal;
+    private final WriteAheadLog wal;
     private final DriverInbox inbox;
     private final Config config;
 
@@ -45,9 +45,9 @@ public final class MessageSender {
         }
     }
 
-    public MessageSender(Transport transport, Journal journal, DriverInbox inbox, Config config) {
+    public MessageSender(Transport transport, WriteAheadLog wal, DriverInbox inbox, Config config) {
         this.transport = transport;
-        this.journal = journal;
+        this.wal = wal;
         this.inbox = inbox;
         this.config = config;
         this.queuedMax = 2 * config.core().windowMessagesMax();
@@ -80,7 +80,7 @@ public final class MessageSender {
             // see a gap. Dropping it is safe, because a heartbeat makes up for it.
             return queued != null || send(to, (Message) message, List.of());
         }
-        List<Payload> cached = journal.cached(entries.first(), entries.last());
+        List<Payload> cached = wal.cached(entries.first(), entries.last());
         if (queued == null && cached != null) {
             return send(to, (Message) message, cached);
         }
@@ -104,7 +104,7 @@ public final class MessageSender {
 
     private boolean tryStartRead(QueuedAppend next) {
         Entries entries = next.message.entries();
-        return journal.fetch(
+        return wal.fetch(
                 entries.first() + next.loadedPayloads.size(),
                 entries.last(),
                 Long.MAX_VALUE,

@@ -2,7 +2,7 @@ package io.jangada.node.internal.queue;
 
 import io.jangada.node.Reason;
 import io.jangada.node.internal.runtime.Clock;
-import io.jangada.node.internal.runtime.Part;
+import io.jangada.node.internal.runtime.Agent;
 
 import java.util.List;
 import java.util.Set;
@@ -16,7 +16,7 @@ import java.util.function.Function;
  * thread, or that thread has ended and closing waits for the state machine. It only answers
  * callers, so a proposal may still be applied. It sleeps while the member has no requests.
  */
-public final class RequestWatchdog implements Part {
+public final class RequestWatchdog implements Agent {
     /** The time between two turns while the member has requests. */
     static final long PERIOD_NANOS = 1_000_000_000L;
 
@@ -53,15 +53,15 @@ public final class RequestWatchdog implements Part {
         this.driverSeenAtNanos = clock.now();
     }
 
-    /** Returns the part to run in place of {@code driver}. */
-    public Part watch(Part driver) {
-        return new Part() {
+    /** Returns the agent to run in place of {@code driver}. */
+    public Agent watch(Agent driver) {
+        return new Agent() {
             @Override
-            public boolean turn() {
+            public boolean doWork() {
                 if (!driverTurned) {
                     driverTurned = true;
                 }
-                return driver.turn();
+                return driver.doWork();
             }
 
             @Override
@@ -107,7 +107,7 @@ public final class RequestWatchdog implements Part {
     }
 
     @Override
-    public boolean turn() {
+    public boolean doWork() {
         long now = clock.now();
         if (driverTurned) {
             driverTurned = false;

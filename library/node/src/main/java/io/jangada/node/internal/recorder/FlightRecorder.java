@@ -1,7 +1,7 @@
 package io.jangada.node.internal.recorder;
 
 import io.jangada.node.internal.observe.Observer;
-import io.jangada.node.internal.runtime.Part;
+import io.jangada.node.internal.runtime.Agent;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
@@ -37,7 +37,7 @@ import java.util.List;
  * long log that state has the sizes of the newest entries only, which keeps it small and does not
  * stall the driver. A state that is still too large is omitted, and that half has only inputs.
  */
-public final class FlightRecorder implements Part {
+public final class FlightRecorder implements Agent {
     private static final System.Logger LOG = System.getLogger(FlightRecorder.class.getName());
     private static final int BUFFER_BYTES = 64 << 10;
 
@@ -96,7 +96,7 @@ public final class FlightRecorder implements Part {
     /** Whether more than an idle member's heartbeats was recorded since the last paced turn. */
     private boolean active;
 
-    /** Set while the paced part sleeps for longer than {@link #ACTIVE_PAUSE_NANOS}. */
+    /** Set while the paced agent sleeps for longer than {@link #ACTIVE_PAUSE_NANOS}. */
     private @Nullable Runnable idleWake;
 
     /**
@@ -162,7 +162,7 @@ public final class FlightRecorder implements Part {
     /** Writes at once: the process may halt next, and the last input explains why. */
     public void onStepFailed() {
         record(FlightRecorderFormat.BROKEN, List.of());
-        turn();
+        doWork();
     }
 
     /** After a repair or a skipped input, the next step starts from a copy of the state. */
@@ -305,7 +305,7 @@ public final class FlightRecorder implements Part {
 
     /** Writes the buffered frames. Returns false if there were none. */
     @Override
-    public boolean turn() {
+    public boolean doWork() {
         // A second lock keeps the buffers in order when the driver writes after a broken invariant.
         synchronized (writeLock) {
             List<FrameBuffer> taken = take();
@@ -324,21 +324,21 @@ public final class FlightRecorder implements Part {
     }
 
     /**
-     * Returns a part that writes every 50 ms while the member's state changes, and otherwise after
+     * Returns an agent that writes every 50 ms while the member's state changes, and otherwise after
      * its default idle time. The driver calls {@code wake} at the first change after such a pause.
      */
-    public Part paced(Runnable wake) {
-        return new Part() {
+    public Agent paced(Runnable wake) {
+        return new Agent() {
             private boolean idle;
 
             @Override
-            public boolean turn() {
+            public boolean doWork() {
                 synchronized (pending) {
                     idle = !active;
                     idleWake = idle ? wake : null;
                     active = false;
                 }
-                FlightRecorder.this.turn();
+                FlightRecorder.this.doWork();
                 return false; // Another turn at once would write a few records at a time.
             }
 

@@ -5,7 +5,7 @@ import io.jangada.node.internal.context.ProtocolRunner;
 import io.jangada.node.internal.protocol.LogRepairRules;
 import io.jangada.node.internal.protocol.ProtocolInput;
 import io.jangada.node.internal.queue.DriverInbox;
-import io.jangada.node.internal.storage.Journal;
+import io.jangada.node.internal.storage.WriteAheadLog;
 import io.jangada.node.internal.wire.RepairMessage.Availability;
 import io.jangada.node.internal.wire.RepairMessage.EntryRequest;
 import io.jangada.node.internal.wire.RepairMessage.EntryResponse;
@@ -24,7 +24,7 @@ final class EntryCopier {
     /** The payload bytes that one response carries, unless a single entry is larger. */
     private static final long BATCH_BYTES = 1 << 20;
 
-    private final Journal journal;
+    private final WriteAheadLog wal;
     private final DriverInbox inbox;
     private final ProtocolRunner runner;
     private final RepairPeers peers;
@@ -33,7 +33,7 @@ final class EntryCopier {
     private final TreeSet<ServerId> reading = new TreeSet<>();
 
     EntryCopier(MemberContext<?> member, ProtocolRunner runner, RepairPeers peers) {
-        this.journal = member.journal();
+        this.wal = member.wal();
         this.inbox = member.inbox();
         this.runner = runner;
         this.peers = peers;
@@ -41,14 +41,14 @@ final class EntryCopier {
 
     /** The entry cache or the page cache may still have what the storage device has lost. */
     void find(EntryRequest request) {
-        List<Payload> cached = journal.cached(request.first(), request.last());
+        List<Payload> cached = wal.cached(request.first(), request.last());
         if (cached != null) {
             Entries entries =
                     LogRepairRules.entriesOf(request.first(), request.entryTerm(), cached);
             runner.step(new ProtocolInput.CopiesRead(entries, cached, "memory"));
             return;
         }
-        journal.fetch(
+        wal.fetch(
                 request.first(),
                 request.last(),
                 BATCH_BYTES,
@@ -58,16 +58,16 @@ final class EntryCopier {
 
     void store(Entries entries, List<Payload> copies, String source) {
         DriverInbox.Event durable = new DriverInbox.CopiesPersisted(entries, copies, source);
-        boolean accepted = journal.repair(entries, copies, () -> inbox.report(durable));
+        boolean accepted = wal.repair(entries, copies, () -> inbox.report(durable));
         Check.that(accepted, "the previous copies of damaged entries are not durable yet");
     }
 
     void send(ServerId to, EntryRequest request) {
-        List<Payload> cached = journal.cached(request.first(), request.last());
+        List<Payload> cached = wal.cached(request.first(), request.last());
         if (cached != null) {
             respond(to, request, limit(cached));
         } else if (!reading.contains(to)
-                && journal.fetch(
+                && wal.fetch(
                         request.first(),
                         request.last(),
                         BATCH_BYTES,

@@ -11,7 +11,7 @@ import io.jangada.node.internal.protocol.ProtocolOutput;
 import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.internal.snapshot.SnapshotCoordinator;
 import io.jangada.node.internal.snapshot.SnapshotWorker;
-import io.jangada.node.internal.storage.Journal;
+import io.jangada.node.internal.storage.WriteAheadLog;
 import io.jangada.node.internal.storage.Manifest;
 import io.jangada.node.internal.wire.PeerMessage;
 import io.jangada.node.internal.wire.RepairMessage;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 public final class RepairCoordinator {
     private final MemberContext<?> member;
     private final ProtocolRunner runner;
-    private final Journal journal;
+    private final WriteAheadLog wal;
     private final RepairPeers peers;
     private final SnapshotCoordinator snapshots;
     private final EntryCopier copier;
@@ -54,13 +54,13 @@ public final class RepairCoordinator {
             Runnable proposeEmptyEntry) {
         this.member = member;
         this.runner = runner;
-        this.journal = member.journal();
+        this.wal = member.wal();
         this.snapshots = snapshots;
         this.peers = new RepairPeers(member, runner, versions);
         this.copier = new EntryCopier(member, runner, peers);
         this.requester = new SnapshotRequester(peers, snapshots.installer());
         this.state = new StateRepairer(dispatcher, peers, requester, proposeEmptyEntry);
-        this.lostSnapshot = journal.lostSnapshot();
+        this.lostSnapshot = wal.lostSnapshot();
     }
 
     public void onEvent(DriverInbox.RepairEvent event) {
@@ -109,7 +109,7 @@ public final class RepairCoordinator {
                     copier.store(entries, copies, source);
             case ProtocolOutput.SendCopies(var to, var request) -> copier.send(to, request);
             case ProtocolOutput.Trust(long upTo) -> {
-                long trusted = journal.trustUpTo(upTo);
+                long trusted = wal.trustUpTo(upTo);
                 if (trusted > 0) {
                     runner.step(new ProtocolInput.SuspectsTrusted(trusted));
                 }
@@ -127,11 +127,11 @@ public final class RepairCoordinator {
     /** Called when a download is durable. The snapshot may take the place of suspect entries. */
     public void onDownloaded(Snapshot snapshot, long now) {
         long index = snapshot.lastIncludedIndex();
-        boolean coversSuspects = journal.mayTrustUpTo(index);
+        boolean coversSuspects = wal.mayTrustUpTo(index);
         if (coversSuspects) {
             runner.step(new ProtocolInput.SuspectsCovered(snapshot));
         }
-        boolean replacesSuspects = coversSuspects && journal.firstSuspectIndex() > index;
+        boolean replacesSuspects = coversSuspects && wal.firstSuspectIndex() > index;
         if (replacesSuspects) {
             snapshots.installer().needSnapshotFor(index);
         }
@@ -162,7 +162,7 @@ public final class RepairCoordinator {
     }
 
     private void reviewSuspects() {
-        if (runner.protocol().isRepairing() || journal.firstSuspectIndex() != Long.MAX_VALUE) {
+        if (runner.protocol().isRepairing() || wal.firstSuspectIndex() != Long.MAX_VALUE) {
             runner.step(new ProtocolInput.SuspectsReviewed(peers.canRepair()));
         }
     }

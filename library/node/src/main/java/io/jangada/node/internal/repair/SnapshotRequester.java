@@ -3,7 +3,7 @@ package io.jangada.node.internal.repair;
 import io.jangada.node.internal.protocol.Protocol;
 import io.jangada.node.internal.protocol.StateReplacement;
 import io.jangada.node.internal.snapshot.SnapshotInstaller;
-import io.jangada.node.internal.storage.Journal;
+import io.jangada.node.internal.storage.WriteAheadLog;
 import io.jangada.node.internal.wire.RepairMessage.SnapshotRequest;
 import io.jangada.node.internal.wire.RepairMessage.SnapshotResponse;
 import io.jangada.raft.ServerId;
@@ -26,7 +26,7 @@ final class SnapshotRequester {
     private final Protocol protocol;
     private final RepairPeers peers;
     private final SnapshotInstaller installer;
-    private final Journal journal;
+    private final WriteAheadLog wal;
     private final long retryNanos;
 
     private @Nullable ServerId source;
@@ -50,7 +50,7 @@ final class SnapshotRequester {
         this.protocol = peers.runner().protocol();
         this.peers = peers;
         this.installer = installer;
-        this.journal = peers.member().journal();
+        this.wal = peers.member().wal();
         this.retryNanos = peers.member().electionTimeoutNanos() / 2;
     }
 
@@ -129,6 +129,6 @@ final class SnapshotRequester {
     private boolean mayDownload(Snapshot offer, long senderTerm) {
         long index = offer.lastIncludedIndex();
         return index >= installer.neededIndex()
-                && protocol.mayDownload(offer, senderTerm, journal.mayTrustUpTo(index));
+                && protocol.mayDownload(offer, senderTerm, wal.mayTrustUpTo(index));
     }
 }

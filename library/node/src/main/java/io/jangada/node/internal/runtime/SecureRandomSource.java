@@ -8,7 +8,7 @@ import java.util.Random;
  * differ between members, and a follower draws one for each message, so they come from a cheap
  * generator with a secure seed.
  */
-final class SecureRandomSource implements Chance {
+final class SecureRandomSource implements RandomSource {
     /** Shared, because each instance searches the providers and seeds itself. */
     private static final SecureRandom RANDOM = new SecureRandom();
 

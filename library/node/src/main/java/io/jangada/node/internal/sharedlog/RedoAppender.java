@@ -1,6 +1,6 @@
 package io.jangada.node.internal.sharedlog;
 
-import io.jangada.node.internal.runtime.Part;
+import io.jangada.node.internal.runtime.Agent;
 import io.jangada.node.storage.Disk;
 
 import org.jspecify.annotations.Nullable;
@@ -18,7 +18,7 @@ import java.util.function.LongSupplier;
  * It touches no group's file. The log thread owns all but the queue, which holds at most a batch, a
  * vote and the boots of each group, since their writers wait for the completions.
  */
-final class RedoAppender implements Part {
+final class RedoAppender implements Agent {
     /** The largest batch, unless a single record is larger. */
     private static final int BATCH_BYTES_MAX = 1 << 20;
 
@@ -101,11 +101,11 @@ final class RedoAppender implements Part {
     }
 
     @Override
-    public boolean turn() {
+    public boolean doWork() {
         return nanosUntilBatch() == 0 && writeNow();
     }
 
-    /** Like {@link #turn}, whatever the interval. */
+    /** Like {@link #doWork}, whatever the interval. */
     boolean writeNow() {
         if (writing || (queue.isEmpty() && refused == null)) {
             return false;

@@ -1,6 +1,6 @@
 package io.jangada.node.internal.sharedlog;
 
-import io.jangada.node.internal.runtime.Part;
+import io.jangada.node.internal.runtime.Agent;
 import io.jangada.node.storage.Disk;
 
 import org.jspecify.annotations.Nullable;
@@ -14,11 +14,11 @@ import java.util.function.LongSupplier;
 
 /**
  * Frees the log: makes the replicas' writes durable in their own files, and then records that they
- * are obsolete. The part does so in the background; any thread may call the other methods.
+ * are obsolete. The agent does so in the background; any thread may call the other methods.
  *
  * <p>A checkpoint that finds the disk full frees nothing, and starts over after a pause.
  */
-final class RedoCheckpointer implements Part {
+final class RedoCheckpointer implements Agent {
     /** A log that has been idle this long is emptied, which frees its records on the heap. */
     private static final long IDLE_NANOS = 2_000_000_000L;
 
@@ -41,7 +41,7 @@ final class RedoCheckpointer implements Part {
     private volatile Position end;
     private volatile long appendedAtNanos;
 
-    // The checkpoint in progress. The part owns both.
+    // The checkpoint in progress. The agent owns both.
     private @Nullable Position target;
     private final Queue<ReplicaWrites> unflushed = new ArrayDeque<>();
 
@@ -107,7 +107,7 @@ final class RedoCheckpointer implements Part {
         return replicas.size();
     }
 
-    /** Tells the journals that their appends need wait no longer. */
+    /** Tells the WALs that their appends need wait no longer. */
     void signalRoom() {
         replicas.values().forEach(replica -> replica.roomSignal.run());
     }
@@ -155,7 +155,7 @@ final class RedoCheckpointer implements Part {
     }
 
     @Override
-    public boolean turn() {
+    public boolean doWork() {
         health.checkIfDue();
         IOException failure = health.failure();
         if (failure != null) {

@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The disk of one replica's journal. Submitted writes go through the shared log, and all other
+ * The disk of one replica's WAL. Submitted writes go through the shared log, and all other
  * operations to the replica's files, in an order that a replay preserves. The caller does not
  * change a file while a write to it is in flight.
  */

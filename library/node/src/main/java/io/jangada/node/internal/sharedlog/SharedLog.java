@@ -1,7 +1,7 @@
 package io.jangada.node.internal.sharedlog;
 
-import io.jangada.node.internal.runtime.Part;
-import io.jangada.node.internal.thread.PartRunner;
+import io.jangada.node.internal.runtime.Agent;
+import io.jangada.node.internal.thread.AgentRunner;
 import io.jangada.node.internal.thread.WakeSignal;
 import io.jangada.node.storage.Disk;
 
@@ -15,7 +15,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * A redo log below the journals of many groups. A write that a group {@linkplain Disk#submit
+ * A redo log below the WALs of many groups. A write that a group {@linkplain Disk#submit
  * submits} is durable once this log has it, and reaches the group's own file at a checkpoint. The
  * log starts no threads, and any thread may call it.
  */
@@ -39,10 +39,10 @@ public final class SharedLog implements AutoCloseable {
         Disk open(long replicaKey) throws IOException;
     }
 
-    /** Runs a part, as {@link PartRunner#start} does. */
+    /** Runs an agent, as {@link AgentRunner#start} does. */
     @FunctionalInterface
     public interface Starter {
-        void start(String partName, Part part, WakeSignal signal, long idleNanosMax);
+        void start(String agentName, Agent agent, WakeSignal signal, long idleNanosMax);
     }
 
     private SharedLog(
@@ -187,7 +187,7 @@ public final class SharedLog implements AutoCloseable {
     }
 
     /**
-     * Starts the parts {@code append} and {@code checkpoint}, which both block. The first calls the
+     * Starts the agents {@code append} and {@code checkpoint}, which both block. The first calls the
      * completions, so it must share its thread with the groups' {@code append} and {@code vote}.
      */
     public void start(Starter runner) {
@@ -197,14 +197,14 @@ public final class SharedLog implements AutoCloseable {
 
     /**
      * Like {@link #start}, for a simulation whose only thread also runs the replicas. A replica
-     * that waits for a write then gives the parts their turns itself.
+     * that waits for a write then gives the agents their turns itself.
      *
      * @param completeWrite completes the log's submitted write now, and returns false if there is
      *     none
      */
     public void startOnOneThread(Starter runner, BooleanSupplier completeWrite) {
         waiter.start(
-                () -> completeWrite.getAsBoolean() || appender.writeNow() || checkpointer.turn());
+                () -> completeWrite.getAsBoolean() || appender.writeNow() || checkpointer.doWork());
         startParts(runner);
     }
 
@@ -222,7 +222,7 @@ public final class SharedLog implements AutoCloseable {
     }
 
     /**
-     * Returns the disk for a replica's journal. Closing it closes {@code files} and drops the
+     * Returns the disk for a replica's WAL. Closing it closes {@code files} and drops the
      * writes in flight, without calling their completions. The log then never changes the directory
      * again, unless the log or the directory had failed. The replica may be attached again.
      *
@@ -270,7 +270,7 @@ public final class SharedLog implements AutoCloseable {
 
     /**
      * Takes a checkpoint unless the log has failed or the disk is full, and unlocks the log. Stop
-     * the parts first.
+     * the agents first.
      */
     @Override
     public void close() throws IOException {

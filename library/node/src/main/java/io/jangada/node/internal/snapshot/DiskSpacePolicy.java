@@ -3,7 +3,7 @@ package io.jangada.node.internal.snapshot;
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.internal.apply.SnapshotTrigger;
 import io.jangada.node.internal.disk.SparseDisk;
-import io.jangada.node.internal.storage.Journal;
+import io.jangada.node.internal.storage.WriteAheadLog;
 import io.jangada.raft.Status;
 
 import org.jspecify.annotations.Nullable;
@@ -28,7 +28,7 @@ final class DiskSpacePolicy {
     private static final long EARLY_RETRY_NANOS = 1_000_000_000L;
 
     private final SnapshotPolicy policy;
-    private final Journal journal;
+    private final WriteAheadLog wal;
     private final LogRetention retention;
     private final boolean durable;
 
@@ -45,10 +45,10 @@ final class DiskSpacePolicy {
             SnapshotContext context, LogRetention retention, boolean durable, long nowNanos) {
         this.durable = durable;
         this.policy = context.config().snapshots();
-        this.journal = context.journal();
+        this.wal = context.wal();
         this.retention = retention;
         this.trimmer =
-                journal.disk() instanceof SparseDisk shared
+                wal.disk() instanceof SparseDisk shared
                         ? new HostedLogTrimmer(shared, context, retention, nowNanos)
                         : null;
     }
@@ -73,8 +73,8 @@ final class DiskSpacePolicy {
      * That segment takes its own size, and its entries may add as much to the snapshot.
      */
     boolean isSpaceLow(long estimatedBytes) {
-        return journal.isDiskFull()
-                || journal.usableBytes() - 2 * journal.segmentBytes() < estimatedBytes;
+        return wal.isDiskFull()
+                || wal.usableBytes() - 2 * wal.segmentBytes() < estimatedBytes;
     }
 
     /**
@@ -85,7 +85,7 @@ final class DiskSpacePolicy {
         boolean keepsNoLog =
                 isSpaceLow(estimatedBytes) || (trimmer != null && trimmer.keepsNoLog());
         long keepBytes = keepsNoLog ? 0 : policy.keepBytes();
-        return journal.segmentBoundary(journal.indexBefore(snapshotIndex, keepBytes));
+        return wal.segmentBoundary(wal.indexBefore(snapshotIndex, keepBytes));
     }
 
     /**
@@ -101,7 +101,7 @@ final class DiskSpacePolicy {
                 && (trimmer == null || !trimmer.needsSnapshot())) {
             return false;
         }
-        long usableBytes = journal.usableBytes();
+        long usableBytes = wal.usableBytes();
         boolean retry = snapshotIndex == attemptIndex;
         long elapsed = nowNanos - attemptNanos;
         boolean overdue = retry && elapsed >= RETRY_NANOS;
@@ -127,10 +127,10 @@ final class DiskSpacePolicy {
             return false;
         }
         if (isSpaceLow(estimatedBytes)
-                && journal.segmentBoundary(applied) > journal.segmentBoundary(snapshotIndex)) {
+                && wal.segmentBoundary(applied) > wal.segmentBoundary(snapshotIndex)) {
             return true;
         }
-        long diskBytes = journal.bytesBetween(snapshotIndex, applied);
+        long diskBytes = wal.bytesBetween(snapshotIndex, applied);
         // If payload makes up most of the WAL, the snapshot trigger fires soon. Waiting for it
         // avoids two snapshots in a row, and gives all members a snapshot of the same index.
         return diskBytes

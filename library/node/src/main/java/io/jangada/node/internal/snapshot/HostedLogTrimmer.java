@@ -1,7 +1,7 @@
 package io.jangada.node.internal.snapshot;
 
 import io.jangada.node.internal.disk.SparseDisk;
-import io.jangada.node.internal.storage.Journal;
+import io.jangada.node.internal.storage.WriteAheadLog;
 import io.jangada.raft.Status;
 
 /**
@@ -23,7 +23,7 @@ final class HostedLogTrimmer {
     private static final long SEAL_POLL_NANOS = 200_000_000L;
 
     private final SparseDisk disk;
-    private final Journal journal;
+    private final WriteAheadLog wal;
     private final LogRetention retention;
     private final long keepBytes;
 
@@ -40,7 +40,7 @@ final class HostedLogTrimmer {
     HostedLogTrimmer(
             SparseDisk disk, SnapshotContext context, LogRetention retention, long nowNanos) {
         this.disk = disk;
-        this.journal = context.journal();
+        this.wal = context.wal();
         this.retention = retention;
         this.keepBytes = context.config().snapshots().keepBytes();
         this.snapshotAtNanos = nowNanos;
@@ -54,32 +54,32 @@ final class HostedLogTrimmer {
      *     what a follower would have to download
      */
     void update(long nowNanos, Status status, long stateBytes, boolean durable) {
-        sealing = journal.isSealRequested();
+        sealing = wal.isSealRequested();
         if (status.snapshotIndex() != snapshotIndex) {
             snapshotIndex = status.snapshotIndex();
             snapshotAtNanos = nowNanos;
         }
         long applied = status.lastApplied();
-        long first = journal.segmentBoundary(Math.min(snapshotIndex, applied));
-        long logBytes = journal.bytesBetween(first, applied);
-        boolean crowds = journal.bytes() >= Math.max(BYTES_MIN, disk.logShareBytes());
+        long first = wal.segmentBoundary(Math.min(snapshotIndex, applied));
+        long logBytes = wal.bytesBetween(first, applied);
+        boolean crowds = wal.bytes() >= Math.max(BYTES_MIN, disk.logShareBytes());
         // A follower catches up faster from a snapshot that is smaller than the log kept for it.
         keepsNoLog = crowds || (!durable && stateBytes < keepBytes);
         nanosUntilTrim =
                 keepsNoLog
                         ? nanosUntilTrim(nowNanos, logBytes, stateBytes, crowds)
                         : Long.MAX_VALUE;
-        long active = journal.segmentBoundary(status.lastLogIndex());
+        long active = wal.segmentBoundary(status.lastLogIndex());
         boolean isCovered =
-                snapshotIndex > active && journal.bytesBetween(active, snapshotIndex) >= BYTES_MIN;
+                snapshotIndex > active && wal.bytesBetween(active, snapshotIndex) >= BYTES_MIN;
         boolean isDue = nanosUntilTrim == 0;
-        needsSnapshot = isDue && journal.segmentBoundary(applied) > first;
+        needsSnapshot = isDue && wal.segmentBoundary(applied) > first;
         if (keepsNoLog
                 && (isCovered || (isDue && active == first))
                 && status.lastLogIndex() > sealedAtIndex) {
             sealedAtIndex = status.lastLogIndex();
             sealing = true;
-            journal.requestSeal();
+            wal.requestSeal();
         }
     }
 

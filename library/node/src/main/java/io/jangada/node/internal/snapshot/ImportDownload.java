@@ -131,7 +131,7 @@ final class ImportDownload extends Download {
         } else if (header.hasNext()) {
             outcome = files.add(header.next());
         } else {
-            outcome = headerWritten ? files.turn() : files.finish();
+            outcome = headerWritten ? files.doWork() : files.finish();
             headerWritten = true;
         }
         if (files.manifest(wanted.index(), wanted.term()) != null) {

@@ -65,7 +65,7 @@ final class RestoreFeeder {
     }
 
     /** Does one step, and returns whether there was one. */
-    boolean turn() {
+    boolean doWork() {
         SnapshotChunkQueue chunks = activeRestore;
         if (chunks == null || !chunks.hasRoom()) {
             return false;

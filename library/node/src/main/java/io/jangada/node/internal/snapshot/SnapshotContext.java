@@ -5,7 +5,7 @@ import io.jangada.node.internal.apply.Applier;
 import io.jangada.node.internal.protocol.Protocol;
 import io.jangada.node.internal.protocol.ProtocolInput;
 import io.jangada.node.internal.queue.DriverLog;
-import io.jangada.node.internal.storage.Journal;
+import io.jangada.node.internal.storage.WriteAheadLog;
 import io.jangada.raft.internal.Input;
 import io.jangada.raft.internal.Raft;
 
@@ -22,7 +22,7 @@ public record SnapshotContext(
         Config config,
         Protocol protocol,
         Consumer<ProtocolInput> stepper,
-        Journal journal,
+        WriteAheadLog wal,
         SnapshotWorker worker,
         Applier<?> applier,
         DriverLog log) {

@@ -190,7 +190,7 @@ public final class SnapshotCoordinator {
                         ? upTo
                         : strategy.limitCompaction(upTo);
         context.step(new Input.Compact(index));
-        context.journal().compact(raft.status().firstLogIndex() - 1);
+        context.wal().compact(raft.status().firstLogIndex() - 1);
     }
 
     /** Drops the log up to an applied entry that is damaged, once a snapshot includes it. */
@@ -200,7 +200,7 @@ public final class SnapshotCoordinator {
             return;
         }
         context.step(new Input.Compact(index));
-        context.journal().compact(raft.status().firstLogIndex() - 1);
+        context.wal().compact(raft.status().firstLogIndex() - 1);
     }
 
     /** Responds to a peer that needs a snapshot that includes {@code minIndex}. */

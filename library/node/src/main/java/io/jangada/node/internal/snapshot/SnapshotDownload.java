@@ -88,7 +88,7 @@ final class SnapshotDownload extends Download {
 
     /** Does one piece of local file work: scanning a partial file, or verifying a complete one. */
     private DownloadState advanceFiles(DownloadPhase next) {
-        return switch (files.turn()) {
+        return switch (files.doWork()) {
             case MORE -> DownloadState.BUSY;
             case DONE -> {
                 Snapshot snapshot = scheduler.snapshot;

@@ -132,7 +132,7 @@ final class SnapshotDownloader {
     }
 
     /** Does one step, and returns whether there was one. */
-    boolean turn(long now) {
+    boolean doWork(long now) {
         boolean worked = download != null && continueDownload(download, now);
         downloadProgress = download == null ? DownloadProgress.NONE : download.progress();
         return worked;

@@ -110,7 +110,7 @@ public final class SnapshotExporter {
     }
 
     /** Does about one chunk of work, and returns whether there was any. */
-    boolean turn(long now) {
+    boolean doWork(long now) {
         Command command = commands.poll();
         if (command != null) {
             discard();

@@ -99,7 +99,7 @@ public final class SnapshotInstaller {
         List<ServerId> others = new ArrayList<>(output.snapshot().members().all());
         others.remove(context.config().self());
         boolean empty = raft.status().lastLogIndex() == 0;
-        long importBytesMax = empty ? context.journal().usableBytes() : 0;
+        long importBytesMax = empty ? context.wal().usableBytes() : 0;
         context.worker().download(output.from(), output.snapshot(), others, importBytesMax);
     }
 
@@ -153,7 +153,7 @@ public final class SnapshotInstaller {
         }
         long write = output.write();
         if (write > 0) {
-            context.journal()
+            context.wal()
                     .reset(write, snapshot.lastIncludedIndex(), snapshot.lastIncludedTerm());
         }
         restoreState(snapshot);

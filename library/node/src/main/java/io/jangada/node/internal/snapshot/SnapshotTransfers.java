@@ -6,7 +6,7 @@ import io.jangada.node.internal.apply.Checkpointer;
 import io.jangada.node.internal.protocol.ExportStatus;
 import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.internal.queue.DriverLog;
-import io.jangada.node.internal.storage.Journal;
+import io.jangada.node.internal.storage.WriteAheadLog;
 import io.jangada.raft.Message;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Snapshot;
@@ -58,7 +58,7 @@ final class SnapshotTransfers {
     private final SnapshotPolicy policy;
     private final Raft raft;
     private final DriverLog log;
-    private final Journal journal;
+    private final WriteAheadLog wal;
     private final Checkpointer checkpointer;
     private final SnapshotExporter exporter;
     private final SnapshotBackoff backoff;
@@ -81,7 +81,7 @@ final class SnapshotTransfers {
         this.policy = context.config().snapshots();
         this.raft = context.raft();
         this.log = context.log();
-        this.journal = context.journal();
+        this.wal = context.wal();
         this.checkpointer = checkpointer;
         this.exporter = Objects.requireNonNull(context.worker().exporter());
         this.backoff = new SnapshotBackoff(context.config().core().electionTimeoutMin());
@@ -316,6 +316,6 @@ final class SnapshotTransfers {
         long policyBytes = RETAINED_FACTOR * Math.min(policy.bytes(), RETAINED_BYTES_MAX);
         long bytesMax = Math.min(Math.max(policyBytes, exportBytes), RETAINED_BYTES_MAX);
         return lastApplied - index <= RETAINED_ENTRIES_MAX
-                && journal.bytesBetween(index, lastApplied) <= bytesMax;
+                && wal.bytesBetween(index, lastApplied) <= bytesMax;
     }
 }

@@ -9,7 +9,7 @@ import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.internal.queue.SnapshotChunkQueue;
 import io.jangada.node.internal.queue.SnapshotImport;
 import io.jangada.node.internal.runtime.Clock;
-import io.jangada.node.internal.runtime.Part;
+import io.jangada.node.internal.runtime.Agent;
 import io.jangada.node.internal.storage.Manifest;
 import io.jangada.node.internal.storage.Snapshots;
 import io.jangada.node.internal.storage.Snapshots.Outcome;
@@ -31,7 +31,7 @@ import java.util.List;
  *
  * <p>One lock guards the task queue and is held only to add or remove a task.
  */
-public final class SnapshotWorker implements Part {
+public final class SnapshotWorker implements Agent {
     /**
      * The most queued download tasks, chunk requests and chunks. More are dropped, and their
      * senders retry.
@@ -259,12 +259,12 @@ public final class SnapshotWorker implements Part {
     }
 
     @Override
-    public boolean turn() {
+    public boolean doWork() {
         long now = clock.now();
         if (deleteSuperseded(now)) {
             return true;
         }
-        boolean exported = exporter != null && exporter.turn(now);
+        boolean exported = exporter != null && exporter.doWork(now);
         Task task = pollTask();
         switch (task) {
             case WriteTask write -> startWrite(write);
@@ -278,9 +278,9 @@ public final class SnapshotWorker implements Part {
             case null -> {}
         }
         restores.prepareTurn();
-        boolean wrote = writer.turn(now);
-        boolean downloaded = downloader.turn(now);
-        boolean restored = restores.turn();
+        boolean wrote = writer.doWork(now);
+        boolean downloaded = downloader.doWork(now);
+        boolean restored = restores.doWork();
         if (!writer.isActive() && !downloader.isActive() && !restores.isActive()) {
             scrubber.scrub(now);
         }

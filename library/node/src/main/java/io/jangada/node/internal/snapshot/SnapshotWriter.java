@@ -86,7 +86,7 @@ final class SnapshotWriter {
     }
 
     /** Does one step, and returns whether there was one. */
-    boolean turn(long now) {
+    boolean doWork(long now) {
         ActiveWrite write = activeWrite;
         if (write == null || !writeLimiter.refillAndCheck(now) || !hostWriteRate.tryAcquire(now)) {
             return false;
@@ -95,7 +95,7 @@ final class SnapshotWriter {
             // The verification pass is rate-limited like the write.
             writeLimiter.consume(files.chunkBytes());
             hostWriteRate.consume(Math.min(write.bytes, files.chunkBytes()));
-            Outcome verified = files.turn();
+            Outcome verified = files.doWork();
             switch (verified) {
                 case MORE -> {}
                 case DONE -> {

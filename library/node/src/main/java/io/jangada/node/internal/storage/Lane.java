@@ -1,8 +1,8 @@
 package io.jangada.node.internal.storage;
 
 /**
- * The I/O queues of the write-ahead log ({@link Journal}). One thread at a time drives each lane
- * through {@link Journal#turn}. The lanes are independent, so a vote waits only for its own fsyncs.
+ * The I/O queues of the write-ahead log ({@link WriteAheadLog}). One thread at a time drives each lane
+ * through {@link WriteAheadLog#doWork}. The lanes are independent, so a vote waits only for its own fsyncs.
  */
 public enum Lane {
     /** Writes and fsyncs appended entries. */

@@ -30,7 +30,7 @@ import java.util.List;
  */
 record LogResumer(Disk disk, Limits limits, List<String> files, RecoveryReader found) {
     /** Returns null, and changes nothing, if the directory needs a {@link RecoveryWriter}. */
-    Opening.@Nullable Recovered tryResume(RecoverySource source, FindingCollector findings) {
+    RecoveryResult.@Nullable Recovered tryResume(RecoverySource source, FindingCollector findings) {
         WalSegmentScan scan = found.segments().last;
         return scan != null
                         && source == RecoverySource.LOG
@@ -82,7 +82,7 @@ record LogResumer(Disk disk, Limits limits, List<String> files, RecoveryReader f
                 && log.lastTerm() <= found.vote().hardState().currentTerm();
     }
 
-    private Opening.Recovered resume(WalSegmentScan scan) {
+    private RecoveryResult.Recovered resume(WalSegmentScan scan) {
         RecoverySegmentReader segments = found.segments();
         RecoveredLog log = found.log();
         List<KeptRecord> kept = found.tail().kept();
@@ -113,8 +113,8 @@ record LogResumer(Disk disk, Limits limits, List<String> files, RecoveryReader f
                                 !proven || found.replay().voteSequence() < voteSequence));
         Entries entries = log.entries();
         SuspectEntries suspects = new SuspectEntries(entries, log.suspectFrom(), log.resendFrom());
-        return new Opening.Recovered(
-                new Journal(disk, limits, opened, entries.last(), suspects),
+        return new RecoveryResult.Recovered(
+                new WriteAheadLog(disk, limits, opened, entries.last(), suspects),
                 found.identity().content().identity(),
                 found.vote().hardState(),
                 entries,

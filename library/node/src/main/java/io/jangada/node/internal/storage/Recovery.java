@@ -65,7 +65,7 @@ public final class Recovery {
     }
 
     /**
-     * Recovers the directory. The journal takes ownership of {@code disk} and closes it when it is
+     * Recovers the directory. The WAL takes ownership of {@code disk} and closes it when it is
      * closed itself. If recovery refuses, it closes the disk.
      *
      * @param expected the identity that the directory must have; see {@link Identity} for what is
@@ -75,7 +75,7 @@ public final class Recovery {
      *     truncated, and saved in a side file, because no peer can resend it. With peers it is kept
      *     and reported as suspect
      */
-    public static Opening open(Disk disk, Identity expected, boolean alone, Limits limits) {
+    public static RecoveryResult open(Disk disk, Identity expected, boolean alone, Limits limits) {
         return new Recovery(disk, expected, alone, limits, null, null).run();
     }
 
@@ -87,7 +87,7 @@ public final class Recovery {
      *     directory is locked and has the expected identity. If it throws, this method closes
      *     {@code disk} and passes the exception on. The caller closes the machine in any case
      */
-    public static Opening open(
+    public static RecoveryResult open(
             Disk disk,
             Identity expected,
             boolean alone,
@@ -107,7 +107,7 @@ public final class Recovery {
      * refuses and this method completes the change. If the change is already complete and {@code
      * expected} names the previous cluster, this method behaves like {@link #open}.
      */
-    public static Opening forceNewCluster(
+    public static RecoveryResult forceNewCluster(
             Disk disk, Identity expected, NewCluster newCluster, Limits limits) {
         return new Recovery(disk, expected, true, limits, newCluster, null).run();
     }
@@ -119,7 +119,7 @@ public final class Recovery {
      *
      * @param openMachine as for {@link #open(Disk, Identity, boolean, Limits, Supplier)}
      */
-    public static Opening forceNewCluster(
+    public static RecoveryResult forceNewCluster(
             Disk disk,
             Identity expected,
             NewCluster newCluster,
@@ -166,7 +166,7 @@ public final class Recovery {
      * @param newCluster null unless a new cluster is to be forced
      * @param openMachine null unless the state machine is durable
      */
-    public static Opening.Recovered openOrThrow(
+    public static RecoveryResult.Recovered openOrThrow(
             Disk disk,
             Identity expected,
             boolean alone,
@@ -184,15 +184,15 @@ public final class Recovery {
                 .openOrClose();
     }
 
-    private Opening run() {
+    private RecoveryResult run() {
         try {
             return openOrClose();
         } catch (StartRefusedException refused) {
-            return new Opening.Refused(String.valueOf(refused.getMessage()));
+            return new RecoveryResult.Refused(String.valueOf(refused.getMessage()));
         }
     }
 
-    private Opening.Recovered openOrClose() throws StartRefusedException {
+    private RecoveryResult.Recovered openOrClose() throws StartRefusedException {
         StartRefusal refusal;
         Disk.NoSpace cause = null;
         try {
@@ -219,7 +219,7 @@ public final class Recovery {
         throw new StartRefusedException(refusal, cause);
     }
 
-    private Opening.Recovered open()
+    private RecoveryResult.Recovered open()
             throws IOException, RecoveryException, MetadataBlock.NewerFormatException {
         // The expected incarnation is random at each start, so it distinguishes two starts.
         disk.lock("member %s, start %x".formatted(expected.memberId(), expected.incarnation()));
@@ -255,7 +255,7 @@ public final class Recovery {
         RecoverySource source = reader.chooseSource();
         disk.requireLock();
         if (mayResume) {
-            Opening.Recovered resumed =
+            RecoveryResult.Recovered resumed =
                     new LogResumer(disk, limits, files, reader).tryResume(source, findings);
             if (resumed != null) {
                 return resumed;

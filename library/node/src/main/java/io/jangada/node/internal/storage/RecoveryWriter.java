@@ -39,7 +39,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The writing phase of recovery: applies what {@link RecoveryReader} decided and opens the journal.
+ * The writing phase of recovery: applies what {@link RecoveryReader} decided and opens the WAL.
  * Each step is durable before the next, so a crash at any point is safe.
  */
 final class RecoveryWriter {
@@ -96,7 +96,7 @@ final class RecoveryWriter {
                 last != null && last.segment.number > identity.content().lastSegment();
     }
 
-    Opening.Recovered recover(FindingCollector findings) throws IOException, RecoveryException {
+    RecoveryResult.Recovered recover(FindingCollector findings) throws IOException, RecoveryException {
         VoteFile.Content vote = found.vote();
         boolean lost = source == RecoverySource.LOST;
         reconcileWithSnapshot();
@@ -146,8 +146,8 @@ final class RecoveryWriter {
                 lost
                         ? new SuspectEntries(entries, last + 1, last + 1)
                         : new SuspectEntries(entries, log.suspectFrom(), log.resendFrom());
-        return new Opening.Recovered(
-                new Journal(disk, limits, opened, last, suspects),
+        return new RecoveryResult.Recovered(
+                new WriteAheadLog(disk, limits, opened, last, suspects),
                 identity.content().identity(),
                 hardState,
                 entries,

@@ -18,13 +18,13 @@ import java.util.BitSet;
 import java.util.List;
 
 /**
- * The snapshot store of a member, in the directory of its journal. Owned by one thread. Each call
- * does about one chunk of I/O, and {@link #turn} does the remaining work in small steps.
+ * The snapshot store of a member, in the directory of its WAL. Owned by one thread. Each call
+ * does about one chunk of I/O, and {@link #doWork} does the remaining work in small steps.
  *
  * <p>At most one snapshot is in progress at a time, either local or received from a peer. It exists
  * once its data has been fsynced and verified and its manifest has been fsynced and renamed; until
  * then none of it is served or loaded. A full disk only aborts the snapshot in progress (R15); any
- * other I/O error fails the journal.
+ * other I/O error fails the WAL.
  *
  * <p>A <em>checkpoint</em> is a snapshot without the content of the state machine, which has stored
  * that by itself. It is of no use to a peer.
@@ -76,7 +76,7 @@ public final class Snapshots {
 
     /** The result of a call. */
     public enum Outcome {
-        /** Work remains: call {@link #turn}. */
+        /** Work remains: call {@link #doWork}. */
         MORE,
         /** The call succeeded, and no work remains. */
         DONE,
@@ -84,7 +84,7 @@ public final class Snapshots {
         NO_SPACE,
         /** The input was invalid, and nothing changed. */
         BAD,
-        /** The journal has failed. */
+        /** The WAL has failed. */
         FAILED
     }
 
@@ -189,7 +189,7 @@ public final class Snapshots {
 
     /**
      * Starts or resumes receiving the snapshot whose manifest is {@code encoded} (see {@link
-     * Manifest#encode}). Once {@link #turn} is done, {@link #missing} tells which chunks are
+     * Manifest#encode}). Once {@link #doWork} is done, {@link #missing} tells which chunks are
      * needed. Returns {@link Outcome#BAD} if the manifest is corrupt or not newer than {@link
      * #newest}.
      */
@@ -246,7 +246,7 @@ public final class Snapshots {
     }
 
     /**
-     * Declares the data complete; {@link #turn} then verifies and publishes the snapshot. Returns
+     * Declares the data complete; {@link #doWork} then verifies and publishes the snapshot. Returns
      * {@link Outcome#BAD} if chunks are missing.
      */
     public Outcome finish() {
@@ -321,7 +321,7 @@ public final class Snapshots {
     }
 
     /** Does one step of pending work; returns {@link Outcome#MORE} if it should be called again. */
-    public Outcome turn() {
+    public Outcome doWork() {
         return guarded(() -> {
             SnapshotDraft open = draft;
             if (open == null || open.phase == SnapshotDraft.Phase.WRITING) {

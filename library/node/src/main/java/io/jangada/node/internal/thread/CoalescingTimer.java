@@ -1,15 +1,15 @@
 package io.jangada.node.internal.thread;
 
 import io.jangada.node.internal.runtime.Clock;
-import io.jangada.node.internal.runtime.Part;
+import io.jangada.node.internal.runtime.Agent;
 
 import java.time.Duration;
 
 /**
- * A part that runs an action one delay after a request. Further requests during the delay cost only
+ * An agent that runs an action one delay after a request. Further requests during the delay cost only
  * a volatile read.
  */
-public final class CoalescingTimer implements Part {
+public final class CoalescingTimer implements Agent {
     private final Clock clock;
     private final long delayNanos;
     private final Runnable wake;
@@ -38,7 +38,7 @@ public final class CoalescingTimer implements Part {
     }
 
     @Override
-    public boolean turn() {
+    public boolean doWork() {
         if (requested && !armed) {
             armed = true;
             dueNanos = clock.now() + delayNanos;

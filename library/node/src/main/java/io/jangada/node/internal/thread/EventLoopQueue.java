@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * Gives turns to the drivers that share an event loop, in passes. A pass is one task of the loop,
  * so the socket writes that its turns queue follow all of them, and it wakes the workers only at
- * its end. {@link EventLoopPart} explains why a busy loop continues through its timer.
+ * its end. {@link EventLoopAgent} explains why a busy loop continues through its timer.
  */
 final class EventLoopQueue extends RunQueue {
     /**
@@ -45,17 +45,17 @@ final class EventLoopQueue extends RunQueue {
     }
 
     @Override
-    void submit(Job part) {
+    void submit(Job agent) {
         boolean pollFirst;
         synchronized (this) {
-            part.queuedNanos = clock.now();
-            add(part);
+            agent.queuedNanos = clock.now();
+            add(agent);
             load.observeQueue(size());
             if (scheduled) {
                 return;
             }
             scheduled = true;
-            passesSincePoll = (passesSincePoll + 1) % EventLoopPart.WAKES_PER_POLL_MAX;
+            passesSincePoll = (passesSincePoll + 1) % EventLoopAgent.WAKES_PER_POLL_MAX;
             pollFirst = passesSincePoll == 0;
         }
         schedulePass(pollFirst);
@@ -94,7 +94,7 @@ final class EventLoopQueue extends RunQueue {
         schedulePass(true);
     }
 
-    /** A part that is queued meanwhile waits for the next pass. */
+    /** An agent that is queued meanwhile waits for the next pass. */
     private void runQueued() {
         long startNanos = clock.now();
         int left;
@@ -104,18 +104,18 @@ final class EventLoopQueue extends RunQueue {
             load.observeWait(oldest == null ? 0 : startNanos - oldest.queuedNanos, startNanos);
         }
         do {
-            Job part;
+            Job agent;
             synchronized (this) {
-                part = poll();
+                agent = poll();
                 load.observeQueue(size());
             }
-            if (part != null && part.run()) {
-                submit(part);
+            if (agent != null && agent.run()) {
+                submit(agent);
             }
         } while (--left > 0 && clock.now() - startNanos < PASS_NANOS_MAX);
     }
 
-    /** Whether the caller is in the turn of any part on this loop. */
+    /** Whether the caller is in the turn of any agent on this loop. */
     boolean isInPass() {
         return Thread.currentThread().equals(passing);
     }

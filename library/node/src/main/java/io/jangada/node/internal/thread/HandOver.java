@@ -18,7 +18,7 @@ public enum HandOver {
     /** The calling thread was interrupted, and its flag is cleared. */
     INTERRUPTED;
 
-    /** Blocks for at most two election timeouts, even if the member's parts are stuck. */
+    /** Blocks for at most two election timeouts, even if the member's agents are stuck. */
     public static HandOver attempt(Node<?> node, long electionTimeoutNanos) {
         if (node.status().role() != Standing.LEADER || node.members().voters().size() <= 1) {
             return NOT_NEEDED;

@@ -2,7 +2,7 @@ package io.jangada.node.internal.thread;
 
 import org.jspecify.annotations.Nullable;
 
-/** Work that waits in a {@link RunQueue}: the turn of a part, or a task of an executor. */
+/** Work that waits in a {@link RunQueue}: the turn of an agent, or a task of an executor. */
 abstract class Job {
     /** The next job in the queue, which guards this field. */
     @Nullable Job next;

@@ -3,12 +3,12 @@ package io.jangada.node.internal.thread;
 import java.time.Duration;
 import java.util.function.IntFunction;
 
-/** The threads on which a part can run. */
+/** The threads on which an agent can run. */
 public sealed interface Place {
-    /** A thread for that part alone. */
+    /** A thread for that agent alone. */
     record OwnThread() implements Place {}
 
-    /** The thread that serves the scheduler's timers. Only for parts that never block. */
+    /** The thread that serves the scheduler's timers. Only for agents that never block. */
     record WithTimers() implements Place {}
 
     /**

@@ -7,14 +7,14 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * The policy of a {@link Scheduler}: where each part runs.
+ * The policy of a {@link Scheduler}: where each agent runs.
  *
- * @param byName the places of the parts that may block
- * @param blocking the place of the other parts that may block
- * @param nonBlocking the place of the parts that never block, if their member has no event loop. On
- *     a loop, a part that would have its own thread gets its own tasks, and the others share passes
+ * @param byName the places of the agents that may block
+ * @param blocking the place of the other agents that may block
+ * @param nonBlocking the place of the agents that never block, if their member has no event loop. On
+ *     a loop, an agent that would have its own thread gets its own tasks, and the others share passes
  * @param wokenAfterPass the pools whose threads are woken only at the end of such a pass
- * @param timerThreadName the name of the thread that times the parts on shared threads
+ * @param timerThreadName the name of the thread that times the agents on shared threads
  */
 public record Placement(
         Map<String, Pool> byName,
@@ -25,7 +25,7 @@ public record Placement(
     /** How many workers of a pool may be stuck in the application's code without slowing it. */
     public static final int STUCK_WORKERS_MAX = 256;
 
-    /** Gives each part its own thread, or its own tasks on the event loop. */
+    /** Gives each agent its own thread, or its own tasks on the event loop. */
     public static final Placement DEDICATED =
             of(new Place.OwnThread(), new Place.OwnThread(), "jangada-timer");
 
@@ -33,7 +33,7 @@ public record Placement(
     private static final int DISK_THREADS = 4;
     private static final int SNAPSHOT_THREADS = 2;
 
-    /** Places parts only by whether they may block. */
+    /** Places agents only by whether they may block. */
     public static Placement of(Place blocking, Place nonBlocking, String timerThreadName) {
         return new Placement(Map.of(), blocking, nonBlocking, List.of(), timerThreadName);
     }
@@ -70,9 +70,9 @@ public record Placement(
         return Pool.fixed(Threads.name(role, host), threads, replacementsMax);
     }
 
-    Place placeOf(PlacedPart.Spec part) {
-        Place named = byName.get(part.name());
-        return part.nonBlocking() ? nonBlocking : named == null ? blocking : named;
+    Place placeOf(PlacedAgent.Spec agent) {
+        Place named = byName.get(agent.name());
+        return agent.nonBlocking() ? nonBlocking : named == null ? blocking : named;
     }
 
     List<Pool> pools() {

@@ -17,9 +17,9 @@ import java.util.function.BiConsumer;
 
 /**
  * Runs the parts of any number of members where its {@link Placement} says. Threads start on
- * demand, so a scheduler whose parts all have their own need not be closed. Thread-safe.
+ * demand, so a scheduler whose agents all have their own need not be closed. Thread-safe.
  */
-public final class Scheduler implements PartScheduler, AutoCloseable {
+public final class Scheduler implements AgentScheduler, AutoCloseable {
     private final Placement placement;
     private final @Nullable HostBudget budget;
     private final TimerThread timerThread;
@@ -62,33 +62,33 @@ public final class Scheduler implements PartScheduler, AutoCloseable {
 
     /** The loop must outlive the members. */
     @Override
-    public PartRunner newRunner(
+    public AgentRunner newRunner(
             String memberId,
             BiConsumer<String, Throwable> onFailure,
             @Nullable ScheduledExecutorService loop) {
         if (closed) {
             throw new IllegalStateException("cannot start " + memberId + ": its host is closed");
         }
-        return new PartGroup(memberId, onFailure, part -> place(part, loop));
+        return new AgentGroup(memberId, onFailure, agent -> place(agent, loop));
     }
 
-    private PlacedPart place(PlacedPart.Spec part, @Nullable ScheduledExecutorService loop) {
-        Place place = placement.placeOf(part);
-        if (part.nonBlocking() && loop != null) {
+    private PlacedAgent place(PlacedAgent.Spec agent, @Nullable ScheduledExecutorService loop) {
+        Place place = placement.placeOf(agent);
+        if (agent.nonBlocking() && loop != null) {
             return place instanceof Place.OwnThread
-                    ? new EventLoopPart(part, loop)
-                    : queue(part, loops.computeIfAbsent(loop, this::newLoopQueue));
+                    ? new EventLoopAgent(agent, loop)
+                    : queue(agent, loops.computeIfAbsent(loop, this::newLoopQueue));
         }
         return switch (place) {
-            case Place.OwnThread ignored -> new ThreadPart(part);
-            case Place.WithTimers ignored -> queue(part, timerThread);
-            case Pool pool -> queue(part, workersOf(pool));
+            case Place.OwnThread ignored -> new ThreadAgent(agent);
+            case Place.WithTimers ignored -> queue(agent, timerThread);
+            case Pool pool -> queue(agent, workersOf(pool));
         };
     }
 
-    private QueuedPart queue(PlacedPart.Spec part, RunQueue queue) {
+    private QueuedAgent queue(PlacedAgent.Spec agent, RunQueue queue) {
         timerThread.start();
-        return new QueuedPart(part, queue, timerThread.timers());
+        return new QueuedAgent(agent, queue, timerThread.timers());
     }
 
     private WorkerPool workersOf(Pool pool) {

@@ -1,14 +1,14 @@
 package io.jangada.node.internal.thread;
 
 import io.jangada.node.internal.runtime.Clock;
-import io.jangada.node.internal.runtime.Part;
+import io.jangada.node.internal.runtime.Agent;
 
 import java.util.Comparator;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
 /** The deadlines of a {@link Scheduler}. A turn fires one that is due. Thread-safe. */
-final class TimerQueue implements Part {
+final class TimerQueue implements Agent {
     /** Longer than any timeout or interval of a member, and too short to overflow. */
     private static final long NEVER_NANOS = TimeUnit.DAYS.toNanos(1000);
 
@@ -88,7 +88,7 @@ final class TimerQueue implements Part {
     }
 
     @Override
-    public boolean turn() {
+    public boolean doWork() {
         Deadline due;
         synchronized (this) {
             if (patience(1) > 0) {

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-/** Fires the timers of a {@link Scheduler}, and runs the parts that are placed with them. */
+/** Fires the timers of a {@link Scheduler}, and runs the agents that are placed with them. */
 final class TimerThread extends RunQueue {
     private final String name;
     private final BooleanSupplier isStillNeeded;
@@ -53,7 +53,7 @@ final class TimerThread extends RunQueue {
     private void run() {
         while (!closed || isStillNeeded.getAsBoolean()) {
             try {
-                boolean fired = timers.turn();
+                boolean fired = timers.doWork();
                 if (!runNextJob() && !fired) {
                     signal.await(timers.patience(closed ? Pool.CHECK_NANOS : Long.MAX_VALUE));
                 }

@@ -1,13 +1,13 @@
 package io.jangada.node.internal.thread;
 
-import io.jangada.node.internal.runtime.Part;
+import io.jangada.node.internal.runtime.Agent;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Asks for the next turn of a {@link Part}. Raising the signal is cheap and idempotent, and a
+ * Asks for the next turn of an {@link Agent}. Raising the signal is cheap and idempotent, and a
  * signal raised between two turns is never lost. It uses volatile fields and parking, because a
  * lock would cost more than the handoff itself.
  */
@@ -16,7 +16,7 @@ public final class WakeSignal implements Runnable {
     private volatile boolean deferred;
     private volatile @Nullable Runnable waiter;
 
-    /** Raises the signal. The part's next turn sees everything that was queued before this call. */
+    /** Raises the signal. The agent's next turn sees everything that was queued before this call. */
     @Override
     public void run() {
         if (!raised) {
@@ -33,16 +33,16 @@ public final class WakeSignal implements Runnable {
     }
 
     /**
-     * Wraps {@code part} so that this signal's wake-ups are deferred to the end of each of its
-     * turns. Use it for one part only.
+     * Wraps {@code agent} so that this signal's wake-ups are deferred to the end of each of its
+     * turns. Use it for one agent only.
      */
-    public Part deferDuring(Part part) {
-        return new Part() {
+    public Agent deferDuring(Agent agent) {
+        return new Agent() {
             @Override
-            public boolean turn() {
+            public boolean doWork() {
                 deferred = true;
                 try {
-                    return part.turn();
+                    return agent.doWork();
                 } finally {
                     deferred = false;
                     wake();
@@ -51,7 +51,7 @@ public final class WakeSignal implements Runnable {
 
             @Override
             public long patience(long defaultNanos) {
-                return part.patience(defaultNanos);
+                return agent.patience(defaultNanos);
             }
         };
     }
@@ -76,14 +76,14 @@ public final class WakeSignal implements Runnable {
     /**
      * Makes the signal call {@code onRaised}, which must not block, until {@link #clear}.
      *
-     * @return false if the signal is already raised, so that the part must not wait
+     * @return false if the signal is already raised, so that the agent must not wait
      */
     public boolean arm(Runnable onRaised) {
         waiter = onRaised;
         return !raised;
     }
 
-    /** Ends a wait. The part must get a turn afterwards. */
+    /** Ends a wait. The agent must get a turn afterwards. */
     public void clear() {
         waiter = null;
         raised = false;

@@ -1,6 +1,6 @@
 /**
  * Runs the parts of a member, and wakes them when work arrives. The {@code Placement} of a {@code
- * Scheduler} chooses the threads: one for each part, or a few for many members.
+ * Scheduler} chooses the threads: one for each agent, or a few for many members.
  *
  * <p>Internal to Jangada: not exported, and outside the compatibility promise.
  */

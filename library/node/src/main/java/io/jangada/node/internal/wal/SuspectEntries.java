@@ -1,6 +1,6 @@
 package io.jangada.node.internal.wal;
 
-import io.jangada.node.internal.storage.Journal;
+import io.jangada.node.internal.storage.WriteAheadLog;
 import io.jangada.raft.Entries;
 
 /**
@@ -31,7 +31,7 @@ public final class SuspectEntries {
         return index >= first() && index <= remaining.last() && index < resendFrom;
     }
 
-    /** See {@link Journal#trustUpTo}. */
+    /** See {@link WriteAheadLog#trustUpTo}. */
     public long trustUpTo(long index) {
         long trusted = Math.min(Math.min(index, resendFrom - 1), remaining.last());
         if (trusted < first()) {

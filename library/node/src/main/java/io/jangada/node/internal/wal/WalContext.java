@@ -2,7 +2,7 @@ package io.jangada.node.internal.wal;
 
 import io.jangada.node.internal.budget.MemberBudget;
 import io.jangada.node.internal.disk.StorageId;
-import io.jangada.node.internal.storage.Journal;
+import io.jangada.node.internal.storage.WriteAheadLog;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Limits;
 
@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 
 /**
- * What all parts of a started journal share.
+ * What all parts of a started WAL share.
  *
  * @param failed atomic because any lane may fail, and only one failure may be reported
  */
@@ -18,7 +18,7 @@ public record WalContext(
         Disk disk,
         Limits limits,
         OpenedWal opened,
-        Journal.Listener listener,
+        WriteAheadLog.Listener listener,
         LongSupplier nanoTime,
         AtomicBoolean failed) {
     public StorageId storageId() {
@@ -39,7 +39,7 @@ public record WalContext(
         return failed.get();
     }
 
-    /** Stops the journal for good, and reports its first failure to the listener. */
+    /** Stops the WAL for good, and reports its first failure to the listener. */
     public void fail(String what, Throwable cause) {
         if (!failed.getAndSet(true)) {
             listener.failed(what, cause);

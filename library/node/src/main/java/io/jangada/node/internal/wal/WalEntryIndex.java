@@ -90,7 +90,7 @@ public final class WalEntryIndex {
 
     /**
      * The highest index that has at least {@code bytes} of disk between it and {@code index}; 0 if
-     * the journal holds less than that.
+     * the WAL holds less than that.
      */
     public synchronized long indexBefore(long index, long bytes) {
         if (bytes == 0) {

@@ -5,7 +5,7 @@ import io.jangada.node.internal.storage.Lane;
 
 import java.io.IOException;
 
-/** The parts of a started journal, and the {@link Lane} on which each does its work. */
+/** The parts of a started WAL, and the {@link Lane} on which each does its work. */
 public final class WalLanes {
     private static final long POLL_NANOS = 500_000_000L;
 
@@ -44,7 +44,7 @@ public final class WalLanes {
     }
 
     /** Does one bounded step, and returns whether there was work. */
-    public boolean turn(Lane lane) {
+    public boolean doWork(Lane lane) {
         return switch (lane) {
             case APPEND -> checkDiskIfOverdue() && appender.doWork();
             case VOTE -> checkDiskIfOverdue() && votes.doWork(appender.durableOrdinal());

@@ -1,7 +1,7 @@
 package io.jangada.node.internal.wal;
 
 import io.jangada.node.internal.disk.FileLayout;
-import io.jangada.node.internal.storage.Journal;
+import io.jangada.node.internal.storage.WriteAheadLog;
 
 import org.jspecify.annotations.Nullable;
 
@@ -142,7 +142,7 @@ public final class WalSegmentBoundaries {
                         voteSequence);
     }
 
-    /** See {@link Journal#segmentBoundary}. */
+    /** See {@link WriteAheadLog#segmentBoundary}. */
     public synchronized long boundaryIndex(long upTo) {
         Boundary boundary = lastUpTo(upTo);
         return boundary == null ? 0 : boundary.compactableAt;

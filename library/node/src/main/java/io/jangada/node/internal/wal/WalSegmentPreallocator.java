@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicReference;
  *
  * <p>It keeps one segment ready (zero-filled, fsynced, renamed and registered in the identity file)
  * and a second in reserve, which lets recovery run on a full disk. Running out of space here is
- * survivable, because nothing depends on these files yet. Any other error fails the journal.
+ * survivable, because nothing depends on these files yet. Any other error fails the WAL.
  *
  * <p>The atomic reference hands the ready segment to the append lane.
  */
@@ -127,7 +127,7 @@ public final class WalSegmentPreallocator {
         return true;
     }
 
-    /** Measures the free space, and returns whether the journal may still write. Any lane. */
+    /** Measures the free space, and returns whether the WAL may still write. Any lane. */
     boolean checkDisk() {
         usableBytes = wal.disk().usableBytes();
         IOException failure = sparse == null ? null : sparse.failure();

@@ -91,7 +91,7 @@ class ApplierTest {
                         EntryCodec.encode(new ProposalId(SELF, BOOT, 2, true), Bytes.utf8("7")),
                         EntryCodec.encode(new ProposalId(SELF, BOOT, 3, true), open)),
                 _ -> 1);
-        applier.turn();
+        applier.doWork();
 
         assertThat(applier.lastApplied()).isEqualTo(4);
         assertThat(counter.sum).isZero();
@@ -107,11 +107,11 @@ class ApplierTest {
                 reads.offer(ReadMode.READ_INDEX, PendingReads.Kind.APPLIED);
         applier.read(2, reads.take(0).getFirst());
         applier.apply(1, List.of(Payload.NO_OP), _ -> 1);
-        applier.turn();
+        applier.doWork();
         assertThat(read).isNotDone();
 
         applier.apply(2, List.of(command(7, 1)), _ -> 1);
-        applier.turn();
+        applier.doWork();
         assertThat(read.join()).isEqualTo(new ReadOutcome.Ready(2));
         assertThat(counter.sum).isEqualTo(7);
     }
@@ -128,12 +128,12 @@ class ApplierTest {
                 List.of(command(1, first.sequence), command(1, 7), command(1, 8), command(1, 9)),
                 _ -> 1);
 
-        assertThat(applier.turn()).isTrue();
+        assertThat(applier.doWork()).isTrue();
         assertThat(counter.sum).isEqualTo(2);
         assertThat(outcomes).hasSize(1);
         assertThat(read).isCompletedWithValue(new ReadOutcome.Ready(2));
 
-        assertThat(applier.turn()).isTrue();
+        assertThat(applier.doWork()).isTrue();
         assertThat(applier.lastApplied()).isEqualTo(4);
         assertThat(counter.sum).isEqualTo(4);
     }
@@ -143,11 +143,11 @@ class ApplierTest {
         nanosPerUnit = TURN_NANOS_MAX;
         counter.backgroundSteps = 10;
         applier.apply(1, List.of(command(1, 1), command(1, 2)), _ -> 1);
-        applier.turn();
+        applier.doWork();
         assertThat(counter.backgroundSteps).isEqualTo(10);
 
         applier.apply(3, List.of(command(1, 3), command(1, 4)), _ -> 1);
-        assertThat(applier.turn()).isTrue();
+        assertThat(applier.doWork()).isTrue();
 
         assertThat(counter.sum).isEqualTo(2);
         assertThat(counter.backgroundSteps).isEqualTo(9);
@@ -156,7 +156,7 @@ class ApplierTest {
     @Test
     void directReadIsLeftToTheApplyThreadDuringARestore() {
         applier.apply(1, List.of(command(1, 1), command(2, 2), command(3, 3)), _ -> 1);
-        applier.turn();
+        applier.doWork();
         List<Bytes> snapshot = chunksOf(capturedSnapshots().getFirst().image());
         SnapshotChunkQueue chunks = chunkQueue(9);
         applier.restore(chunks);
@@ -164,12 +164,12 @@ class ApplierTest {
         assertThat(queued).isNotDone();
 
         snapshot.forEach(chunks::put);
-        applier.turn();
+        applier.doWork();
         CompletableFuture<ReadOutcome> loading = readDirect(3);
         assertThat(loading).isNotDone();
 
         chunks.end();
-        applier.turn();
+        applier.doWork();
         assertThat(queued).isDone();
         assertThat(loading).isCompletedWithValue(new ReadOutcome.Ready(9));
         assertThat(readDirect(9)).isCompletedWithValue(new ReadOutcome.Ready(9));
@@ -189,11 +189,11 @@ class ApplierTest {
                 EntryCodec.encode(
                         new ProposalId(SELF, BOOT + 1, pending.sequence), Bytes.utf8("3"));
         applier.apply(1, List.of(other), _ -> 1);
-        applier.turn();
+        applier.doWork();
         assertThat(outcomes).isEmpty();
 
         applier.apply(2, List.of(command(5, pending.sequence)), _ -> 1);
-        applier.turn();
+        applier.doWork();
         assertThat(outcomes).containsExactly(new Outcome.Applied<>(2, 8L));
     }
 
@@ -203,7 +203,7 @@ class ApplierTest {
         PendingProposal<Long> second = offer("2");
         applier.apply(1, List.of(command(1, first.sequence), command(2, second.sequence)), _ -> 1);
 
-        applier.turn();
+        applier.doWork();
 
         assertThat(outcomesAtFlush).containsExactly(2, 2);
     }
@@ -233,9 +233,9 @@ class ApplierTest {
     void reportsStateMachineExceptionAndStopsApplying() {
         Payload bad = EntryCodec.encode(new ProposalId(SELF, BOOT, 1), Bytes.utf8("not a number"));
         applier.apply(1, List.of(bad, command(7, 2)), _ -> 1);
-        applier.turn();
+        applier.doWork();
         applier.apply(3, List.of(command(8, 3)), _ -> 1);
-        applier.turn();
+        applier.doWork();
 
         assertThat(inbox.drain())
                 .singleElement()
@@ -250,7 +250,7 @@ class ApplierTest {
     void failureNamesFailingEntryNotFirstOfBatch() {
         counter.poison = 13;
         applier.apply(1, List.of(Payload.NO_OP, command(7, 1), command(13, 2)), _ -> 1);
-        applier.turn();
+        applier.doWork();
 
         assertThat(inbox.drain())
                 .singleElement()
@@ -265,7 +265,7 @@ class ApplierTest {
         Payload foreign =
                 EntryCodec.encode(new ProposalId(new ServerId(2), BOOT, 1), Bytes.utf8("2"));
         applier.apply(1, List.of(replayed, foreign, command(4, 1)), _ -> 1);
-        applier.turn();
+        applier.doWork();
 
         assertThat(counter.sum).isEqualTo(7);
         assertThat(counter.indexesWithoutResult).containsExactly(1L, 2L);
@@ -274,7 +274,7 @@ class ApplierTest {
     @Test
     void idleApplierRunsUntilBackgroundWorkIsDone() {
         counter.backgroundSteps = 3;
-        while (applier.turn()) {}
+        while (applier.doWork()) {}
         assertThat(counter.backgroundSteps).isZero();
     }
 
@@ -315,7 +315,7 @@ class ApplierTest {
         applier.apply(
                 1, List.of(command(1, 1), command(2, 2), command(4, 3), command(8, 4)), _ -> 1);
         applier.apply(5, List.of(command(16, 5), command(32, 6)), _ -> 1);
-        applier.turn();
+        applier.doWork();
 
         assertThat(counter.sum).isEqualTo(63);
         assertThat(capturedSnapshots())
@@ -327,7 +327,7 @@ class ApplierTest {
     void snapshotCarriesStateDeduplicationTableAndTriggerCounters() {
         applier.apply(
                 1, List.of(command(1, 1), command(2, 2), command(4, 3), command(8, 4)), _ -> 1);
-        applier.turn();
+        applier.doWork();
         List<Bytes> image = chunksOf(capturedSnapshots().getFirst().image());
         Applier<Long> other = newApplier(new Counter(), proposals);
         SnapshotChunkQueue chunks = chunkQueue(3);
@@ -335,12 +335,12 @@ class ApplierTest {
         chunks.end();
         other.restore(chunks);
         other.apply(4, List.of(command(100, 3), command(8, 4), command(16, 5)), _ -> 1);
-        other.turn();
+        other.doWork();
 
         DriverInbox.SnapshotCaptured again = capturedSnapshots().getLast();
         assertThat(again.index()).isEqualTo(6);
         applier.apply(5, List.of(command(100, 3), command(16, 5)), _ -> 1);
-        applier.turn();
+        applier.doWork();
         assertThat(chunksOf(again.image()))
                 .as("both members drop the duplicate")
                 .isEqualTo(chunksOf(capturedSnapshots().getFirst().image()));
@@ -349,7 +349,7 @@ class ApplierTest {
     @Test
     void defersEntriesAndReadsDuringRestore() {
         applier.apply(1, List.of(command(1, 1), command(2, 2), command(4, 3)), _ -> 1);
-        applier.turn();
+        applier.doWork();
         List<Bytes> image = chunksOf(capturedSnapshots().getFirst().image());
         CompletableFuture<ReadOutcome> read =
                 reads.offer(ReadMode.READ_INDEX, PendingReads.Kind.APPLIED);
@@ -358,13 +358,13 @@ class ApplierTest {
         applier.restore(chunks);
         applier.apply(10, List.of(command(8, 10)), _ -> 1);
         chunks.put(image.getFirst());
-        applier.turn();
+        applier.doWork();
         assertThat(read).isNotDone();
         assertThat(applier.lastApplied()).isEqualTo(3);
 
         image.subList(1, image.size()).forEach(chunks::put);
         chunks.end();
-        applier.turn();
+        applier.doWork();
         assertThat(read.join()).isEqualTo(new ReadOutcome.Ready(10));
         assertThat(counter.sum).isEqualTo(15);
     }
@@ -372,7 +372,7 @@ class ApplierTest {
     @Test
     void invalidSnapshotStopsMember() {
         restore(5, List.of(Bytes.utf8("not a snapshot at all")));
-        applier.turn();
+        applier.doWork();
 
         assertThat(inbox.drain())
                 .singleElement()
@@ -394,13 +394,13 @@ class ApplierTest {
                 newApplier(new Counter(), new PendingProposals<>(16, 1000, MemoryShare.UNLIMITED));
         elsewhere.apply(
                 1, List.of(command(1, inside.sequence), Payload.NO_OP, Payload.NO_OP), _ -> 1);
-        elsewhere.turn();
+        elsewhere.doWork();
         Applier<Long> here = newApplier(counter, proposals);
         SnapshotChunkQueue chunks = chunkQueue(3);
         chunksOf(capturedSnapshots().getFirst().image()).forEach(chunks::put);
         chunks.end();
         here.restore(chunks);
-        here.turn();
+        here.doWork();
         PendingProposals.UnsentProposals<Long> unsent = proposals.takeUnsent(Integer.MAX_VALUE);
 
         assertThat(unsent.unknown()).containsExactly(inside);

@@ -68,7 +68,7 @@ final class IdleApplierTest {
                         () -> 0,
                         100,
                         () -> wakes++);
-        assertThat(applier.turn()).isFalse();
+        assertThat(applier.doWork()).isFalse();
         return applier;
     }
 
@@ -88,7 +88,7 @@ final class IdleApplierTest {
 
         needsMaintenance = true;
         applier.wakeForMaintenance();
-        applier.turn();
+        applier.doWork();
         applier.wakeForMaintenance();
         assertThat(wakes).isOne();
         assertThat(applier.patience(FOREVER)).isEqualTo(Applier.POLL_NANOS);

@@ -14,7 +14,7 @@ import io.jangada.raft.Snapshot;
 import io.jangada.raft.internal.HardState;
 import io.jangada.raft.internal.Probes;
 import io.jangada.raft.internal.Raft;
-import io.jangada.raft.internal.Start;
+import io.jangada.raft.internal.RecoveredState;
 
 import org.junit.jupiter.api.Test;
 
@@ -32,8 +32,8 @@ class CommittedLogGuardTest {
 
     private CommittedLogGuard guard(LogPosition hint, LogPosition machine) {
         Entries log = Entries.of(1, new long[] {1, 1, 3, 3, 3}, Sizes.of(1, 1, 1, 1, 1));
-        Start start =
-                new Start(
+        RecoveredState recovered =
+                new RecoveredState(
                         new ServerId(1),
                         Snapshot.none(MEMBERS),
                         new HardState(3, null),
@@ -41,7 +41,7 @@ class CommittedLogGuardTest {
                         log,
                         6,
                         0);
-        Raft raft = new Raft(start, Settings.of(30, 150), (min, _) -> min, Probes.NONE);
+        Raft raft = new Raft(recovered, Settings.of(30, 150), (min, _) -> min, Probes.NONE);
         return new CommittedLogGuard(raft, hint, machine, () -> Long.MAX_VALUE, found::add);
     }
 

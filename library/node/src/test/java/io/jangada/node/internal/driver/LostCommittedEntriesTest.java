@@ -8,7 +8,7 @@ import io.jangada.node.Outcome;
 import io.jangada.node.Readiness.Cause;
 import io.jangada.node.SaveSnapshotOutcome;
 import io.jangada.node.SnapshotPolicy;
-import io.jangada.node.internal.runtime.Part;
+import io.jangada.node.internal.runtime.Agent;
 import io.jangada.node.support.DurableClusterTestBase;
 import io.jangada.node.support.DurableCounter;
 import io.jangada.node.support.HeapDisk;
@@ -42,8 +42,8 @@ class LostCommittedEntriesTest {
     private long lastCommitted;
 
     private void until(VirtualMember one, BooleanSupplier done) {
-        Part worker = one.member.catchUpWorker(() -> {});
-        world.until(() -> !worker.turn() && done.getAsBoolean());
+        Agent worker = one.member.catchUpWorker(() -> {});
+        world.until(() -> !worker.doWork() && done.getAsBoolean());
     }
 
     private void add(VirtualMember through, int count) {

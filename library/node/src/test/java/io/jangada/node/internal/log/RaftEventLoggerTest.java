@@ -7,7 +7,7 @@ import io.jangada.node.LocalNetwork;
 import io.jangada.node.Node;
 import io.jangada.node.Outcome;
 import io.jangada.node.SnapshotPolicy;
-import io.jangada.node.internal.storage.Opening;
+import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.internal.storage.Recovery;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.FileDisk;
@@ -181,7 +181,7 @@ final class RaftEventLoggerTest {
         Node<Long> node =
                 TestNodes.start(
                         config,
-                        (Opening.Recovered) Recovery.open(disk, identity, false, Limits.DEFAULT),
+                        (RecoveryResult.Recovered) Recovery.open(disk, identity, false, Limits.DEFAULT),
                         new Counter(),
                         network.transport(self),
                         () -> System.nanoTime() + skippedNanos.get(),

@@ -376,7 +376,7 @@ class MembershipTest {
         ServerId leader = world.leader().id;
 
         follower.member.receiver().receive(leader, List.of(new Frame(1, append, List.of(command))));
-        follower.member.driver().turn();
+        follower.member.driver().doWork();
         assertThat(follower.member.status().lastLogIndex()).isEqualTo(last);
         assertThat(follower.member.members()).isEqualTo(world.members());
     }

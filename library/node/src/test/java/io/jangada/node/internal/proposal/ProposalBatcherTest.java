@@ -83,7 +83,7 @@ final class ProposalBatcherTest {
         for (int i = 1; i <= 20; i++) {
             assertThat(lastIndex()).isEqualTo(before);
             var _ = leader.add(1);
-            leader.member.driver().turn();
+            leader.member.driver().doWork();
         }
         assertThat(lastIndex()).isEqualTo(before + 20);
     }
@@ -95,7 +95,7 @@ final class ProposalBatcherTest {
         world.run(2 * MILLISECOND);
         assertThat(lastIndex()).isEqualTo(before + 1);
         var _ = leader.add(1);
-        leader.member.driver().turn();
+        leader.member.driver().doWork();
         assertThat(lastIndex()).as("only the first batch waits").isEqualTo(before + 2);
     }
 

@@ -14,7 +14,7 @@ import io.jangada.raft.Settings;
 import io.jangada.raft.internal.HardState;
 import io.jangada.raft.internal.Input;
 import io.jangada.raft.internal.Probes;
-import io.jangada.raft.internal.Start;
+import io.jangada.raft.internal.RecoveredState;
 
 import org.junit.jupiter.api.Test;
 
@@ -41,7 +41,7 @@ class LeaderPreferenceTest {
 
     private static Protocol start(long term, ToIntFunction<ServerId> priority) {
         return Protocol.start(
-                Start.of(
+                RecoveredState.of(
                         SELF,
                         Members.of(SELF, OTHER),
                         new HardState(term, null),

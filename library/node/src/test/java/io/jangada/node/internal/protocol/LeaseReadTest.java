@@ -146,7 +146,7 @@ class LeaseReadTest {
                     follower.member.receiver().receive(leader.id, List.of(heartbeat));
                 });
         for (int i = 0; i < 3; i++) {
-            follower.turn();
+            follower.doWork();
         }
         assertThat(world.afterClock).isEmpty();
 
@@ -158,7 +158,7 @@ class LeaseReadTest {
                         .orElseThrow();
         follower.member.receiver().receive(other.id, List.of(new Frame(1, request, List.of())));
         for (int i = 0; i < 3; i++) {
-            follower.turn();
+            follower.doWork();
         }
         assertThat(follower.member.status().currentTerm()).isEqualTo(term);
     }

@@ -26,7 +26,7 @@ import io.jangada.raft.Snapshot;
 import io.jangada.raft.internal.HardState;
 import io.jangada.raft.internal.Input;
 import io.jangada.raft.internal.Probes;
-import io.jangada.raft.internal.Start;
+import io.jangada.raft.internal.RecoveredState;
 
 import org.junit.jupiter.api.Test;
 
@@ -51,7 +51,7 @@ class ProtocolTest {
     private static Protocol follower() {
         Entries log = Entries.of(1, 1, Sizes.of(30, 30));
         return Protocol.start(
-                Start.of(SELF, Members.of(SELF, LEADER, OTHER), new HardState(1, null), log, 3, 0),
+                RecoveredState.of(SELF, Members.of(SELF, LEADER, OTHER), new HardState(1, null), log, 3, 0),
                 SETTINGS);
     }
 
@@ -220,7 +220,7 @@ class ProtocolTest {
         Entries log = Entries.of(1, 1, Sizes.of(30, 30));
         protocol =
                 Protocol.start(
-                        Start.of(SELF, Members.of(SELF), new HardState(1, SELF), log, 3, 0),
+                        RecoveredState.of(SELF, Members.of(SELF), new HardState(1, SELF), log, 3, 0),
                         SETTINGS);
     }
 

@@ -15,7 +15,7 @@ import io.jangada.raft.Standing;
 import io.jangada.raft.internal.HardState;
 import io.jangada.raft.internal.Input;
 import io.jangada.raft.internal.Probes;
-import io.jangada.raft.internal.Start;
+import io.jangada.raft.internal.RecoveredState;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,7 +31,7 @@ class QuorumLossRuleTest {
 
     private final Protocol protocol =
             Protocol.start(
-                    Start.of(
+                    RecoveredState.of(
                             SELF,
                             Members.of(SELF, OTHER, new ServerId(3)),
                             new HardState(1, null),

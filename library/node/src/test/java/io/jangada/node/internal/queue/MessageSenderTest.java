@@ -6,9 +6,9 @@ import io.jangada.node.Config;
 import io.jangada.node.Frame;
 import io.jangada.node.Transport;
 import io.jangada.node.internal.budget.MemoryShare;
-import io.jangada.node.internal.storage.Journal;
+import io.jangada.node.internal.storage.WriteAheadLog;
 import io.jangada.node.internal.storage.Lane;
-import io.jangada.node.internal.storage.Opening;
+import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.internal.storage.QuietListener;
 import io.jangada.node.internal.storage.Recovery;
 import io.jangada.node.storage.Identity;
@@ -38,9 +38,9 @@ class MessageSenderTest {
     private final List<Frame> sent = new ArrayList<>();
     private final DriverInbox inbox =
             new DriverInbox(16, 1 << 20, 150, () -> {}, MemoryShare.UNLIMITED);
-    private final Journal journal = journal(64);
+    private final WriteAheadLog wal = wal(64);
     private final MessageSender sender =
-            new MessageSender(new CollectingTransport(), journal, inbox, CONFIG);
+            new MessageSender(new CollectingTransport(), wal, inbox, CONFIG);
 
     @Test
     void readsUncachedEntriesAndSendsThem() {
@@ -94,16 +94,16 @@ class MessageSenderTest {
      */
     @Test
     void startsReadsInQueueOrder() {
-        Journal narrow = journal(1);
+        WriteAheadLog narrow = wal(1);
         MessageSender one = new MessageSender(new CollectingTransport(), narrow, inbox, CONFIG);
         narrow.append(1, entries(1, 1, 3), payloads("a", "b", "c"), false);
-        turn(narrow, Lane.APPEND);
+        doWork(narrow, Lane.APPEND);
         narrow.append(2, entries(1, 4, 1), payloads("d"), false);
-        turn(narrow, Lane.APPEND);
+        doWork(narrow, Lane.APPEND);
 
         assertThat(one.send(PEER, message(1, 1, 1))).isTrue();
         assertThat(one.send(PEER, message(1, 2, 2))).as("it waits").isTrue();
-        turn(narrow, Lane.FETCH);
+        doWork(narrow, Lane.FETCH);
         assertThat(one.send(PEER, message(1, 3, 3))).isTrue();
         assertThat(sent).isEmpty();
         for (int round = 0; round < 3; round++) {
@@ -111,7 +111,7 @@ class MessageSenderTest {
                 assertThat(one.onFetched((DriverInbox.FetchedToSend) event)).isTrue();
             }
             one.flush();
-            turn(narrow, Lane.FETCH);
+            doWork(narrow, Lane.FETCH);
         }
         assertThat(texts()).containsExactly("a", "b", "c");
     }
@@ -119,29 +119,29 @@ class MessageSenderTest {
     /** The two messages compete for the single read slot. */
     @Test
     void completesTwoMultiSegmentReads() {
-        Journal narrow = journal(1);
+        WriteAheadLog narrow = wal(1);
         MessageSender both = new MessageSender(new CollectingTransport(), narrow, inbox, CONFIG);
         int[] sizes = {100_000, 100_000, 100_000, 100_000};
         Entries large = Entries.of(1, 1, Sizes.of(sizes));
         String text = "x".repeat(100_000);
         narrow.append(1, large, payloads(text, text, text, text), false);
         for (int segment = 0; segment < 3; segment++) {
-            turn(narrow, Lane.APPEND);
-            turn(narrow, Lane.PREPARE);
+            doWork(narrow, Lane.APPEND);
+            doWork(narrow, Lane.PREPARE);
         }
         narrow.append(2, entries(1, 5, 1), payloads("y"), false);
         Message.AppendEntries message = new Message.AppendEntries(1, 0, 0, 0, large);
 
         assertThat(both.send(PEER, message)).isTrue();
         assertThat(sent).isEmpty();
-        turn(narrow, Lane.FETCH);
+        doWork(narrow, Lane.FETCH);
         assertThat(both.send(new ServerId(3), message)).isTrue();
         for (int round = 0; round < 10; round++) {
             for (DriverInbox.Event event : inbox.drain()) {
                 assertThat(both.onFetched((DriverInbox.FetchedToSend) event)).isTrue();
             }
             both.flush();
-            turn(narrow, Lane.FETCH);
+            doWork(narrow, Lane.FETCH);
         }
         assertThat(sent).hasSize(2);
     }
@@ -152,14 +152,14 @@ class MessageSenderTest {
         int[] sizes = {100_000, 100_000, 100_000, 100_000};
         String text = "x".repeat(100_000);
         Entries large = Entries.of(1, 1, Sizes.of(sizes));
-        journal.append(1, large, payloads(text, text, text, text), false);
+        wal.append(1, large, payloads(text, text, text, text), false);
         for (int segment = 0; segment < 3; segment++) {
-            turn(Lane.APPEND);
-            turn(Lane.PREPARE);
+            doWork(Lane.APPEND);
+            doWork(Lane.PREPARE);
         }
-        journal.append(2, entries(1, 5, 1), payloads("y"), false);
-        turn(Lane.APPEND);
-        journal.append(3, entries(1, 6, 1), payloads("z"), false);
+        wal.append(2, entries(1, 5, 1), payloads("y"), false);
+        doWork(Lane.APPEND);
+        wal.append(3, entries(1, 6, 1), payloads("z"), false);
 
         assertThat(sender.send(PEER, new Message.AppendEntries(1, 0, 0, 0, large))).isTrue();
         assertThat(sender.send(PEER, message(1, 6, 6)))
@@ -174,22 +174,22 @@ class MessageSenderTest {
     }
 
     private void append(long write, long first, String... texts) {
-        journal.append(write, entries(1, first, texts.length), payloads(texts), false);
-        turn(Lane.APPEND);
+        wal.append(write, entries(1, first, texts.length), payloads(texts), false);
+        doWork(Lane.APPEND);
     }
 
     /** Overwrites the log from {@code first} on with entries of term 2. */
     private void overwrite(long first, String... texts) {
-        journal.append(3, entries(2, first, texts.length), payloads(texts), true);
-        turn(Lane.APPEND);
+        wal.append(3, entries(2, first, texts.length), payloads(texts), true);
+        doWork(Lane.APPEND);
     }
 
-    private void turn(Lane lane) {
-        turn(journal, lane);
+    private void doWork(Lane lane) {
+        doWork(wal, lane);
     }
 
-    private static void turn(Journal journal, Lane lane) {
-        while (journal.turn(lane)) {
+    private static void doWork(WriteAheadLog wal, Lane lane) {
+        while (wal.doWork(lane)) {
             // Runs until there is no more work.
         }
     }
@@ -197,7 +197,7 @@ class MessageSenderTest {
     /** Completes the pending disk reads. Returns false if a message was dropped. */
     private boolean read() {
         boolean all = true;
-        turn(Lane.FETCH);
+        doWork(Lane.FETCH);
         for (DriverInbox.Event event : inbox.drain()) {
             if (event instanceof DriverInbox.FetchedToSend fetched) {
                 all &= sender.onFetched(fetched);
@@ -235,17 +235,17 @@ class MessageSenderTest {
         return payloads;
     }
 
-    private static Journal journal(int fetchesMax) {
+    private static WriteAheadLog wal(int fetchesMax) {
         Limits limits = new Limits(256 << 10, 16 << 10, 1 << 17, 1 << 20, 1 << 16, 0, fetchesMax);
         Identity identity = Identity.expected(7, SELF, 5, "test");
-        Journal journal =
+        WriteAheadLog wal =
                 switch (Recovery.open(new HeapDisk(), identity, false, limits)) {
-                    case Opening.Refused(String reason) -> throw new AssertionError(reason);
-                    case Opening.Recovered recovered -> recovered.journal();
+                    case RecoveryResult.Refused(String reason) -> throw new AssertionError(reason);
+                    case RecoveryResult.Recovered recovered -> recovered.wal();
                 };
-        journal.start(new QuietListener(), () -> 0);
-        journal.turn(Lane.PREPARE);
-        return journal;
+        wal.start(new QuietListener(), () -> 0);
+        wal.doWork(Lane.PREPARE);
+        return wal;
     }
 
     private final class CollectingTransport implements Transport {

@@ -29,7 +29,7 @@ final class RequestWatchdogTest {
                     () -> wakes++);
 
     private long sleepAfterTurn() {
-        watchdog.turn();
+        watchdog.doWork();
         return watchdog.patience(FOREVER);
     }
 
@@ -48,7 +48,7 @@ final class RequestWatchdogTest {
 
     @Test
     void streamOfShortRequestsWakesItOnce() {
-        watchdog.turn();
+        watchdog.doWork();
         for (int i = 0; i < 3; i++) {
             watchdog.alert();
             assertThat(sleepAfterTurn()).isEqualTo(PERIOD_NANOS);
@@ -59,14 +59,14 @@ final class RequestWatchdogTest {
     @Test
     void givesAQuietDriverAWholeTimeoutFromTheRequest() {
         assertThat(watchdog.watch(() -> false).patience(FOREVER)).isEqualTo(FOREVER);
-        watchdog.turn();
+        watchdog.doWork();
         now += 100 * PERIOD_NANOS;
         var read = watchdog.cover(reads.offerWithoutApply());
 
-        watchdog.turn();
+        watchdog.doWork();
         assertThat(read).isNotDone();
         now += 3 * PERIOD_NANOS;
-        watchdog.turn();
+        watchdog.doWork();
         assertThat(read).isCompletedWithValue(new ReadOutcome.Refused(Reason.TIMED_OUT));
     }
 }

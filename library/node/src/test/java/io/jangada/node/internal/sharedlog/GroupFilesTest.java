@@ -3,7 +3,7 @@ package io.jangada.node.internal.sharedlog;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.jangada.node.internal.thread.PartRunner;
+import io.jangada.node.internal.thread.AgentRunner;
 import io.jangada.node.internal.thread.Placement;
 import io.jangada.node.internal.thread.Scheduler;
 import io.jangada.node.storage.Disk;
@@ -87,7 +87,7 @@ class GroupFilesTest {
         GroupFiles files = new GroupFiles(2);
         SharedLog.Directories directories = key -> files.open(root.resolve("replica-" + key));
         Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
-        PartRunner threads =
+        AgentRunner threads =
                 new Scheduler(Placement.DEDICATED)
                         .newRunner("test", (_, cause) -> failures.add(cause), null);
         try (Disk catalog = files.open(root.resolve("catalog"));

@@ -9,8 +9,8 @@ import io.jangada.node.internal.budget.MemberBudget;
 import io.jangada.node.internal.budget.MemoryShare;
 import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.internal.queue.SnapshotChunkQueue;
-import io.jangada.node.internal.storage.Journal;
-import io.jangada.node.internal.storage.Opening;
+import io.jangada.node.internal.storage.WriteAheadLog;
+import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.internal.storage.QuietListener;
 import io.jangada.node.internal.storage.Recovery;
 import io.jangada.node.storage.Identity;
@@ -78,7 +78,7 @@ final class SnapshotWorkerTest {
         WorkerFixture(ServerId self, SnapshotPolicy policy) {
             this.worker =
                     new SnapshotWorker(
-                            journal(self, disk).snapshots(),
+                            wal(self, disk).snapshots(),
                             new SnapshotGuard(inbox, () -> {}),
                             policy,
                             () -> now,
@@ -88,10 +88,10 @@ final class SnapshotWorkerTest {
                             MemberBudget.UNSHARED);
         }
 
-        void turn() {
+        void doWork() {
             boolean worked = true;
             while (worked) {
-                worked = worker.turn();
+                worked = worker.doWork();
                 events.addAll(inbox.drain());
             }
         }
@@ -107,7 +107,7 @@ final class SnapshotWorkerTest {
                     Codec.encode(THREE),
                     new CloseTrackingImage(index + ":" + state),
                     false);
-            turn();
+            doWork();
             assertThat(events).contains(new DriverInbox.SnapshotWritten(index));
             return snapshot;
         }
@@ -126,7 +126,7 @@ final class SnapshotWorkerTest {
 
         Message.SnapshotChunk serve(Message.FetchSnapshot request) {
             worker.onChunkRequest(S3, request);
-            turn();
+            doWork();
             DriverInbox.SendRequested response = sent().getFirst();
             lastPayloads = response.payloads();
             return (Message.SnapshotChunk) response.message();
@@ -158,13 +158,13 @@ final class SnapshotWorkerTest {
 
     private int openSnapshots;
 
-    private Journal journal(ServerId self, HeapDisk disk) {
+    private WriteAheadLog wal(ServerId self, HeapDisk disk) {
         Identity identity = Identity.expected(7, self, self.value(), "test");
-        if (!(Recovery.open(disk, identity, false, LIMITS) instanceof Opening.Recovered found)) {
+        if (!(Recovery.open(disk, identity, false, LIMITS) instanceof RecoveryResult.Recovered found)) {
             throw new AssertionError("a new directory opens");
         }
-        found.journal().start(new QuietListener(), () -> now);
-        return found.journal();
+        found.wal().start(new QuietListener(), () -> now);
+        return found.wal();
     }
 
     /** Delivers chunk requests and responses until there are no more. */
@@ -172,7 +172,7 @@ final class SnapshotWorkerTest {
         boolean more = true;
         for (int rounds = 0; more; rounds++) {
             assertThat(rounds).as("the requests come to an end").isLessThan(1_000);
-            downloader.turn();
+            downloader.doWork();
             List<DriverInbox.SendRequested> requests = downloader.sent();
             for (DriverInbox.SendRequested request : requests) {
                 WorkerFixture source = request.to().equals(S1) ? writer : null;
@@ -184,7 +184,7 @@ final class SnapshotWorkerTest {
                     downloader.worker.onChunkResponse(request.to(), gone, List.of());
                 } else {
                     source.worker.onChunkRequest(S2, fetch);
-                    source.turn();
+                    source.doWork();
                     for (DriverInbox.SendRequested response : source.sent()) {
                         downloader.worker.onChunkResponse(
                                 S1,
@@ -205,7 +205,7 @@ final class SnapshotWorkerTest {
         assertThat(downloader.worker.patience(Long.MAX_VALUE)).isEqualTo(Long.MAX_VALUE);
 
         downloader.worker.download(S1, snapshot, List.of());
-        downloader.turn();
+        downloader.doWork();
         assertThat(downloader.worker.patience(second)).isEqualTo(50_000_000);
     }
 
@@ -230,7 +230,7 @@ final class SnapshotWorkerTest {
                 false);
         while (slow.events.isEmpty()) {
             now += second / 100;
-            slow.turn();
+            slow.doWork();
         }
 
         assertThat(now).isGreaterThan(2 * second * STATE.length() / bytesPerSecond - second);
@@ -246,7 +246,7 @@ final class SnapshotWorkerTest {
                 Codec.encode(THREE),
                 new CloseTrackingImage("4:" + STATE),
                 false);
-        writer.turn();
+        writer.doWork();
 
         assertThat(writer.events).isEmpty();
         assertThat(openSnapshots).isZero();
@@ -318,14 +318,14 @@ final class SnapshotWorkerTest {
         downloader.worker.download(S1, wanted, List.of(S1));
         List<Long> seen = new ArrayList<>();
         for (int round = 0; round < 8; round++) {
-            downloader.turn();
+            downloader.doWork();
             for (DriverInbox.SendRequested request : downloader.sent()) {
                 writer.worker.onChunkRequest(S2, (Message.FetchSnapshot) request.message());
-                writer.turn();
+                writer.doWork();
                 DriverInbox.SendRequested response = writer.sent().getFirst();
                 downloader.worker.onChunkResponse(
                         S1, (Message.SnapshotChunk) response.message(), response.payloads());
-                downloader.worker.turn();
+                downloader.worker.doWork();
                 seen.add(downloader.worker.downloadProgress().bytes());
             }
         }
@@ -341,7 +341,7 @@ final class SnapshotWorkerTest {
         exchangeMessages();
         downloader.events.clear();
         downloader.worker.download(S1, wanted, List.of(S1));
-        downloader.turn();
+        downloader.doWork();
 
         assertThat(downloader.events).containsExactly(new DriverInbox.SnapshotDownloaded(wanted));
     }
@@ -351,7 +351,7 @@ final class SnapshotWorkerTest {
         downloader.write(9);
         downloader.events.clear();
         downloader.worker.download(S1, new Snapshot(5, 1, THREE), List.of(S1));
-        downloader.turn();
+        downloader.doWork();
 
         assertThat(downloader.events)
                 .containsExactly(new DriverInbox.SnapshotDownloaded(new Snapshot(9, 1, THREE)));
@@ -400,17 +400,17 @@ final class SnapshotWorkerTest {
             SnapshotChunkQueue one =
                     new SnapshotChunkQueue(writer.write(index), () -> {}, () -> {});
             writer.worker.restore(one);
-            writer.turn();
+            writer.doWork();
             both.add(one);
         }
         now += 3_600_000_000_000L;
         Snapshot _ = writer.write(7);
         for (SnapshotChunkQueue one : both) {
             StringBuilder read = new StringBuilder();
-            writer.turn();
+            writer.doWork();
             while (!one.isDrained()) {
                 read.append(Objects.requireNonNull(one.poll(), "the next piece").text());
-                writer.turn();
+                writer.doWork();
             }
             assertThat(read).hasToString(one.index() + ":" + STATE);
         }
@@ -428,11 +428,11 @@ final class SnapshotWorkerTest {
         for (int i = 0; i < 100 && downloader.events.isEmpty(); i++) {
             now += FETCH_TIMEOUT / 4;
             downloader.worker.download(S1, next, List.of(S3, S1));
-            downloader.turn();
+            downloader.doWork();
             for (DriverInbox.SendRequested request : downloader.sent()) {
                 if (request.to().equals(S1)) {
                     writer.worker.onChunkRequest(S2, (Message.FetchSnapshot) request.message());
-                    writer.turn();
+                    writer.doWork();
                     DriverInbox.SendRequested response = writer.sent().getFirst();
                     downloader.worker.onChunkResponse(
                             S1, (Message.SnapshotChunk) response.message(), response.payloads());
@@ -450,19 +450,19 @@ final class SnapshotWorkerTest {
         downloader.worker.download(S1, wanted, List.of(S1));
         boolean began = false;
         while (!began || !downloader.worker.downloadProgress().equals(DownloadProgress.NONE)) {
-            downloader.turn();
+            downloader.doWork();
             for (DriverInbox.SendRequested request : downloader.sent()) {
                 Message.SnapshotChunk response =
                         writer.serve((Message.FetchSnapshot) request.message());
                 downloader.worker.onChunkResponse(S1, response, writer.lastPayloads);
-                downloader.worker.turn();
+                downloader.worker.doWork();
             }
             began |= downloader.worker.downloadProgress().bytes() > 0;
         }
         assertThat(downloader.events).doesNotContain(new DriverInbox.SnapshotDownloaded(wanted));
         now += 10 * FETCH_TIMEOUT;
         downloader.worker.download(S1, writer.write(9), List.of(S1));
-        downloader.turn();
+        downloader.doWork();
 
         assertThat(downloader.events).contains(new DriverInbox.SnapshotDownloaded(wanted));
     }
@@ -470,7 +470,7 @@ final class SnapshotWorkerTest {
     @Test
     void writesOwnSnapshotAfterCatchingUpWithoutDownload() {
         downloader.worker.download(S1, new Snapshot(5, 1, THREE), List.of(S1, S3));
-        downloader.turn();
+        downloader.doWork();
         assertThat(downloader.sent()).as("the requests are never answered").isNotEmpty();
 
         downloader.worker.write(
@@ -478,7 +478,7 @@ final class SnapshotWorkerTest {
                 Codec.encode(THREE),
                 new CloseTrackingImage("4:" + STATE),
                 false);
-        downloader.turn();
+        downloader.doWork();
         assertThat(downloader.events).as("older than the offered snapshot").isEmpty();
 
         downloader.write(6);
@@ -493,7 +493,7 @@ final class SnapshotWorkerTest {
                 new CloseTrackingImage("5:" + STATE),
                 false);
         while (openSnapshots > 0) {
-            downloader.worker.turn();
+            downloader.worker.doWork();
         }
         Snapshot wanted = writer.write(9);
         downloader.worker.download(S1, wanted, List.of(S1));
@@ -525,7 +525,7 @@ final class SnapshotWorkerTest {
                 Codec.encode(THREE),
                 new CloseTrackingImage("5:" + STATE),
                 false);
-        writer.worker.turn();
+        writer.worker.doWork();
         writer.worker.write(
                 new Snapshot(6, 1, THREE),
                 Codec.encode(THREE),

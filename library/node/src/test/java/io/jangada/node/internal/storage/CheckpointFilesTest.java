@@ -36,7 +36,7 @@ final class CheckpointFilesTest {
         boolean done = false;
         for (int cut = 1; !done; cut++) {
             MemoryDisk disk = new MemoryDisk();
-            Snapshots snapshots = begin(disk).journal.snapshots();
+            Snapshots snapshots = begin(disk).wal.snapshots();
             write(snapshots, 4);
             disk.powerFailsAfter = disk.operations + cut;
             try {
@@ -59,7 +59,7 @@ final class CheckpointFilesTest {
 
     private static void assertHoldsOne(MemoryDisk disk, boolean acknowledged) {
         WalHarness harness = restart(disk);
-        Snapshots snapshots = harness.journal.snapshots();
+        Snapshots snapshots = harness.wal.snapshots();
         boolean checkpoint = snapshots.isCheckpoint(newest(snapshots));
         assertThat(checkpoint || !acknowledged).isTrue();
         assertThat(read(snapshots, newest(snapshots)))
@@ -71,7 +71,7 @@ final class CheckpointFilesTest {
     @Test
     void inspectionTellsAndReadsACheckpoint() throws IOException {
         MemoryDisk disk = new MemoryDisk();
-        writeCheckpoint(begin(disk).journal.snapshots(), 4);
+        writeCheckpoint(begin(disk).wal.snapshots(), 4);
         disk.close();
 
         Inspection inspection = Inspection.of(disk, null, false);

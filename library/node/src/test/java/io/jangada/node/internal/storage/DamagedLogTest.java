@@ -33,7 +33,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Tests what the journal does with entries that were fsynced and cannot be read (R5, R14, R18). */
+/** Tests what the WAL does with entries that were fsynced and cannot be read (R5, R14, R18). */
 final class DamagedLogTest {
     private static final long SECOND = 1_000_000_000L;
     private static final StorageId STORAGE_ID =
@@ -99,7 +99,7 @@ final class DamagedLogTest {
     private void repair(long index, long term, Payload payload) {
         AtomicBoolean durable = new AtomicBoolean();
         Entries entry = Entries.of(index, term, Sizes.of(payload.size()));
-        assertThat(harness.journal.repair(entry, List.of(payload), () -> durable.set(true)))
+        assertThat(harness.wal.repair(entry, List.of(payload), () -> durable.set(true)))
                 .isTrue();
         harness.drain();
         assertThat(durable).isTrue();
@@ -126,7 +126,7 @@ final class DamagedLogTest {
 
         restart();
 
-        assertThat(harness.journal.recoveredDamage())
+        assertThat(harness.wal.recoveredDamage())
                 .extracting(
                         DamagedEntry::index,
                         DamagedEntry::term,
@@ -161,7 +161,7 @@ final class DamagedLogTest {
         Bytes text = Bytes.utf8(Objects.requireNonNull(log.get(1).text()));
         Payload copy = new Payload(Payload.Kind.COMMAND, text);
         AtomicBoolean durable = new AtomicBoolean();
-        harness.journal.repair(
+        harness.wal.repair(
                 Entries.of(2, 1, Sizes.of(copy.size())), List.of(copy), () -> durable.set(true));
         harness.drain();
         assertThat(durable).isFalse();
@@ -195,7 +195,7 @@ final class DamagedLogTest {
     @Test
     void logOpensWhenALastRecordBecomesReadableAgain() throws IOException {
         harness.append(1, 1, 2, 300).drain();
-        harness.journal.close(); // proves the batch in the identity, so no record follows it
+        harness.wal.close(); // proves the batch in the identity, so no record follows it
         Location at = locate(2);
         disk.bytes(at.file)[at.header.payloadOffset()] ^= 1;
         assertThat(restart().recovered.suspectFrom()).isEqualTo(2);
@@ -213,7 +213,7 @@ final class DamagedLogTest {
         write(1);
         flipPayload(2);
 
-        assertThat(restart().journal.recoveredDamage())
+        assertThat(restart().wal.recoveredDamage())
                 .singleElement()
                 .matches(DamagedEntry::mayBeConfiguration);
         assertThat(harness.recovered.log().configurations()).isEmpty();
@@ -228,7 +228,7 @@ final class DamagedLogTest {
         List<ModelEntry> log = write();
         wipeRecordAndIdentifier(3);
 
-        assertThat(restart().journal.recoveredDamage())
+        assertThat(restart().wal.recoveredDamage())
                 .extracting(
                         DamagedEntry::index, DamagedEntry::term, DamagedEntry::mayBeConfiguration)
                 .containsExactly(tuple(3L, 1L, true));
@@ -246,7 +246,7 @@ final class DamagedLogTest {
 
         assertThat(Recovery.open(disk, WalHarness.IDENTITY, false, WalHarness.LIMITS))
                 .isInstanceOfSatisfying(
-                        Opening.Refused.class,
+                        RecoveryResult.Refused.class,
                         refused -> assertThat(refused.reason()).contains("after entry 2"));
     }
 
@@ -256,7 +256,7 @@ final class DamagedLogTest {
         harness.snapshot(3, 1);
         flipPayload(2);
 
-        assertThat(restart().journal.recoveredDamage()).isEmpty();
+        assertThat(restart().wal.recoveredDamage()).isEmpty();
         assertThat(harness.recovered.log().first()).isEqualTo(3);
         assertThat(harness.recovered.suspectFrom()).isEqualTo(6);
     }
@@ -267,12 +267,12 @@ final class DamagedLogTest {
         flipPayload(2);
         restart();
         repair(2, old);
-        harness.journal.trustUpTo(3);
+        harness.wal.trustUpTo(3);
         harness.append(2, 0, List.of()).drain();
         List<ModelEntry> log = write(2, 2);
         flipPayload(2);
 
-        assertThat(restart().journal.recoveredDamage())
+        assertThat(restart().wal.recoveredDamage())
                 .extracting(DamagedEntry::index, DamagedEntry::term)
                 .containsExactly(tuple(2L, 2L));
         assertThat(repairFiles()).isEmpty();
@@ -311,7 +311,7 @@ final class DamagedLogTest {
 
         for (int start = 0; start < 2; start++) {
             assertThat(restart().recovered.isLost()).isTrue();
-            assertThat(harness.journal.lostSnapshot()).extracting(Manifest::index).isEqualTo(8L);
+            assertThat(harness.wal.lostSnapshot()).extracting(Manifest::index).isEqualTo(8L);
         }
     }
 
@@ -342,7 +342,7 @@ final class DamagedLogTest {
 
         assertThat(Recovery.open(disk, WalHarness.IDENTITY, false, WalHarness.LIMITS))
                 .isInstanceOfSatisfying(
-                        Opening.Refused.class,
+                        RecoveryResult.Refused.class,
                         refused -> assertThat(refused.reason()).startsWith(unused));
     }
 
@@ -354,14 +354,14 @@ final class DamagedLogTest {
 
         assertThat(Recovery.open(disk, WalHarness.IDENTITY, false, WalHarness.LIMITS))
                 .isInstanceOfSatisfying(
-                        Opening.Refused.class,
+                        RecoveryResult.Refused.class,
                         refused -> assertThat(refused.reason()).contains("header is corrupt"));
     }
 
     @Test
     void scrubbingReportsDamageInEntriesAndInTheirCopies() {
         List<ModelEntry> log = write(1, 1, 1, 1, 1, 1, 1);
-        harness.journal.setScrubPolicy(new ScrubPolicy(Duration.ofSeconds(10), Long.MAX_VALUE));
+        harness.wal.setScrubPolicy(new ScrubPolicy(Duration.ofSeconds(10), Long.MAX_VALUE));
         flipPayload(2);
         flipPayload(6);
         harness.drain();
@@ -378,7 +378,7 @@ final class DamagedLogTest {
         disk.bytes(repairFiles().getLast())[WalRecordHeader.BYTES] ^= 1;
         scrub();
         assertThat(harness.damaged).containsExactly(6L);
-        assertThat(harness.journal.scrubPasses()).isEqualTo(3);
+        assertThat(harness.wal.scrubPasses()).isEqualTo(3);
     }
 
     private void scrub() {
@@ -390,15 +390,15 @@ final class DamagedLogTest {
     @Test
     void scrubbingKeepsToItsRate() {
         write(1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1);
-        harness.journal.setScrubPolicy(new ScrubPolicy(Duration.ofSeconds(1), 1000));
+        harness.wal.setScrubPolicy(new ScrubPolicy(Duration.ofSeconds(1), 1000));
         long start = harness.now;
-        while (harness.journal.scrubPasses() == 0) {
+        while (harness.wal.scrubPasses() == 0) {
             harness.drain();
             long allowed = 1000 * (harness.now - start) / SECOND + WalHarness.LIMITS.segmentBytes();
-            assertThat(harness.journal.scrubbedBytes()).isLessThanOrEqualTo(allowed);
+            assertThat(harness.wal.scrubbedBytes()).isLessThanOrEqualTo(allowed);
             harness.now += SECOND / 2;
         }
-        assertThat(harness.journal.scrubbedBytes())
+        assertThat(harness.wal.scrubbedBytes())
                 .isGreaterThan(2 * WalHarness.LIMITS.segmentBytes());
     }
 }

@@ -39,8 +39,8 @@ final class DiskRulesTest {
 
     private static String refusalReason(Disk disk, Identity expected) {
         return switch (Recovery.open(disk, expected, false, WalHarness.LIMITS)) {
-            case Opening.Refused(String reason) -> reason;
-            case Opening.Recovered found -> "not refused: " + found;
+            case RecoveryResult.Refused(String reason) -> reason;
+            case RecoveryResult.Recovered found -> "not refused: " + found;
         };
     }
 
@@ -48,7 +48,7 @@ final class DiskRulesTest {
         return refusalReason(disk, WalHarness.IDENTITY);
     }
 
-    /** A closed journal with a vote and one entry. */
+    /** A closed WAL with a vote and one entry. */
     private static MemoryDisk voted() {
         MemoryDisk disk = new MemoryDisk();
         WalHarness.create(disk, false).drain().vote(4, 9).drain().append(1, 4, 1, 10).drain();
@@ -78,7 +78,7 @@ final class DiskRulesTest {
         for (int place = 0; place < 2; place++) {
             MemoryDisk disk = voted();
             disk.bytes("vote")[place * MetadataBlock.BYTES + 50] ^= 1;
-            Opening.Recovered found = WalHarness.recover(disk, false);
+            RecoveryResult.Recovered found = WalHarness.recover(disk, false);
             assertThat(found.hardState()).isEqualTo(VOTE);
             assertThat(found.warnings()).anyMatch(line -> line.startsWith("vote at"));
             disk.close();
@@ -137,7 +137,7 @@ final class DiskRulesTest {
         assertThat(failed).isGreaterThan(40);
     }
 
-    /** Votes and appends across three segments, until the journal fails. */
+    /** Votes and appends across three segments, until the WAL fails. */
     private static void work(WalHarness harness) {
         for (int i = 0; i < 4; i++) {
             long first = harness.model.states.getLast().size() + 1L;
@@ -153,13 +153,13 @@ final class DiskRulesTest {
             MemoryDisk disk = voted();
             int[] left = {nth};
             disk.failing = label -> --left[0] == 0;
-            Opening opening = Recovery.open(disk, WalHarness.IDENTITY, false, WalHarness.LIMITS);
-            if (opening instanceof Opening.Recovered) {
+            RecoveryResult recovery = Recovery.open(disk, WalHarness.IDENTITY, false, WalHarness.LIMITS);
+            if (recovery instanceof RecoveryResult.Recovered) {
                 break;
             }
             failed++;
             disk.failing = label -> false;
-            Opening.Recovered found = WalHarness.recover(disk, false);
+            RecoveryResult.Recovered found = WalHarness.recover(disk, false);
             assertThat(found.hardState()).isEqualTo(VOTE);
             assertThat(found.log().last()).isEqualTo(1);
         }
@@ -258,17 +258,17 @@ final class DiskRulesTest {
         WalHarness harness = WalHarness.create(disk, false).drain();
         disk.full = label -> label.equals(where);
         harness.append(1, 1, 11, 900).drain();
-        assertThat(harness.journal.isDiskFull()).isTrue();
+        assertThat(harness.wal.isDiskFull()).isTrue();
         assertThat(harness.model.failure).isNull();
         assertThat(disk.list()).doesNotContain("spare.tmp");
 
         disk.full = label -> false;
-        assertThat(harness.journal.turn(Lane.PREPARE))
+        assertThat(harness.wal.doWork(Lane.PREPARE))
                 .as("the retry waits for the backoff")
                 .isFalse();
         harness.now += 4_000_000_000L;
-        assertThat(harness.journal.turn(Lane.PREPARE)).isTrue();
-        assertThat(harness.journal.isDiskFull()).isFalse();
+        assertThat(harness.wal.doWork(Lane.PREPARE)).isTrue();
+        assertThat(harness.wal.isDiskFull()).isFalse();
         harness.append(12, 1, 11, 900).drain();
         assertThat(harness.model.persisted).isEqualTo(2);
     }
@@ -282,15 +282,15 @@ final class DiskRulesTest {
         disk.full = label -> label.matches(where);
         harness.vote(9, 9).append(1, 9, 5, 700);
         for (Lane lane : Lane.values()) {
-            harness.journal.turn(lane);
+            harness.wal.doWork(lane);
         }
-        assertThat(harness.journal.isDiskFull()).isTrue();
+        assertThat(harness.wal.isDiskFull()).isTrue();
 
         disk.full = _ -> false;
         harness.now += 4_000_000_000L;
         harness.drain();
         assertThat(harness.model.failure).isNull();
-        assertThat(harness.journal.isDiskFull()).isFalse();
+        assertThat(harness.wal.isDiskFull()).isFalse();
     }
 
     @Test
@@ -322,7 +322,7 @@ final class DiskRulesTest {
         disk.capacity = used(disk);
         harness.append(1, 1, 22, 900);
         assertThatThrownBy(harness::drain).hasMessage("appends did not complete");
-        assertThat(harness.journal.isDiskFull()).isTrue();
+        assertThat(harness.wal.isDiskFull()).isTrue();
         assertThat(harness.model.persisted).isZero();
         MemoryDisk next = disk.killed();
         next.capacity = used(next);
@@ -336,7 +336,7 @@ final class DiskRulesTest {
         WalHarness harness = WalHarness.create(disk, false).drain();
         disk.full = label -> label.endsWith("spare.tmp");
         harness.append(1, 1, 14, 900).drain();
-        assertThat(harness.journal.isDiskFull()).isTrue();
+        assertThat(harness.wal.isDiskFull()).isTrue();
         MemoryDisk next = disk.killed();
         next.remove(NEXT);
         assertThat(refusalReason(next)).isEqualTo(NEXT + " is missing");
@@ -389,7 +389,7 @@ final class DiskRulesTest {
         harness.vote(1, 3).append(1, 1, 30, 500).drain();
         assertThat(harness.readLog()).isEmpty();
         assertThat(Files.readString(maps)).doesNotContain(directory.toRealPath().toString());
-        harness.journal.close();
+        harness.wal.close();
     }
 
     @Test
@@ -403,7 +403,7 @@ final class DiskRulesTest {
         assertThat(harness.drain().model.failure)
                 .as("the failed attempt left the lock intact")
                 .isNull();
-        harness.journal.close();
+        harness.wal.close();
         assertThat(refusalReason(FileDisk.open(directory))).startsWith("not refused");
     }
 
@@ -422,11 +422,11 @@ final class DiskRulesTest {
             } else {
                 Files.writeString(lock, "member b, start 1");
             }
-            harness.journal.turn(Lane.PREPARE);
+            harness.wal.doWork(Lane.PREPARE);
             assertThat(harness.model.failure).as(how).startsWith("lock:");
-            harness.vote(7, 7).journal.turn(Lane.VOTE);
+            harness.vote(7, 7).wal.doWork(Lane.VOTE);
             assertThat(harness.model.saved).as("no vote without the lock").isZero();
-            harness.journal.close();
+            harness.wal.close();
         }
     }
 
@@ -438,9 +438,9 @@ final class DiskRulesTest {
             Files.delete(directory.resolve("lock"));
             harness.now += 1_000_000_000;
 
-            assertThat(harness.vote(7, 7).append(1, 1, 1, 100).journal.turn(lane)).isFalse();
+            assertThat(harness.vote(7, 7).append(1, 1, 1, 100).wal.doWork(lane)).isFalse();
             assertThat(harness.model.failure).startsWith("lock:");
-            harness.journal.close();
+            harness.wal.close();
         }
     }
 
@@ -473,7 +473,7 @@ final class DiskRulesTest {
         MemoryDisk wiped = new MemoryDisk();
         assertThat(Recovery.open(wiped, next, false, WalHarness.LIMITS))
                 .isInstanceOfSatisfying(
-                        Opening.Recovered.class,
+                        RecoveryResult.Recovered.class,
                         found -> assertThat(found.identity().incarnation()).isEqualTo(77));
         wiped.close();
         for (String file : List.of("vote", SEGMENT)) {

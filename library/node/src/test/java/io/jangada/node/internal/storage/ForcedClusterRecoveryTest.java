@@ -36,27 +36,27 @@ final class ForcedClusterRecoveryTest {
         return disk;
     }
 
-    private static Opening force(Disk disk) {
+    private static RecoveryResult force(Disk disk) {
         return force(disk, NEW);
     }
 
-    private static Opening force(Disk disk, long clusterId) {
+    private static RecoveryResult force(Disk disk, long clusterId) {
         return Recovery.forceNewCluster(
                 disk, WalHarness.IDENTITY, new NewCluster(clusterId, _ -> ONE), WalHarness.LIMITS);
     }
 
-    private static Opening.Recovered forced(Disk disk) {
+    private static RecoveryResult.Recovered forced(Disk disk) {
         return recovered(force(disk));
     }
 
-    private static Opening.Recovered recovered(Opening opening) {
-        return switch (opening) {
-            case Opening.Recovered recovered -> recovered;
-            case Opening.Refused(String reason) -> throw new AssertionError(reason);
+    private static RecoveryResult.Recovered recovered(RecoveryResult recovery) {
+        return switch (recovery) {
+            case RecoveryResult.Recovered recovered -> recovered;
+            case RecoveryResult.Refused(String reason) -> throw new AssertionError(reason);
         };
     }
 
-    private static Opening open(Disk disk, long clusterId) {
+    private static RecoveryResult open(Disk disk, long clusterId) {
         Identity identity = WalHarness.IDENTITY;
         return Recovery.open(
                 disk,
@@ -69,11 +69,11 @@ final class ForcedClusterRecoveryTest {
                 WalHarness.LIMITS);
     }
 
-    private static String refusal(Opening opening) {
-        return opening instanceof Opening.Refused(String reason) ? reason : "not refused";
+    private static String refusal(RecoveryResult recovery) {
+        return recovery instanceof RecoveryResult.Refused(String reason) ? reason : "not refused";
     }
 
-    private static @Nullable Members latest(Opening.Recovered found) {
+    private static @Nullable Members latest(RecoveryResult.Recovered found) {
         return found.log().configurations().isEmpty()
                 ? null
                 : found.log().configurations().get(found.log().configurations().lastKey());
@@ -82,7 +82,7 @@ final class ForcedClusterRecoveryTest {
     @Test
     void keepsAllEntriesAndAppendsConfigurationInNewTerm() {
         MemoryDisk disk = survivor();
-        Opening.Recovered found = forced(disk);
+        RecoveryResult.Recovered found = forced(disk);
         assertThat(found.identity().clusterId()).isEqualTo(NEW);
         assertThat(found.log().last()).isEqualTo(13);
         assertThat(found.log().term(13)).isEqualTo(4);
@@ -91,7 +91,7 @@ final class ForcedClusterRecoveryTest {
         assertThat(found.warnings())
                 .anyMatch(line -> line.startsWith("THIS MEMBER HAS LEFT CLUSTER c1c1c1c1"));
         disk.close();
-        Opening.Recovered again = recovered(open(disk, NEW));
+        RecoveryResult.Recovered again = recovered(open(disk, NEW));
         assertThat(again.identity().clusterId()).isEqualTo(NEW);
         assertThat(again.log()).isEqualTo(found.log());
         assertThat(again.warnings()).isEmpty();
@@ -112,16 +112,16 @@ final class ForcedClusterRecoveryTest {
         forced(disk);
         disk.close();
         for (int i = 0; i < 3; i++) {
-            Opening.Recovered found = recovered(open(disk, NEW));
+            RecoveryResult.Recovered found = recovered(open(disk, NEW));
             assertThat(found.log().last()).isEqualTo(13 + i);
-            found.journal().start(new QuietListener(), () -> 0);
-            found.journal()
+            found.wal().start(new QuietListener(), () -> 0);
+            found.wal()
                     .append(
                             1,
                             Entries.of(14 + i, 5 + i, Sizes.of(0)),
                             List.of(Payload.NO_OP),
                             false);
-            while (found.journal().turn(Lane.APPEND) || found.journal().turn(Lane.PREPARE)) {}
+            while (found.wal().doWork(Lane.APPEND) || found.wal().doWork(Lane.PREPARE)) {}
             disk.close();
         }
     }
@@ -146,7 +146,7 @@ final class ForcedClusterRecoveryTest {
                 String without = refusal(open(left.copy(), OLD));
                 begun |= without.contains("was interrupted");
                 through |= without.equals("not refused") && isNew(left.copy());
-                Opening.Recovered found = forced(left);
+                RecoveryResult.Recovered found = forced(left);
                 assertThat(latest(found)).isEqualTo(ONE);
                 assertThat(found.identity().clusterId()).isEqualTo(NEW);
                 assertThat(found.log().last()).isBetween(13L, 14L);
@@ -175,7 +175,7 @@ final class ForcedClusterRecoveryTest {
             }
             for (int tries = 0; tries < 4; tries++) {
                 MemoryDisk left = afterCut(disk, random);
-                if (open(left, OLD) instanceof Opening.Recovered found) {
+                if (open(left, OLD) instanceof RecoveryResult.Recovered found) {
                     boolean alone = ONE.equals(latest(found));
                     assertThat(found.identity().clusterId()).isEqualTo(alone ? NEW : OLD);
                 }
@@ -234,7 +234,7 @@ final class ForcedClusterRecoveryTest {
         Identity second =
                 Identity.expected(
                         NEW, SELF, 0x1234567890abcdefL, WalHarness.IDENTITY.initialCluster());
-        Opening.Recovered found =
+        RecoveryResult.Recovered found =
                 recovered(
                         Recovery.forceNewCluster(
                                 disk,
@@ -258,7 +258,7 @@ final class ForcedClusterRecoveryTest {
         MemoryDisk disk = survivor();
         forced(disk);
         disk.close();
-        Opening.Recovered found = recovered(force(disk, 0xe3e3L));
+        RecoveryResult.Recovered found = recovered(force(disk, 0xe3e3L));
         assertThat(found.identity().clusterId()).isEqualTo(NEW);
         assertThat(found.log().last()).isEqualTo(13);
     }
@@ -269,13 +269,13 @@ final class ForcedClusterRecoveryTest {
         MemoryDisk disk = survivor();
         damageLastEntry(disk);
         assertThat(recovered(open(disk.copy(), OLD)).suspectFrom()).isEqualTo(12);
-        Opening.Recovered at = forced(disk.copy());
+        RecoveryResult.Recovered at = forced(disk.copy());
         assertThat(at.log().last()).isEqualTo(12);
         assertThat(latest(at)).isEqualTo(ONE);
         // If an earlier start marked the entry as suspect, a TRUNCATE record removes it.
         recovered(open(disk, OLD));
         disk.close();
-        Opening.Recovered found = forced(disk);
+        RecoveryResult.Recovered found = forced(disk);
         assertThat(found.suspectFrom()).isEqualTo(13);
         assertThat(found.log().configurations()).containsEntry(12L, ONE);
         assertThat(found.warnings()).anyMatch(line -> line.startsWith("entries 12 to 12 are lost"));

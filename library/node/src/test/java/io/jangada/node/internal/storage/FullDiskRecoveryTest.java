@@ -43,7 +43,7 @@ final class FullDiskRecoveryTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 1000})
-    void journalResumesAndLosesNothing(int count) {
+    void walResumesAndLosesNothing(int count) {
         boolean refused = true;
         int first = 0;
         while (refused) {
@@ -68,14 +68,14 @@ final class FullDiskRecoveryTest {
             harness.append(25, 1, 24, 900).drain().snapshot(48, 1).drain();
 
             assertThat(harness.model.failure).as("from %d", first).isNull();
-            assertThat(harness.journal.isDiskFull()).isFalse();
+            assertThat(harness.wal.isDiskFull()).isFalse();
             assertIntact(disk.afterPowerFailure(_ -> MemoryDisk.SectorState.OLD), harness, first);
         }
         assertThat(first).isGreaterThan(40);
     }
 
     private static void compactIfRoom(WalHarness harness, long index) {
-        if (SnapshotsTest.write(harness.journal.snapshots(), index) == Snapshots.Outcome.DONE) {
+        if (SnapshotsTest.write(harness.wal.snapshots(), index) == Snapshots.Outcome.DONE) {
             harness.compact(index);
         }
     }
@@ -85,7 +85,7 @@ final class FullDiskRecoveryTest {
         while (worked) {
             worked = false;
             for (Lane lane : Lane.values()) {
-                worked |= harness.journal.turn(lane);
+                worked |= harness.wal.doWork(lane);
             }
         }
     }
@@ -105,7 +105,7 @@ final class FullDiskRecoveryTest {
             for (int first = 1; refused; first++) {
                 MemoryDisk disk = new MemoryDisk();
                 WalHarness harness = SnapshotsTest.begin(disk);
-                Snapshots snapshots = harness.journal.snapshots();
+                Snapshots snapshots = harness.wal.snapshots();
                 SnapshotsTest.write(snapshots, 5);
                 Refusals refusals = new Refusals(first, count);
                 disk.full = refusals;
@@ -135,7 +135,7 @@ final class FullDiskRecoveryTest {
     private static void assertWhole(MemoryDisk disk, Snapshots snapshots) {
         for (MemoryDisk.SectorState state :
                 List.of(MemoryDisk.SectorState.OLD, MemoryDisk.SectorState.NEW)) {
-            Opening.Recovered found = WalHarness.recover(disk.afterPowerFailure(_ -> state), false);
+            RecoveryResult.Recovered found = WalHarness.recover(disk.afterPowerFailure(_ -> state), false);
             assertThat(found.warnings()).noneMatch(line -> line.contains("set aside"));
             Manifest newest = SnapshotsTest.newest(snapshots);
             if (newest.index() > 5) { // Recovery ignores a checkpoint without its state machine.
@@ -169,8 +169,8 @@ final class FullDiskRecoveryTest {
         int first = 0;
         while (refused) {
             SharedLogHost host = new SharedLogHost().open();
-            WalHarness busy = host.addJournal();
-            WalHarness idle = host.addJournal().vote(1, 10).append(1, 1, 1, 10);
+            WalHarness busy = host.addWal();
+            WalHarness idle = host.addWal().vote(1, 10).append(1, 1, 1, 10);
             host.run();
             Refusals refusals = new Refusals(++first, count);
             List.of(host.logDisk, host.witnessDisk, host.files(0), host.files(1))
@@ -186,15 +186,15 @@ final class FullDiskRecoveryTest {
             busy.append(13, 1, 12, 900);
             idle.append(2, 1, 1, 10);
             for (int second = 0; second < 6; second++) {
-                host.journals.forEach(group -> group.now += SECOND);
+                host.wals.forEach(group -> group.now += SECOND);
                 host.runAfterSeconds(1);
             }
 
-            for (WalHarness group : host.journals) {
+            for (WalHarness group : host.wals) {
                 assertThat(group.model.failure).as("from %d", first).isNull();
                 assertThat(group.model.persisted).as("from %d", first).isEqualTo(2);
                 assertThat(group.model.saved).isOne();
-                assertThat(group.journal.isDiskFull()).isFalse();
+                assertThat(group.wal.isDiskFull()).isFalse();
             }
             assertIntact(host, first);
         }
@@ -203,8 +203,8 @@ final class FullDiskRecoveryTest {
 
     private static void assertIntact(SharedLogHost host, int first) throws IOException {
         SharedLogHost restarted = host.afterPowerFailure().open();
-        for (int key = 0; key < host.journals.size(); key++) {
-            assertIntact(restarted.files(key), host.journals.get(key), first);
+        for (int key = 0; key < host.wals.size(); key++) {
+            assertIntact(restarted.files(key), host.wals.get(key), first);
         }
     }
 }

@@ -53,7 +53,7 @@ final class InspectionTest {
     @Test
     void reportsContentsOfIntactDirectory() throws IOException {
         MemoryDisk disk = directory();
-        Opening.Recovered started = WalHarness.recover(disk.copy(), false);
+        RecoveryResult.Recovered started = WalHarness.recover(disk.copy(), false);
         Inspection found = inspect(disk);
         assertThat(found.findings()).isEmpty();
         assertThat(found.isRefused()).isFalse();
@@ -99,11 +99,11 @@ final class InspectionTest {
                 Inspection found = Inspection.of(damaged.copy(), WalHarness.IDENTITY, alone);
                 List<String> lines = found.findings().stream().map(Finding::what).toList();
                 switch (Recovery.open(damaged, WalHarness.IDENTITY, alone, WalHarness.LIMITS)) {
-                    case Opening.Refused(String reason) -> {
+                    case RecoveryResult.Refused(String reason) -> {
                         assertThat(found.isRefused()).as("%s at %d", file, at).isTrue();
                         assertThat(lines).contains(reason);
                     }
-                    case Opening.Recovered started -> {
+                    case RecoveryResult.Recovered started -> {
                         assertThat(found.isRefused()).as("%s at %d", file, at).isFalse();
                         assertThat(lines).containsAll(started.warnings());
                         assertThat(found.log()).isEqualTo(started.log());

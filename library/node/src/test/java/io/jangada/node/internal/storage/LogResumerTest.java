@@ -24,7 +24,7 @@ class LogResumerTest {
 
     @BeforeEach
     void runOnce() throws IOException {
-        WalHarness first = host.open().addJournal();
+        WalHarness first = host.open().addWal();
         boot(first);
         first.vote(1, 1).append(1, 1, 3, 100);
         host.run();
@@ -33,7 +33,7 @@ class LogResumerTest {
 
     private static BootGuard boot(WalHarness life) throws IOException {
         return BootGuard.open(
-                life.journal.disk(),
+                life.wal.disk(),
                 life.recovered.identity(),
                 () -> life.model.log().size() + 1,
                 () -> 0);
@@ -45,8 +45,8 @@ class LogResumerTest {
     }
 
     private WalHarness reopen() throws IOException {
-        host.journals.add(WalHarness.reopen(host.attach(0), false, model));
-        return host.journals.getLast();
+        host.wals.add(WalHarness.reopen(host.attach(0), false, model));
+        return host.wals.getLast();
     }
 
     @Test
@@ -110,7 +110,7 @@ class LogResumerTest {
     void syncsTheDirectoryBeforeItsFirstCompaction() throws IOException {
         cutPower();
         WalHarness life = reopen().snapshot(3, 1);
-        life.journal.requestSeal();
+        life.wal.requestSeal();
         host.run();
         host.files(0).labels.clear();
         life.compact(3);

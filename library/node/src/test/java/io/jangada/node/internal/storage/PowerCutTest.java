@@ -233,7 +233,7 @@ final class PowerCutTest {
             } catch (MemoryDisk.PowerFailure kill) {
                 killed = true;
             }
-            Opening.Recovered found = WalHarness.recover(disk.copy(), false);
+            RecoveryResult.Recovered found = WalHarness.recover(disk.copy(), false);
             assertThat(found.suspectFrom())
                     .as("killed after operation %d", cut)
                     .isGreaterThan(found.log().last());

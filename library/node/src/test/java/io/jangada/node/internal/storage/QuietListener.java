@@ -2,8 +2,8 @@ package io.jangada.node.internal.storage;
 
 import io.jangada.raft.internal.HardState;
 
-/** A journal listener that ignores everything except a failure, which fails the test. */
-public final class QuietListener implements Journal.Listener {
+/** A WAL listener that ignores everything except a failure, which fails the test. */
+public final class QuietListener implements WriteAheadLog.Listener {
     @Override
     public void persisted(long write) {}
 

@@ -60,7 +60,7 @@ final class RepairTest {
         }
     }
 
-    private static Opening.Recovered started(Disk disk) {
+    private static RecoveryResult.Recovered started(Disk disk) {
         return WalHarness.recover(disk, true);
     }
 
@@ -73,7 +73,7 @@ final class RepairTest {
 
     private static String refusal(MemoryDisk disk) {
         return Recovery.open(disk, WalHarness.IDENTITY, true, WalHarness.LIMITS)
-                        instanceof Opening.Refused(String reason)
+                        instanceof RecoveryResult.Refused(String reason)
                 ? reason
                 : "";
     }
@@ -409,7 +409,7 @@ final class RepairTest {
                 .isEqualTo("vote: the file is missing, so the term and vote are lost");
         Repair.Plan plan = repair(disk);
         assertThat(plan.kept()).isEqualTo(17);
-        Opening.Recovered found = started(disk);
+        RecoveryResult.Recovered found = started(disk);
         assertThat(found.hardState().currentTerm()).isEqualTo(3);
         assertThat(found.log().last()).isEqualTo(17);
     }

@@ -20,7 +20,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** Real journals on a shared log keep what they have acknowledged, through crashes and damage. */
+/** Real WALs on a shared log keep what they have acknowledged, through crashes and damage. */
 class SharedLogCrashTest {
     private final SharedLogHost host = new SharedLogHost();
     private final Random random = new Random(1);
@@ -28,8 +28,8 @@ class SharedLogCrashTest {
 
     @Test
     void survivesPowerFailureAtEveryOperation() throws IOException {
-        WalHarness first = host.open().addJournal();
-        WalHarness second = host.addJournal();
+        WalHarness first = host.open().addWal();
+        WalHarness second = host.addWal();
         host.run();
         crashAtEveryOperation(host);
 
@@ -41,9 +41,9 @@ class SharedLogCrashTest {
         first.compact(12);
         second.append(5, 3, 1, 10);
         host.run();
-        second.journal.close();
+        second.wal.close();
         second = WalHarness.reopen(host.attach(1), false, second.model);
-        host.journals.set(1, second);
+        host.wals.set(1, second);
         second.vote(4, 10).append(6, 4, 1, 10);
         host.run();
         host.log().close();
@@ -78,7 +78,7 @@ class SharedLogCrashTest {
         crashAtEveryOperation(host);
         Predicate<String> crashing = host.files(0).failing;
         host.files(0).failing = label -> label.startsWith("write vote");
-        host.journals.getFirst().journal.disk().close();
+        host.wals.getFirst().wal.disk().close();
         assertThat(host.logDisk.list()).contains("spill-0000000000000000");
 
         host.files(0).failing = crashing;
@@ -184,10 +184,10 @@ class SharedLogCrashTest {
 
     private void writeWithoutCheckpoint() throws IOException {
         host.capacityBytes = 40 << 10;
-        host.open().addJournal().vote(1, 10).append(1, 1, 3, 900);
-        host.addJournal().vote(2, 11).append(1, 2, 3, 900);
+        host.open().addWal().vote(1, 10).append(1, 1, 3, 900);
+        host.addWal().vote(2, 11).append(1, 2, 3, 900);
         host.run();
-        host.journals.getFirst().append(4, 1, 1, 10);
+        host.wals.getFirst().append(4, 1, 1, 10);
         host.run();
         assertThat(SharedLog.hasUnreplayedWrites(host.logDisk, 1)).isTrue();
     }
@@ -221,10 +221,10 @@ class SharedLogCrashTest {
 
     /** Reads the replicas' files without the log, as an offline tool does. */
     private void assertIntact(SharedLogHost restarted) {
-        for (int key = 0; key < host.journals.size(); key++) {
+        for (int key = 0; key < host.wals.size(); key++) {
             assertThat(
                             WalRecoveryChecker.check(
-                                    restarted.files(key), false, host.journals.get(key).model))
+                                    restarted.files(key), false, host.wals.get(key).model))
                     .isEqualTo(new WalRecoveryChecker.Finding(true, false, null));
         }
     }

@@ -36,16 +36,16 @@ class SharedLogDamageTest {
         host.capacityBytes = CAPACITY_BYTES;
         host.open();
         for (int key = 0; key < 3; key++) {
-            boot(host.addJournal().journal.disk());
+            boot(host.addWal().wal.disk());
         }
-        WalHarness first = host.journals.getFirst();
+        WalHarness first = host.wals.getFirst();
         for (Runnable write :
                 List.<Runnable>of(
                         () -> first.append(1, 1, 1, 900),
                         () -> first.append(2, 1, 1, 900),
                         () -> first.vote(2, 10),
                         () -> first.append(3, 2, 1, 10),
-                        () -> host.journals.get(1).append(1, 1, 1, 900))) {
+                        () -> host.wals.get(1).append(1, 1, 1, 900))) {
             write.run();
             host.run();
         }
@@ -77,7 +77,7 @@ class SharedLogDamageTest {
 
     @Test
     void adjacentLostBatchesRefuseAllReplicasButThoseWithALaterFence() throws IOException {
-        host.journals.get(1).journal.disk().close();
+        host.wals.get(1).wal.disk().close();
         assertThat(refused(damage("zeroed", 0, 1).open())).containsExactly(0L, 2L);
     }
 
@@ -100,7 +100,7 @@ class SharedLogDamageTest {
                                 true,
                                 WalHarness.LIMITS,
                                 () -> new DurableStateMachine.Position(2, 1)))
-                .isInstanceOf(Opening.Recovered.class);
+                .isInstanceOf(RecoveryResult.Recovered.class);
     }
 
     @Test
@@ -121,7 +121,7 @@ class SharedLogDamageTest {
     @Test
     void tornBatchRefusesNoReplica() throws IOException {
         host.logDisk.skippedFsyncs = _ -> true;
-        host.journals.get(2).append(1, 1, 1, 900);
+        host.wals.get(2).append(1, 1, 1, 900);
         host.run();
         SharedLogHost torn =
                 host.afterPowerFailure(MemoryDisk.CrashOutcome.of(unit -> unit % 8 != 1)).open();
@@ -132,7 +132,7 @@ class SharedLogDamageTest {
     @Test
     void recoversAlthoughItsIdentityProvesALostRecord() throws IOException {
         for (int index = 4; !host.files(0).list().contains(FileLayout.segmentFile(4)); index += 3) {
-            host.journals.getFirst().append(index, 2, 3, 1000);
+            host.wals.getFirst().append(index, 2, 3, 1000);
             host.run();
         }
         assertThat(refused(damage("zeroed", 1).open())).containsExactly(0L);
@@ -204,7 +204,7 @@ class SharedLogDamageTest {
         return keys;
     }
 
-    private static Opening.Recovered recover(SharedLogHost started, long key) throws IOException {
+    private static RecoveryResult.Recovered recover(SharedLogHost started, long key) throws IOException {
         try (Disk disk = started.attach(key)) {
             return WalHarness.recover(disk, false);
         }

@@ -36,17 +36,17 @@ class SharedLogDirectoryTest {
     @Test
     void keepsTheWritesInASpillFileAndThoseAfterIt() throws IOException {
         for (int pattern = 0; pattern < 1 << FSYNCS; pattern++) {
-            WalHarness journal = writeWithoutCheckpoint();
+            WalHarness wal = writeWithoutCheckpoint();
             failures = pattern;
 
             restartUntil(() -> {
                 host.files(0).failing = label -> label.startsWith("write vote");
                 host.open();
             });
-            assertSurvivesPowerFailure(journal, pattern);
+            assertSurvivesPowerFailure(wal, pattern);
 
-            restartAndWrite(journal);
-            assertSurvivesPowerFailure(journal, pattern);
+            restartAndWrite(wal);
+            assertSurvivesPowerFailure(wal, pattern);
         }
     }
 
@@ -54,20 +54,20 @@ class SharedLogDirectoryTest {
     @ValueSource(ints = {32 << 10, 128 << 10})
     void keepsTheWritesInAResizedRing(int capacityBytes) throws IOException {
         for (int pattern = 0; pattern < 1 << FSYNCS; pattern++) {
-            WalHarness journal = writeWithoutCheckpoint();
+            WalHarness wal = writeWithoutCheckpoint();
             host.capacityBytes = capacityBytes;
             failures = pattern;
 
-            restartAndWrite(journal);
-            assertSurvivesPowerFailure(journal, pattern);
+            restartAndWrite(wal);
+            assertSurvivesPowerFailure(wal, pattern);
         }
     }
 
     @Test
     void aSpillFileThatCannotBeDeletedStopsOnlyItsReplica() throws IOException {
-        WalHarness journal = writeWithoutCheckpoint();
+        WalHarness wal = writeWithoutCheckpoint();
         host.files(0).failing = label -> label.startsWith("write vote");
-        journal.journal.disk().close();
+        wal.wal.disk().close();
         host.files(0).failing = _ -> false;
         host.logDisk.full = "directory"::equals;
 
@@ -77,9 +77,9 @@ class SharedLogDirectoryTest {
         assertThat(host.log().failure()).isNull();
 
         host.logDisk.full = _ -> false;
-        write(journal);
+        write(wal);
         assertThat(host.logDisk.list()).containsExactly("checkpoint", "redo");
-        assertSurvivesPowerFailure(journal, 0);
+        assertSurvivesPowerFailure(wal, 0);
     }
 
     @Test
@@ -115,9 +115,9 @@ class SharedLogDirectoryTest {
     private WalHarness writeWithoutCheckpoint() throws IOException {
         host = new SharedLogHost();
         host.capacityBytes = CAPACITY_BYTES;
-        WalHarness journal = host.open().addJournal().vote(1, 10).append(1, 1, 3, 900);
+        WalHarness wal = host.open().addWal().vote(1, 10).append(1, 1, 3, 900);
         host.run();
-        return journal;
+        return wal;
     }
 
     private void restartAndWrite(WalHarness earlier) {
@@ -128,9 +128,9 @@ class SharedLogDirectoryTest {
     }
 
     private void write(WalHarness earlier) throws IOException {
-        host.journals.clear();
-        host.journals.add(WalHarness.reopen(host.attach(0), false, earlier.model));
-        host.journals.getFirst().vote(2, 11).append(4, 2, 1, 10);
+        host.wals.clear();
+        host.wals.add(WalHarness.reopen(host.attach(0), false, earlier.model));
+        host.wals.getFirst().vote(2, 11).append(4, 2, 1, 10);
         host.run();
         assertThat(earlier.model.persisted).isEqualTo(earlier.model.states.size() - 1);
     }
@@ -159,7 +159,7 @@ class SharedLogDirectoryTest {
         return fails;
     }
 
-    private void assertSurvivesPowerFailure(WalHarness journal, int pattern) throws IOException {
+    private void assertSurvivesPowerFailure(WalHarness wal, int pattern) throws IOException {
         List<MemoryDisk.CrashOutcome> outcomes =
                 List.of(
                         _ -> SectorState.OLD,
@@ -168,7 +168,7 @@ class SharedLogDirectoryTest {
         for (MemoryDisk.CrashOutcome outcome : outcomes) {
             SharedLogHost restarted = host.afterPowerFailure(outcome).open();
             restarted.attach(0).close();
-            assertThat(WalRecoveryChecker.check(restarted.files(0), false, journal.model))
+            assertThat(WalRecoveryChecker.check(restarted.files(0), false, wal.model))
                     .as("failed fsyncs %s", Integer.toBinaryString(pattern))
                     .isEqualTo(new WalRecoveryChecker.Finding(true, false, null));
         }

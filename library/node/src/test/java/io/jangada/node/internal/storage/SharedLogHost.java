@@ -1,6 +1,6 @@
 package io.jangada.node.internal.storage;
 
-import io.jangada.node.internal.runtime.Part;
+import io.jangada.node.internal.runtime.Agent;
 import io.jangada.node.internal.sharedlog.SharedLog;
 import io.jangada.node.internal.thread.WakeSignal;
 import io.jangada.node.storage.Disk;
@@ -16,27 +16,27 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
-/** The directories of a host in memory, and a shared log whose parts run only when they are due. */
+/** The directories of a host in memory, and a shared log whose agents run only when they are due. */
 final class SharedLogHost {
     static final int CAPACITY_BYTES = 32 << 10;
 
     final MemoryDisk logDisk;
     MemoryDisk witnessDisk = new MemoryDisk();
     final Map<Long, MemoryDisk> replicas = new TreeMap<>();
-    final List<WalHarness> journals = new ArrayList<>();
+    final List<WalHarness> wals = new ArrayList<>();
     int capacityBytes = CAPACITY_BYTES;
-    private final Map<String, ScheduledPart> parts = new TreeMap<>();
+    private final Map<String, ScheduledAgent> agents = new TreeMap<>();
     private @Nullable SharedLog log;
     private long now;
 
-    private final class ScheduledPart {
-        private final Part part;
+    private final class ScheduledAgent {
+        private final Agent agent;
         private final WakeSignal signal;
         private final long idleNanos;
         private long dueNanos;
 
-        ScheduledPart(Part part, WakeSignal signal, long idleNanos) {
-            this.part = part;
+        ScheduledAgent(Agent agent, WakeSignal signal, long idleNanos) {
+            this.agent = agent;
             this.signal = signal;
             this.idleNanos = idleNanos;
         }
@@ -46,7 +46,7 @@ final class SharedLogHost {
                 return false;
             }
             signal.clear();
-            dueNanos = part.turn() ? now : now + part.patience(idleNanos);
+            dueNanos = agent.doWork() ? now : now + agent.patience(idleNanos);
             return true;
         }
     }
@@ -70,8 +70,8 @@ final class SharedLogHost {
                         this::files,
                         () -> now);
         log.startOnOneThread(
-                (name, part, signal, idle) ->
-                        parts.put(name, new ScheduledPart(part, signal, idle)),
+                (name, agent, signal, idle) ->
+                        agents.put(name, new ScheduledAgent(agent, signal, idle)),
                 () -> false);
         return this;
     }
@@ -88,28 +88,28 @@ final class SharedLogHost {
         return log().attach(key, files(key));
     }
 
-    /** Creates a journal, whose key is its position in {@link #journals}. */
-    WalHarness addJournal() throws IOException {
-        journals.add(WalHarness.create(attach(journals.size()), false));
-        return journals.getLast();
+    /** Creates a WAL, whose key is its position in {@link #wals}. */
+    WalHarness addWal() throws IOException {
+        wals.add(WalHarness.create(attach(wals.size()), false));
+        return wals.getLast();
     }
 
-    boolean turn(String part) {
-        return Objects.requireNonNull(parts.get(part)).turnIfDue();
+    boolean doWork(String agent) {
+        return Objects.requireNonNull(agents.get(agent)).turnIfDue();
     }
 
-    /** Runs the journals and the log until they are idle. */
+    /** Runs the WALs and the log until they are idle. */
     void run() {
         boolean worked = true;
         while (worked) {
             worked = false;
-            for (WalHarness harness : journals) {
+            for (WalHarness harness : wals) {
                 for (Lane lane : Lane.values()) {
-                    worked |= harness.journal.turn(lane);
+                    worked |= harness.wal.doWork(lane);
                 }
             }
-            worked |= turn("append");
-            worked |= turn("checkpoint");
+            worked |= doWork("append");
+            worked |= doWork("checkpoint");
         }
     }
 

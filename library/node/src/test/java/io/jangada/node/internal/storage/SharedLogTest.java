@@ -44,7 +44,7 @@ class SharedLogTest {
             host.files(key).labels.clear();
         }
         host.logDisk.labels.clear();
-        host.turn("append");
+        host.doWork("append");
 
         assertThat(results).hasSize(20).containsOnly("ok");
         assertThat(host.logDisk.labels)
@@ -151,7 +151,7 @@ class SharedLogTest {
             disks.add(attach(key));
             submit(disks.getLast(), 0, filled(1, 7));
         }
-        host.turn("append");
+        host.doWork("append");
         for (Disk disk : disks) {
             disk.close();
         }
@@ -184,7 +184,7 @@ class SharedLogTest {
             submit(disk, 0, filled(15_000, value));
         }
         for (int i = 0; i < 20; i++) {
-            host.turn("append");
+            host.doWork("append");
         }
         assertThat(results).hasSize(value == 0 ? 9 : 2);
         host.run();
@@ -221,15 +221,15 @@ class SharedLogTest {
     @ParameterizedTest
     @ValueSource(strings = {"submit redo", "force checkpoint", "lock"})
     void failureOfTheLogStopsAllGroups(String operation) throws IOException {
-        host.addJournal().append(1, 1, 1, 10);
-        host.addJournal();
+        host.addWal().append(1, 1, 1, 10);
+        host.addWal();
         ((SparseDisk) attach(2)).setFailureSignal(() -> results.add("signalled"));
         host.logDisk.failing = label -> label.startsWith(operation);
         host.logDisk.lockStolen = operation.equals("lock");
         host.run();
         host.runAfterSeconds(2);
 
-        assertThat(host.journals)
+        assertThat(host.wals)
                 .allSatisfy(group ->
                         assertThat(group.model.failure).contains("the shared log has stopped"));
         assertThat(results).containsExactly("signalled");
@@ -239,8 +239,8 @@ class SharedLogTest {
 
     @Test
     void failedGroupNeitherPinsTheLogNorLosesWrites() throws IOException {
-        WalHarness failing = host.addJournal().vote(1, 10).append(1, 1, 2, 10);
-        WalHarness healthy = host.addJournal();
+        WalHarness failing = host.addWal().vote(1, 10).append(1, 1, 2, 10);
+        WalHarness healthy = host.addWal();
         host.files(0).failing = label -> label.startsWith("force segment");
         for (int index = 1; index <= 20; index++) {
             healthy.append(index, 1, 1, 10);
@@ -287,11 +287,11 @@ class SharedLogTest {
 
     @Test
     void reportsAFullDiskAndThenHoldsAppendsButNotVotes() throws IOException {
-        WalHarness group = host.addJournal();
+        WalHarness group = host.addWal();
         host.logDisk.usableBytes = 8L * SharedLogHost.CAPACITY_BYTES - 1;
         group.append(1, 1, 1, 10);
         host.runAfterSeconds(1);
-        assertThat(group.journal.isDiskFull()).isTrue();
+        assertThat(group.wal.isDiskFull()).isTrue();
 
         host.logDisk.usableBytes = 5L * SharedLogHost.CAPACITY_BYTES;
         host.runAfterSeconds(1);
@@ -299,11 +299,11 @@ class SharedLogTest {
         host.run();
         assertThat(group.model.persisted).isOne();
         assertThat(group.model.saved).isOne();
-        assertThat(group.journal.snapshots().newest()).isNull();
+        assertThat(group.wal.snapshots().newest()).isNull();
 
         host.logDisk.usableBytes = 8L * SharedLogHost.CAPACITY_BYTES;
         host.runAfterSeconds(1);
-        assertThat(group.journal.isDiskFull()).isFalse();
+        assertThat(group.wal.isDiskFull()).isFalse();
         assertThat(group.model.persisted).isEqualTo(2);
     }
 
@@ -363,27 +363,27 @@ class SharedLogTest {
 
     @Test
     void waitForRoomIsNoStall() throws IOException {
-        WalHarness group = host.addJournal();
+        WalHarness group = host.addWal();
         host.logDisk.usableBytes = 0;
         host.runAfterSeconds(1);
         group.append(1, 1, 1, 10);
         host.runAfterSeconds(9);
-        assertThat(group.journal.writeInFlightNanos(9_000_000_000L)).isZero();
+        assertThat(group.wal.writeInFlightNanos(9_000_000_000L)).isZero();
 
         host.logDisk.usableBytes = Long.MAX_VALUE;
         host.logDisk.stuck = true;
         host.runAfterSeconds(1);
         host.runAfterSeconds(2);
-        assertThat(group.journal.writeInFlightNanos(12_000_000_000L)).isEqualTo(2_000_000_000L);
+        assertThat(group.wal.writeInFlightNanos(12_000_000_000L)).isEqualTo(2_000_000_000L);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"nothing", "identifiers", "records", "both"})
     void recoverySkipsTheHolesOfSparseSegmentsButNoRecord(String zeroed) throws IOException {
         Limits limits = new Limits(1 << 20, 32 << 10, 1024, 65536, 4096, 4096, 4);
-        Opening opening = Recovery.open(host.attach(0), WalHarness.IDENTITY, false, limits);
-        WalHarness group = WalHarness.reopen((Opening.Recovered) opening, new WalModel());
-        host.journals.add(group.append(1, 1, 60, 1000));
+        RecoveryResult recovery = Recovery.open(host.attach(0), WalHarness.IDENTITY, false, limits);
+        WalHarness group = WalHarness.reopen((RecoveryResult.Recovered) recovery, new WalModel());
+        host.wals.add(group.append(1, 1, 60, 1000));
         host.run();
         host = host.afterPowerFailure().open();
         MemoryDisk files = host.files(0);
@@ -396,9 +396,9 @@ class SharedLogTest {
             Arrays.fill(segment, 5120, 100 << 10, (byte) 0);
         }
 
-        opening = Recovery.open(host.attach(0), WalHarness.IDENTITY, false, limits);
+        recovery = Recovery.open(host.attach(0), WalHarness.IDENTITY, false, limits);
 
-        assertThat(((Opening.Recovered) opening).log().last()).isEqualTo(60);
+        assertThat(((RecoveryResult.Recovered) recovery).log().last()).isEqualTo(60);
         assertThat(
                         files.accesses.stream()
                                 .anyMatch(access ->
@@ -411,7 +411,7 @@ class SharedLogTest {
         restarted.attach(key).close();
         assertThat(
                         WalRecoveryChecker.check(
-                                restarted.files(key), false, host.journals.get(key).model))
+                                restarted.files(key), false, host.wals.get(key).model))
                 .isEqualTo(new WalRecoveryChecker.Finding(true, false, null));
     }
 

@@ -28,7 +28,7 @@ final class SnapshotCorruptionTest {
     @Test
     void neverStartsOnSnapshotWithFlippedByte() {
         MemoryDisk disk = new MemoryDisk();
-        write(begin(disk).journal.snapshots(), 5);
+        write(begin(disk).wal.snapshots(), 5);
         disk.close();
         int found = 0;
         for (String file : files(disk)) {
@@ -44,11 +44,11 @@ final class SnapshotCorruptionTest {
                                     "%s at offset %d: chunk %d is corrupt; the snapshot is set aside and not used"
                                             .formatted(file, at / 1024 * 1024, at / 1024));
                     assertThat(damaged.list()).contains("damaged-" + file).doesNotContain(file);
-                    assertThat(harness.journal.snapshots().newest()).isNull();
+                    assertThat(harness.wal.snapshots().newest()).isNull();
                     continue;
                 }
                 assertThat(manifest.members()).isEqualTo(MEMBERS);
-                assertThat(read(harness.journal.snapshots(), manifest)).isEqualTo(snapshotData(5));
+                assertThat(read(harness.wal.snapshots(), manifest)).isEqualTo(snapshotData(5));
                 if (file.startsWith("manifest-")) {
                     assertThat(harness.recovered.warnings()).anyMatch(line -> line.contains(file));
                     damaged.close();
@@ -68,13 +68,13 @@ final class SnapshotCorruptionTest {
         byte[] damaged = disk.bytes(newer.dataFile());
         damaged[1100] ^= 1;
         WalHarness harness = restart(disk);
-        assertThat(newest(harness.journal.snapshots()).index()).isEqualTo(4);
-        assertThat(harness.recovered.snapshot()).isEqualTo(newest(harness.journal.snapshots()));
+        assertThat(newest(harness.wal.snapshots()).index()).isEqualTo(4);
+        assertThat(harness.recovered.snapshot()).isEqualTo(newest(harness.wal.snapshots()));
         assertThat(harness.recovered.log().last()).as("the whole log is kept").isEqualTo(9);
         assertThat(disk.bytes("damaged-" + newer.dataFile())).isEqualTo(damaged);
         assertThat(disk.list()).contains("damaged-" + newer.manifestFile());
-        write(harness.journal.snapshots(), 8);
-        run(harness.journal.snapshots(), Outcome.MORE);
+        write(harness.wal.snapshots(), 8);
+        run(harness.wal.snapshots(), Outcome.MORE);
         disk.close();
         assertThat(restart(disk).recovered.warnings()).isEmpty();
     }
@@ -82,7 +82,7 @@ final class SnapshotCorruptionTest {
     @Test
     void replacesCorruptSnapshotAtSameIndex() {
         MemoryDisk disk = new MemoryDisk();
-        Snapshots snapshots = begin(disk).journal.snapshots();
+        Snapshots snapshots = begin(disk).wal.snapshots();
         write(snapshots, 5);
         disk.bytes(new SnapshotFiles(5, 1).dataFile())[1100] ^= 1;
         assertThat(snapshots.chunk(5, 1, 1)).isInstanceOf(Snapshots.Chunk.Damaged.class);
@@ -95,7 +95,7 @@ final class SnapshotCorruptionTest {
     @Test
     void setsCorruptSnapshotAsideOnceNewerOneExists() {
         MemoryDisk disk = new MemoryDisk();
-        Snapshots snapshots = begin(disk).journal.snapshots();
+        Snapshots snapshots = begin(disk).wal.snapshots();
         for (long index = 4; index < 8; index += 2) {
             write(snapshots, index);
             disk.bytes(new SnapshotFiles(index, 1).dataFile())[0] ^= 1;
@@ -120,7 +120,7 @@ final class SnapshotCorruptionTest {
             disk.truncateOnDisk(file, disk.bytes(file).length - 1);
             WalHarness harness = restart(disk);
             assertThat(harness.recovered.warnings()).anyMatch(line -> line.startsWith(file));
-            assertThat(newest(harness.journal.snapshots()).index()).isEqualTo(4);
+            assertThat(newest(harness.wal.snapshots()).index()).isEqualTo(4);
             disk.close();
             assertThat(restart(disk).recovered.warnings()).isEmpty();
         }
@@ -130,7 +130,7 @@ final class SnapshotCorruptionTest {
     void soleMemberRefusesIfLogStartsAfterOlderSnapshot() {
         MemoryDisk disk = new MemoryDisk();
         WalHarness harness = begin(disk).append(10, 1, 9, 800).drain();
-        write(harness.journal.snapshots(), 4);
+        write(harness.wal.snapshots(), 4);
         MemoryDisk older = disk.copy();
         harness.compact(18).drain();
         disk.close();
@@ -140,7 +140,7 @@ final class SnapshotCorruptionTest {
         byte[] before = disk.bytes(file).clone();
         assertThat(Recovery.open(disk, WalHarness.IDENTITY, true, WalHarness.LIMITS))
                 .isInstanceOfSatisfying(
-                        Opening.Refused.class,
+                        RecoveryResult.Refused.class,
                         refused -> assertThat(refused.reason()).startsWith(file));
         assertThat(disk.bytes(file)).as("nothing was changed").isEqualTo(before);
     }
@@ -168,7 +168,7 @@ final class SnapshotCorruptionTest {
             default -> disk.remove(image.manifestFile());
         }
         for (int start = 0; start < 2; start++) {
-            Opening.Recovered found = WalHarness.recover(disk, true);
+            RecoveryResult.Recovered found = WalHarness.recover(disk, true);
             disk.close();
             assertThat(found.isLost()).isTrue();
             assertThat(found.log().last()).isEqualTo(28);
@@ -183,7 +183,7 @@ final class SnapshotCorruptionTest {
         String file = new SnapshotFiles(18, 1).dataFile();
         disk.bytes(file)[3] ^= 1;
         for (int start = 0; start < 2; start++) {
-            Opening.Recovered found = WalHarness.recover(disk, false);
+            RecoveryResult.Recovered found = WalHarness.recover(disk, false);
             disk.close();
             assertThat(found.isLost()).isTrue();
             assertThat(found.snapshot()).isNull();
@@ -216,7 +216,7 @@ final class SnapshotCorruptionTest {
         }
         assertThat(Recovery.open(killed, WalHarness.IDENTITY, false, WalHarness.LIMITS))
                 .isInstanceOfSatisfying(
-                        Opening.Refused.class,
+                        RecoveryResult.Refused.class,
                         refused ->
                                 assertThat(refused.reason())
                                         .startsWith("snapshot-")

@@ -56,7 +56,7 @@ final class SnapshotsTest {
     static Outcome run(Snapshots snapshots, Outcome first) {
         Outcome outcome = first;
         while (outcome == Outcome.MORE) {
-            outcome = snapshots.turn();
+            outcome = snapshots.doWork();
         }
         return outcome;
     }
@@ -94,7 +94,7 @@ final class SnapshotsTest {
     @Test
     void writesSnapshotAndReadsItAcrossRestarts() {
         MemoryDisk disk = new MemoryDisk();
-        Snapshots snapshots = begin(disk).journal.snapshots();
+        Snapshots snapshots = begin(disk).wal.snapshots();
         assertThat(snapshots.newest()).isNull();
         assertThat(write(snapshots, 5)).isEqualTo(Outcome.DONE);
         for (int start = 0; start < 2; start++) {
@@ -108,7 +108,7 @@ final class SnapshotsTest {
             WalHarness again = restart(disk);
             assertThat(again.recovered.snapshot()).isEqualTo(found);
             assertThat(again.recovered.warnings()).isEmpty();
-            snapshots = again.journal.snapshots();
+            snapshots = again.wal.snapshots();
         }
         assertThat(snapshots.chunk(5, 1, 3)).isInstanceOf(Snapshots.Chunk.Gone.class);
         assertThat(snapshots.chunk(4, 1, 0)).isInstanceOf(Snapshots.Chunk.Gone.class);
@@ -117,7 +117,7 @@ final class SnapshotsTest {
     @Test
     void supportsEmptySnapshot() {
         MemoryDisk disk = new MemoryDisk();
-        Snapshots snapshots = begin(disk).journal.snapshots();
+        Snapshots snapshots = begin(disk).wal.snapshots();
         snapshots.begin(3, 1, MEMBERS);
         assertThat(run(snapshots, snapshots.finish())).isEqualTo(Outcome.DONE);
         disk.close();
@@ -131,7 +131,7 @@ final class SnapshotsTest {
                     + " copies")
     void writesManifestLast() {
         MemoryDisk disk = new MemoryDisk();
-        Snapshots snapshots = begin(disk).journal.snapshots();
+        Snapshots snapshots = begin(disk).wal.snapshots();
         disk.labels.clear();
         disk.accesses.clear();
         write(snapshots, 5);
@@ -161,7 +161,7 @@ final class SnapshotsTest {
     @Test
     void fsyncsLargeSnapshotIncrementally() {
         MemoryDisk disk = new MemoryDisk();
-        Snapshots snapshots = begin(disk).journal.snapshots();
+        Snapshots snapshots = begin(disk).wal.snapshots();
         disk.labels.clear();
         snapshots.begin(5, 1, MEMBERS);
         snapshots.add(Bytes.owned(new byte[2 * SnapshotDraft.CHUNKS_PER_FSYNC * 512]));
@@ -173,7 +173,7 @@ final class SnapshotsTest {
     void failsIfReadBackDiffers() {
         MemoryDisk disk = new MemoryDisk();
         WalHarness harness = begin(disk);
-        Snapshots snapshots = harness.journal.snapshots();
+        Snapshots snapshots = harness.wal.snapshots();
         snapshots.begin(5, 1, MEMBERS);
         snapshots.add(Bytes.utf8(snapshotData(5)));
         snapshots.finish();
@@ -192,10 +192,10 @@ final class SnapshotsTest {
         for (int cut = 1; !done; cut++) {
             MemoryDisk disk = new MemoryDisk();
             WalHarness harness = begin(disk);
-            write(harness.journal.snapshots(), 4);
+            write(harness.wal.snapshots(), 4);
             disk.powerFailsAfter = disk.operations + cut;
             try {
-                write(harness.journal.snapshots(), 7);
+                write(harness.wal.snapshots(), 7);
                 done = true;
             } catch (MemoryDisk.PowerFailure power) {
                 done = false;
@@ -218,14 +218,14 @@ final class SnapshotsTest {
         WalHarness harness = restart(disk);
         Manifest found = Objects.requireNonNull(harness.recovered.snapshot());
         assertThat(found.index()).isIn(acknowledged ? List.of(7L) : List.of(4L, 7L));
-        assertThat(read(harness.journal.snapshots(), found)).isEqualTo(snapshotData(found.index()));
+        assertThat(read(harness.wal.snapshots(), found)).isEqualTo(snapshotData(found.index()));
         assertThat(harness.recovered.warnings()).isEmpty();
     }
 
     /** Snapshots at entries 4 and 7, as a crash leaves them before the older one is deleted. */
     static MemoryDisk twoSnapshots() {
         MemoryDisk disk = new MemoryDisk();
-        Snapshots snapshots = begin(disk).journal.snapshots();
+        Snapshots snapshots = begin(disk).wal.snapshots();
         write(snapshots, 4);
         MemoryDisk older = disk.copy();
         write(snapshots, 7);
@@ -247,7 +247,7 @@ final class SnapshotsTest {
     void keepsOlderSnapshotUntilNewestIsVerified() {
         MemoryDisk disk = twoSnapshots();
         WalHarness harness = restart(disk);
-        Snapshots snapshots = harness.journal.snapshots();
+        Snapshots snapshots = harness.wal.snapshots();
         Manifest older = Objects.requireNonNull(snapshots.manifest(4, 1));
         run(snapshots, Outcome.MORE);
         assertThat(snapshots.manifest(4, 1)).isEqualTo(older);
@@ -270,12 +270,12 @@ final class SnapshotsTest {
     @Test
     void receivesChunksInAnyOrderAndResumesAfterRestart() {
         MemoryDisk source = new MemoryDisk();
-        Snapshots from = begin(source).journal.snapshots();
+        Snapshots from = begin(source).wal.snapshots();
         write(from, 20);
         Manifest sent = newest(from);
         MemoryDisk disk = new MemoryDisk();
         WalHarness harness = begin(disk);
-        Snapshots to = harness.journal.snapshots();
+        Snapshots to = harness.wal.snapshots();
         assertThat(to.receive(sent.encode())).isEqualTo(Outcome.DONE);
         assertThat(to.put(2, contents(from, sent, 2))).isEqualTo(Outcome.DONE);
         assertThat(to.put(1, contents(from, sent, 0)))
@@ -289,7 +289,7 @@ final class SnapshotsTest {
 
         MemoryDisk next = disk.killed();
         next.bytes(new SnapshotFiles(20, 1).partialFile())[3] ^= 1;
-        to = restart(next).journal.snapshots();
+        to = restart(next).wal.snapshots();
         assertThat(run(to, to.receive(sent.encode()))).isEqualTo(Outcome.DONE);
         assertThat(to.missing(0)).as("corrupted meanwhile").isZero();
         assertThat(to.missing(2)).as("already received").isNegative();
@@ -305,16 +305,16 @@ final class SnapshotsTest {
     @Test
     @DisplayName("R10: fsynced chunks and their file name survive a power failure")
     void fsyncedChunksSurvivePowerCut() throws IOException {
-        Snapshots from = begin(new MemoryDisk()).journal.snapshots();
+        Snapshots from = begin(new MemoryDisk()).wal.snapshots();
         write(from, 20);
         Manifest sent = newest(from);
         MemoryDisk disk = new MemoryDisk();
-        Snapshots to = begin(disk).journal.snapshots();
+        Snapshots to = begin(disk).wal.snapshots();
         to.receive(sent.encode());
         to.put(0, contents(from, sent, 0));
         disk.force(new SnapshotFiles(20, 1).partialFile());
         MemoryDisk next = disk.afterPowerFailure(MemoryDisk.CrashOutcome.of(unit -> false));
-        to = restart(next).journal.snapshots();
+        to = restart(next).wal.snapshots();
         assertThat(run(to, to.receive(sent.encode()))).isEqualTo(Outcome.DONE);
         assertThat(to.missing(0)).isEqualTo(1);
     }
@@ -323,9 +323,9 @@ final class SnapshotsTest {
     @CsvSource({"1100, 0", "1100, 100", "1100, 512", "1100, 1099", "100, 1100"})
     void downloadResumedWithAnotherSizeSurvivesPowerCut(int firstBytes, int secondBytes) {
         MemoryDisk disk = new MemoryDisk();
-        download(begin(disk).journal.snapshots(), DATA.substring(0, firstBytes));
+        download(begin(disk).wal.snapshots(), DATA.substring(0, firstBytes));
         MemoryDisk next = disk.killed();
-        Snapshots to = restart(next).journal.snapshots();
+        Snapshots to = restart(next).wal.snapshots();
         Manifest sent = download(to, DATA.substring(0, secondBytes));
         assertThat(run(to, to.finish())).isEqualTo(Outcome.DONE);
 
@@ -333,12 +333,12 @@ final class SnapshotsTest {
                 restart(next.afterPowerFailure(MemoryDisk.CrashOutcome.of(unit -> false)));
 
         assertThat(again.recovered.snapshot()).isEqualTo(sent);
-        assertThat(read(again.journal.snapshots(), sent)).isEqualTo(DATA.substring(0, secondBytes));
+        assertThat(read(again.wal.snapshots(), sent)).isEqualTo(DATA.substring(0, secondBytes));
     }
 
     /** Receives the missing chunks of a snapshot at index 20, and leaves it unfinished. */
     private static Manifest download(Snapshots to, String data) {
-        Snapshots from = begin(new MemoryDisk()).journal.snapshots();
+        Snapshots from = begin(new MemoryDisk()).wal.snapshots();
         from.begin(20, 1, MEMBERS);
         from.add(Bytes.utf8(data));
         run(from, from.finish());
@@ -357,10 +357,10 @@ final class SnapshotsTest {
     @Test
     void newSnapshotReplacesUnfinishedOne() {
         MemoryDisk disk = new MemoryDisk();
-        Snapshots from = begin(new MemoryDisk()).journal.snapshots();
+        Snapshots from = begin(new MemoryDisk()).wal.snapshots();
         write(from, 20);
         Manifest sent = newest(from);
-        Snapshots snapshots = begin(disk).journal.snapshots();
+        Snapshots snapshots = begin(disk).wal.snapshots();
         snapshots.begin(5, 1, MEMBERS);
         snapshots.receive(sent.encode());
         assertThat(files(disk)).containsExactly(new SnapshotFiles(20, 1).partialFile());
@@ -383,7 +383,7 @@ final class SnapshotsTest {
             MemoryDisk disk = new MemoryDisk();
             WalHarness harness = begin(disk);
             disk.full = label -> label.matches(where);
-            Snapshots snapshots = harness.journal.snapshots();
+            Snapshots snapshots = harness.wal.snapshots();
             assertThat(write(snapshots, 5)).as(where).isEqualTo(Outcome.NO_SPACE);
             assertThat(harness.model.failure).isNull();
             assertThat(files(disk)).as("the partial files are deleted").isEmpty();
@@ -394,21 +394,21 @@ final class SnapshotsTest {
 
     @Test
     @DisplayName("R8: any other I/O error fails the journal, and nothing is retried")
-    void ioErrorFailsJournal() {
+    void ioErrorFailsWal() {
         int failed = 0;
         for (int nth = 1; ; nth++) {
             MemoryDisk disk = new MemoryDisk();
             WalHarness harness = begin(disk);
-            write(harness.journal.snapshots(), 4);
+            write(harness.wal.snapshots(), 4);
             int[] left = {nth};
             disk.failing = label -> --left[0] == 0;
-            if (write(harness.journal.snapshots(), 5) == Outcome.DONE) {
+            if (write(harness.wal.snapshots(), 5) == Outcome.DONE) {
                 break;
             }
             failed++;
             assertThat(harness.model.failures).isEqualTo(1);
             int operations = disk.labels.size();
-            assertThat(write(harness.journal.snapshots(), 6)).isEqualTo(Outcome.FAILED);
+            assertThat(write(harness.wal.snapshots(), 6)).isEqualTo(Outcome.FAILED);
             assertThat(disk.labels).hasSize(operations);
         }
         assertThat(failed).isGreaterThan(12);
@@ -421,7 +421,7 @@ final class SnapshotsTest {
         harness.snapshot(20, 3);
         for (int start = 0; start < 3; start++) {
             disk.close();
-            Opening.Recovered found = WalHarness.recover(disk, false);
+            RecoveryResult.Recovered found = WalHarness.recover(disk, false);
             assertThat(found.log().first()).isEqualTo(21);
             assertThat(found.log().isEmpty()).isTrue();
             assertThat(found.prevTerm()).isEqualTo(3);

@@ -39,15 +39,15 @@ final class StorageCorruptionTest {
                     "segment suspect");
 
     private static MemoryDisk small(boolean alone, boolean compacted) {
-        MemoryDisk disk = compacted ? compactedJournal(alone) : plain(alone);
+        MemoryDisk disk = compacted ? compactedWal(alone) : plain(alone);
         WalModel promises = new WalModel();
         WalHarness.reopen(disk.copy(), alone, promises);
         expected = promises;
         return disk;
     }
 
-    /** A journal that was compacted, then reset, then appended to. */
-    private static MemoryDisk compactedJournal(boolean alone) {
+    /** A WAL that was compacted, then reset, then appended to. */
+    private static MemoryDisk compactedWal(boolean alone) {
         MemoryDisk disk = new MemoryDisk();
         WalHarness harness = WalHarness.create(disk, alone).drain().vote(1, 0xa).drain();
         harness.append(1, 1, 8, 700).drain().compact(6).drain();
@@ -160,7 +160,7 @@ final class StorageCorruptionTest {
             assertThat(Recovery.open(damaged, WalHarness.IDENTITY, false, WalHarness.LIMITS))
                     .as(file)
                     .matches(opening ->
-                            opening instanceof Opening.Recovered found
+                            opening instanceof RecoveryResult.Recovered found
                                     ? isSnapshot && found.isLost()
                                     : !isSnapshot);
         }
@@ -190,15 +190,15 @@ final class StorageCorruptionTest {
 
     private static String outcome(MemoryDisk disk, boolean alone) {
         return switch (Recovery.open(disk, WalHarness.IDENTITY, alone, WalHarness.LIMITS)) {
-            case Opening.Refused(String reason) -> {
+            case RecoveryResult.Refused(String reason) -> {
                 assertThat(reason).isNotBlank().doesNotContain("\n");
                 yield "refused";
             }
-            case Opening.Recovered recovered when recovered.isLost() -> {
+            case RecoveryResult.Recovered recovered when recovered.isLost() -> {
                 assertThat(recovered.warnings()).isNotEmpty();
                 yield "lost";
             }
-            case Opening.Recovered recovered -> {
+            case RecoveryResult.Recovered recovered -> {
                 disk.close();
                 WalModel found = new WalModel();
                 WalHarness.reopen(disk, alone, found);
@@ -232,17 +232,17 @@ final class StorageCorruptionTest {
     /** Classifies the result of recovery; only unacknowledged data may be missing. */
     private static String outcome(MemoryDisk disk, boolean alone, String file) {
         return switch (Recovery.open(disk, WalHarness.IDENTITY, alone, WalHarness.LIMITS)) {
-            case Opening.Refused(String reason) -> {
+            case RecoveryResult.Refused(String reason) -> {
                 assertThat(reason)
                         .matches(r -> r.contains(file) || r.contains("a segment is missing"));
                 yield "refused";
             }
-            case Opening.Recovered recovered when recovered.isLost() -> {
+            case RecoveryResult.Recovered recovered when recovered.isLost() -> {
                 assertThat(recovered.warnings()).anyMatch(line -> line.startsWith(file));
                 // After compaction, only the manifest records who the members are.
                 yield alone && !file.startsWith("manifest-") ? "WRONG" : "lost";
             }
-            case Opening.Recovered recovered -> {
+            case RecoveryResult.Recovered recovered -> {
                 disk.close();
                 WalModel found = new WalModel();
                 WalHarness.reopen(disk, alone, found);

@@ -44,8 +44,8 @@ final class WalCompactionTest {
 
     private static String refusalReason(MemoryDisk disk) {
         return switch (Recovery.open(disk, WalHarness.IDENTITY, false, WalHarness.LIMITS)) {
-            case Opening.Refused(String reason) -> reason;
-            case Opening.Recovered found -> "not refused: " + found.log();
+            case RecoveryResult.Refused(String reason) -> reason;
+            case RecoveryResult.Recovered found -> "not refused: " + found.log();
         };
     }
 
@@ -58,13 +58,13 @@ final class WalCompactionTest {
         MemoryDisk disk = new MemoryDisk();
         WalHarness harness = withEightEntries(disk);
         List<String> before = segments(disk);
-        long bytes = harness.journal.bytes();
+        long bytes = harness.wal.bytes();
         harness.compact(5).drain();
         assertThat(segments(disk)).hasSizeLessThan(before.size());
-        assertThat(harness.journal.bytes()).isLessThan(bytes - 2 * 900);
+        assertThat(harness.wal.bytes()).isLessThan(bytes - 2 * 900);
         disk.close();
         WalHarness again = WalHarness.reopen(disk, false, new WalModel());
-        Opening.Recovered found = again.recovered;
+        RecoveryResult.Recovered found = again.recovered;
         assertThat(found.warnings()).isEmpty();
         assertThat(found.log().first()).isBetween(2L, 6L);
         assertThat(found.log().last()).isEqualTo(8);
@@ -83,7 +83,7 @@ final class WalCompactionTest {
             MemoryDisk disk = new MemoryDisk();
             withEightEntries(disk).compact(upTo).drain();
             disk.close();
-            Opening.Recovered found = WalHarness.recover(disk, false);
+            RecoveryResult.Recovered found = WalHarness.recover(disk, false);
             assertThat(found.log().first()).as("up to %d", upTo).isLessThanOrEqualTo(upTo + 1);
             assertThat(found.log().last()).isEqualTo(8);
         }
@@ -120,13 +120,13 @@ final class WalCompactionTest {
         MemoryDisk disk = new MemoryDisk();
         WalHarness harness = withEightEntries(disk);
         harness.compact(8);
-        assertThat(harness.journal.turn(Lane.PREPARE)).isTrue();
+        assertThat(harness.wal.doWork(Lane.PREPARE)).isTrue();
         List<String> kept = segments(disk);
         MemoryDisk killed = disk.copy();
         harness.drain();
         kept.removeAll(segments(disk));
         assertThat(kept).hasSizeGreaterThan(1);
-        Opening.Recovered found = WalHarness.recover(killed, false);
+        RecoveryResult.Recovered found = WalHarness.recover(killed, false);
         assertThat(found.warnings()).isEmpty();
         assertThat(found.log().first()).isGreaterThan(2);
         assertThat(killed.list()).doesNotContainAnyElementsOf(kept);
@@ -138,7 +138,7 @@ final class WalCompactionTest {
         WalHarness harness = withEightEntries(disk);
         harness.compact(8);
         disk.labels.clear();
-        while (harness.journal.turn(Lane.PREPARE)) {
+        while (harness.wal.doWork(Lane.PREPARE)) {
             assertThat(disk.labels)
                     .filteredOn(label -> label.startsWith("delete"))
                     .hasSizeLessThanOrEqualTo(1);
@@ -172,7 +172,7 @@ final class WalCompactionTest {
         WalHarness harness = begin(disk).append(1, 1, 4, 900).drain().append(5, 1, 1, 900).drain();
         harness.append(6, 1, 1, 900).drain().append(3, 2, 6, 10).compact(7);
         List<String> before = segments(disk);
-        while (harness.journal.turn(Lane.PREPARE)) {
+        while (harness.wal.doWork(Lane.PREPARE)) {
             assertThat(segments(disk)).containsAll(before);
         }
         harness.drain();
@@ -234,7 +234,7 @@ final class WalCompactionTest {
         disk.close();
         MemoryDisk missing = disk.copy();
         missing.remove(segments(disk).getFirst());
-        Opening.Recovered found = WalHarness.recover(missing, false);
+        RecoveryResult.Recovered found = WalHarness.recover(missing, false);
         assertThat(found.log().last()).isEqualTo(8);
         assertThat(found.suspectFrom()).isEqualTo(4);
         System.arraycopy(old, 0, disk.bytes("identity"), 0, old.length);
@@ -248,7 +248,7 @@ final class WalCompactionTest {
         WalHarness harness = withEightEntries(disk);
         harness.compact(8).drain();
         int[] fetchedCount = {-1};
-        harness.journal.fetch(1, 4, 9000, (_, payloads) -> fetchedCount[0] = payloads.size());
+        harness.wal.fetch(1, 4, 9000, (_, payloads) -> fetchedCount[0] = payloads.size());
         harness.drain();
         assertThat(fetchedCount[0]).isZero();
         assertThat(harness.model.failure).isNull();
@@ -259,7 +259,7 @@ final class WalCompactionTest {
         MemoryDisk disk = new MemoryDisk();
         WalHarness harness = withEightEntries(disk).drain();
         int[] fetchedCount = {-1};
-        harness.journal.fetch(1, 2, 9000, (_, payloads) -> fetchedCount[0] = payloads.size());
+        harness.wal.fetch(1, 2, 9000, (_, payloads) -> fetchedCount[0] = payloads.size());
         disk.beforeRead = () -> harness.compact(8).drain();
         harness.drain();
         assertThat(harness.model.failure).isNull();
@@ -295,15 +295,15 @@ final class WalCompactionTest {
         MemoryDisk disk = new MemoryDisk();
         WalHarness harness = withEightEntries(disk).vote(3, 9).drain();
         harness.append(9, 2, 1, 10).reset(20, 3).append(21, 3, 2, 700).drain();
-        assertThat(harness.journal.cached(9, 9)).isNull();
+        assertThat(harness.wal.cached(9, 9)).isNull();
         int[] fetchedCount = {-1};
-        harness.journal.fetch(5, 8, 9000, (_, payloads) -> fetchedCount[0] = payloads.size());
+        harness.wal.fetch(5, 8, 9000, (_, payloads) -> fetchedCount[0] = payloads.size());
         harness.drain();
         assertThat(fetchedCount[0]).as("entries before the reset are not fetched").isZero();
-        assertThat(harness.journal.cached(21, 22)).hasSize(2);
+        assertThat(harness.wal.cached(21, 22)).hasSize(2);
         for (int start = 0; start < 3; start++) {
             disk.close();
-            Opening.Recovered found = WalHarness.recover(disk, false);
+            RecoveryResult.Recovered found = WalHarness.recover(disk, false);
             assertThat(found.log().first()).isEqualTo(21);
             assertThat(found.prevTerm()).isEqualTo(3);
             assertThat(found.log().last()).isEqualTo(22);
@@ -321,7 +321,7 @@ final class WalCompactionTest {
         assertThat(segments(disk)).hasSizeLessThan(before - 1);
         harness.append(5, 3, 4, 900).drain().append(5, 4, 4, 900).drain();
         disk.close();
-        Opening.Recovered found = WalHarness.recover(disk, false);
+        RecoveryResult.Recovered found = WalHarness.recover(disk, false);
         assertThat(found.log().first()).isEqualTo(4);
         assertThat(found.log().last()).isEqualTo(8);
     }
@@ -331,7 +331,7 @@ final class WalCompactionTest {
         MemoryDisk disk = new MemoryDisk();
         begin(disk).reset(7, 5).drain();
         disk.close();
-        Opening.Recovered found = WalHarness.recover(disk, false);
+        RecoveryResult.Recovered found = WalHarness.recover(disk, false);
         assertThat(found.hardState().currentTerm()).isEqualTo(5);
         assertThat(found.log().isEmpty()).isTrue();
         assertThat(found.log().first()).isEqualTo(8);
@@ -374,9 +374,9 @@ final class WalCompactionTest {
         WalHarness harness = withEightEntries(new MemoryDisk()).compact(6);
         assertThatThrownBy(() -> harness.append(6, 2, 1, 10))
                 .hasMessageContaining("compacted up to 6");
-        assertThatThrownBy(() -> harness.journal.compact(9))
+        assertThatThrownBy(() -> harness.wal.compact(9))
                 .hasMessageContaining("the log ends at 8");
-        assertThatThrownBy(() -> harness.journal.reset(9, 6, 2))
+        assertThatThrownBy(() -> harness.wal.reset(9, 6, 2))
                 .hasMessageContaining("an index above 6");
     }
 
@@ -454,9 +454,9 @@ final class WalCompactionTest {
         harness.append(1, 1, 1, 900).drain().append(2, 1, 1, 900).drain();
         disk.stuck = true;
         harness.append(3, 1, 1, 900);
-        assertThat(harness.journal.turn(Lane.APPEND)).isTrue();
+        assertThat(harness.wal.doWork(Lane.APPEND)).isTrue();
         harness.compact(2);
-        while (harness.journal.turn(Lane.PREPARE)) {}
+        while (harness.wal.doWork(Lane.PREPARE)) {}
         return disk.afterPowerFailure(MemoryDisk.CrashOutcome.of(unit -> false));
     }
 
@@ -464,7 +464,7 @@ final class WalCompactionTest {
     void recoversLogThatWasCompactedUpToBlankSegment() {
         MemoryDisk disk = compactedUpToBlankSegment();
 
-        Opening.Recovered found = WalHarness.recover(disk, false);
+        RecoveryResult.Recovered found = WalHarness.recover(disk, false);
 
         assertThat(found.warnings()).isEmpty();
         assertThat(found.log().first()).isEqualTo(3);

@@ -31,7 +31,7 @@ import java.util.zip.ZipInputStream;
 
 /**
  * Tests that logs written by older versions can be read and appended to. Each {@code
- * journal-VERSION.zip} holds directories that this version wrote, with text files of their expected
+ * WAL-VERSION.zip} holds directories that this version wrote, with text files of their expected
  * entries.
  */
 final class WalCompatibilityTest {
@@ -67,14 +67,14 @@ final class WalCompatibilityTest {
         assertThat(promises.states.getLast()).isEqualTo(slots);
 
         harness.append(slots.size() + 1, 6, 3, 200).drain().vote(6, 0xc).drain();
-        harness.journal.close();
+        harness.wal.close();
         List<ModelEntry> longer = promises.states.getLast();
         WalModel after = new WalModel();
         WalHarness again =
                 WalHarness.reopen(FileDisk.open(directory.resolve(name)), false, after).drain();
         assertThat(after.states.getLast()).isEqualTo(longer);
         assertThat(again.recovered.hardState()).isEqualTo(new HardState(6, new ServerId(0xc)));
-        again.journal.close();
+        again.wal.close();
     }
 
     /**
@@ -88,7 +88,7 @@ final class WalCompatibilityTest {
 
         assertRefused(orderly, "identity", 60, MetadataBlock.BYTES + 60);
         assertRefused(orderly, "vote", 60, MetadataBlock.BYTES + 60);
-        WalHarness.recover(FileDisk.open(orderly), false).journal().close();
+        WalHarness.recover(FileDisk.open(orderly), false).wal().close();
     }
 
     @ParameterizedTest
@@ -104,8 +104,8 @@ final class WalCompatibilityTest {
             Files.write(orderly.resolve(segment), bytes);
         }
 
-        Opening.Recovered found = WalHarness.recover(FileDisk.open(orderly), false);
-        found.journal().close();
+        RecoveryResult.Recovered found = WalHarness.recover(FileDisk.open(orderly), false);
+        found.wal().close();
 
         for (String segment : segments) {
             assertThat(found.warnings())
@@ -131,7 +131,7 @@ final class WalCompatibilityTest {
                                 WalHarness.LIMITS))
                 .as(name)
                 .isInstanceOfSatisfying(
-                        Opening.Refused.class,
+                        RecoveryResult.Refused.class,
                         refused -> assertThat(refused.reason()).startsWith(name));
         assertThat(file).as("the file is unchanged").hasBinaryContent(flipped);
         Files.write(file, whole);

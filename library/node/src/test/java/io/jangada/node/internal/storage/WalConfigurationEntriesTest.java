@@ -69,7 +69,7 @@ class WalConfigurationEntriesTest {
         disk.close();
         WalHarness harness = WalHarness.reopen(disk, false, new WalModel());
         List<Payload> found = new ArrayList<>();
-        harness.journal.fetch(1, 1, Long.MAX_VALUE, (_, payloads) -> found.addAll(payloads));
+        harness.wal.fetch(1, 1, Long.MAX_VALUE, (_, payloads) -> found.addAll(payloads));
         harness.drain();
         assertThat(found).containsExactly(Payload.of(THREE));
     }
@@ -91,7 +91,7 @@ class WalConfigurationEntriesTest {
     }
 
     /** Corrupts the last record so that recovery cannot tell whether it was acknowledged. */
-    private Opening.Recovered recoverWithCorruptLastRecord(boolean startedAlone) {
+    private RecoveryResult.Recovered recoverWithCorruptLastRecord(boolean startedAlone) {
         disk.close();
         disk.bytes(SEGMENT)[LAST + 515] ^= 1;
         return WalHarness.recover(disk, startedAlone);
@@ -104,7 +104,7 @@ class WalConfigurationEntriesTest {
     private long suspectFrom(Members members, boolean startedAlone) {
         WalHarness harness = WalHarness.create(disk, startedAlone).drain();
         harness.configure(1, 1, members).drain().append(2, 1, 1, 600).drain();
-        Opening.Recovered found = recoverWithCorruptLastRecord(startedAlone);
+        RecoveryResult.Recovered found = recoverWithCorruptLastRecord(startedAlone);
         assertThat(found.log().last()).isBetween(1L, 2L);
         return found.log().last() == 1 ? 0 : found.suspectFrom();
     }
@@ -132,7 +132,7 @@ class WalConfigurationEntriesTest {
     void soleVoterWithLearnerKeepsCorruptConfiguration() {
         WalHarness harness = WalHarness.create(disk, true).drain();
         harness.configure(1, 1, LEARNING).drain().configure(2, 1, THREE).drain();
-        Opening.Recovered found = recoverWithCorruptLastRecord(true);
+        RecoveryResult.Recovered found = recoverWithCorruptLastRecord(true);
         assertThat(found.log().last()).isEqualTo(2);
         assertThat(found.suspectFrom()).isEqualTo(2);
         assertThat(found.log().configurations()).isEqualTo(Map.of(1L, LEARNING));

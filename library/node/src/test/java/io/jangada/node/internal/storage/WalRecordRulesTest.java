@@ -61,8 +61,8 @@ final class WalRecordRulesTest {
 
     private static String refusalReason(MemoryDisk disk, boolean alone) {
         return switch (Recovery.open(disk, WalHarness.IDENTITY, alone, WalHarness.LIMITS)) {
-            case Opening.Refused(String reason) -> reason;
-            case Opening.Recovered found -> "not refused: " + found;
+            case RecoveryResult.Refused(String reason) -> reason;
+            case RecoveryResult.Recovered found -> "not refused: " + found;
         };
     }
 
@@ -108,7 +108,7 @@ final class WalRecordRulesTest {
         byte[] garbage = new byte[FileLayout.BLOCK];
         java.util.Arrays.fill(garbage, (byte) 0x5a);
         bytes(disk).put(batch(2), garbage);
-        Opening.Recovered found = WalHarness.recover(disk, false);
+        RecoveryResult.Recovered found = WalHarness.recover(disk, false);
         assertThat(found.suspectFrom()).isEqualTo(2);
         assertThat(found.log().last()).isEqualTo(2);
         assertThat(found.log().term(2)).isEqualTo(2);
@@ -155,7 +155,7 @@ final class WalRecordRulesTest {
             MemoryDisk disk = twoBatches(alone);
             tearLastRecord(disk);
             bytes(disk).put(lastIdentifier(disk), new byte[WalRecordIdentifier.BYTES]);
-            Opening.Recovered found = WalHarness.recover(disk, alone);
+            RecoveryResult.Recovered found = WalHarness.recover(disk, alone);
             assertThat(found.log().last()).isEqualTo(1);
             assertThat(found.suspectFrom()).isEqualTo(2);
             assertThat(found.warnings()).anyMatch(line -> line.contains("torn tail"));
@@ -167,7 +167,7 @@ final class WalRecordRulesTest {
     void keepsCorruptLastBatchInCluster() {
         MemoryDisk disk = twoBatches(false);
         corruptLastRecord(disk);
-        Opening.Recovered found = WalHarness.recover(disk, false);
+        RecoveryResult.Recovered found = WalHarness.recover(disk, false);
         assertThat(found.log().last()).isEqualTo(2);
         assertThat(found.suspectFrom()).isEqualTo(2);
     }
@@ -179,7 +179,7 @@ final class WalRecordRulesTest {
         bytes(disk).put(batch(1), new byte[FileLayout.BLOCK]);
         assertThat(refusalReason(disk.copy(), true))
                 .startsWith(SEGMENT + " at offset 12288: record 2");
-        Opening.Recovered withPeers = WalHarness.recover(disk, false);
+        RecoveryResult.Recovered withPeers = WalHarness.recover(disk, false);
         assertThat(withPeers.log().last()).isEqualTo(2);
         assertThat(withPeers.suspectFrom()).isEqualTo(1);
     }
@@ -209,7 +209,7 @@ final class WalRecordRulesTest {
             for (int sector = 0; sector < 2; sector++) {
                 MemoryDisk disk = twoBatches(alone);
                 bytes(disk).put(batch(2) + 512 * sector, new byte[512]);
-                Opening.Recovered found = WalHarness.recover(disk, alone);
+                RecoveryResult.Recovered found = WalHarness.recover(disk, alone);
                 assertThat(found.log().last()).isEqualTo(1);
                 assertThat(found.suspectFrom()).isEqualTo(2);
                 assertThat(found.warnings())
@@ -253,14 +253,14 @@ final class WalRecordRulesTest {
         harness.append(1, 1, 1, 100).drain().append(2, 2, 1, 600).drain();
         harness.now += WalAppender.PROOF_DELAY_NANOS - 1;
         disk.accesses.clear();
-        assertThat(harness.journal.turn(Lane.APPEND)).as("not before the delay").isFalse();
+        assertThat(harness.wal.doWork(Lane.APPEND)).as("not before the delay").isFalse();
         assertThat(disk.accesses).isEmpty();
         harness.now++;
         harness.drain();
         assertThat(disk.accesses).extracting(MemoryDisk.Access::kind).contains("force");
         disk.accesses.clear();
         harness.now += 10 * WalAppender.PROOF_DELAY_NANOS;
-        assertThat(harness.journal.turn(Lane.APPEND))
+        assertThat(harness.wal.doWork(Lane.APPEND))
                 .as("the record is written only once")
                 .isFalse();
         assertThat(disk.accesses).isEmpty();
@@ -273,12 +273,12 @@ final class WalRecordRulesTest {
         long halfSecond = 500_000_000;
         WalHarness harness = WalHarness.create(new MemoryDisk(), true).drain();
         harness.append(1, 1, 1, 100).drain();
-        assertThat(harness.journal.patience(Lane.APPEND, Long.MAX_VALUE)).isEqualTo(halfSecond);
+        assertThat(harness.wal.patience(Lane.APPEND, Long.MAX_VALUE)).isEqualTo(halfSecond);
 
         harness.now += halfSecond;
         harness.drain();
-        assertThat(harness.journal.patience(Lane.APPEND, Long.MAX_VALUE)).isEqualTo(Long.MAX_VALUE);
-        assertThat(harness.journal.patience(Lane.PREPARE, Long.MAX_VALUE)).isEqualTo(halfSecond);
+        assertThat(harness.wal.patience(Lane.APPEND, Long.MAX_VALUE)).isEqualTo(Long.MAX_VALUE);
+        assertThat(harness.wal.patience(Lane.PREPARE, Long.MAX_VALUE)).isEqualTo(halfSecond);
     }
 
     @Test
@@ -286,7 +286,7 @@ final class WalRecordRulesTest {
     void closingProvesLastBatch() throws java.io.IOException {
         MemoryDisk disk = new MemoryDisk();
         WalHarness harness = WalHarness.create(disk, false).drain().append(1, 1, 1, 600).drain();
-        harness.journal.close();
+        harness.wal.close();
         bytes(disk).put(batch(1) + 512, new byte[512]);
         assertThat(refusalReason(disk, false))
                 .contains("corrupt or missing, although it had been fsynced");
@@ -334,7 +334,7 @@ final class WalRecordRulesTest {
         MemoryDisk disk = twoBatches(false);
         corruptLastRecord(disk);
         for (int start = 0; start < 3; start++) {
-            Opening.Recovered found = WalHarness.recover(disk, false);
+            RecoveryResult.Recovered found = WalHarness.recover(disk, false);
             assertThat(found.log().last()).isEqualTo(2);
             assertThat(found.log().term(2)).isEqualTo(2);
             assertThat(found.suspectFrom()).isEqualTo(2);
@@ -379,7 +379,7 @@ final class WalRecordRulesTest {
         assertThat(header(disk, cut.end()).type()).isEqualTo(WalRecordType.COMMAND);
         assertThat(header(disk, cut.end()).durableOrdinal()).isEqualTo(cut.durableOrdinal());
         disk.close();
-        Opening.Recovered found = WalHarness.recover(disk, false);
+        RecoveryResult.Recovered found = WalHarness.recover(disk, false);
         assertThat(found.log().last()).as("the old third entry does not come back").isEqualTo(2);
         assertThat(found.log().term(2)).isEqualTo(2);
     }
@@ -402,7 +402,7 @@ final class WalRecordRulesTest {
 
         MemoryDisk ambiguous = twoBatches(false);
         ambiguous.makeUnreadable(SEGMENT, batch(2) + 100, 1);
-        Opening.Recovered found = WalHarness.recover(ambiguous, false);
+        RecoveryResult.Recovered found = WalHarness.recover(ambiguous, false);
         assertThat(found.log().last()).isEqualTo(2);
         assertThat(found.suspectFrom()).isEqualTo(2);
         assertThat(found.warnings())
@@ -423,7 +423,7 @@ final class WalRecordRulesTest {
         beside.makeUnreadable(SEGMENT, FileLayout.BLOCK, 1);
         beside.makeUnreadable("vote", 17, 1);
         beside.makeUnreadable("identity", 4096, 1);
-        Opening.Recovered whole = WalHarness.recover(beside, false);
+        RecoveryResult.Recovered whole = WalHarness.recover(beside, false);
         assertThat(whole.log().last()).isEqualTo(2);
         assertThat(whole.suspectFrom()).isEqualTo(3);
         assertThat(whole.warnings())
@@ -463,7 +463,7 @@ final class WalRecordRulesTest {
         MemoryDisk disk = twoBatches(true);
         corruptLastRecord(disk);
         byte[] was = disk.bytes(SEGMENT).clone();
-        Opening.Recovered found = WalHarness.recover(disk, true);
+        RecoveryResult.Recovered found = WalHarness.recover(disk, true);
         assertThat(found.log().last()).isEqualTo(1);
         assertThat(found.warnings())
                 .anyMatch(line ->
@@ -479,29 +479,29 @@ final class WalRecordRulesTest {
         long second = 1_000_000_000;
         WalHarness harness = WalHarness.create(new MemoryDisk(), true).drain();
         harness.now += second;
-        harness.drain().journal.turn(Lane.PREPARE);
+        harness.drain().wal.doWork(Lane.PREPARE);
         harness.now += 5 * second;
-        assertThat(harness.journal.patience(Lane.PREPARE, Long.MAX_VALUE)).isEqualTo(10 * second);
+        assertThat(harness.wal.patience(Lane.PREPARE, Long.MAX_VALUE)).isEqualTo(10 * second);
 
-        harness.journal.setScrubPolicy(new ScrubPolicy(Duration.ofSeconds(9), 1));
-        assertThat(harness.journal.patience(Lane.PREPARE, Long.MAX_VALUE)).isEqualTo(3 * second);
+        harness.wal.setScrubPolicy(new ScrubPolicy(Duration.ofSeconds(9), 1));
+        assertThat(harness.wal.patience(Lane.PREPARE, Long.MAX_VALUE)).isEqualTo(3 * second);
 
-        harness.append(1, 1, 1, 100).drain().journal.turn(Lane.PREPARE);
-        assertThat(harness.journal.patience(Lane.PREPARE, Long.MAX_VALUE)).isEqualTo(second / 2);
+        harness.append(1, 1, 1, 100).drain().wal.doWork(Lane.PREPARE);
+        assertThat(harness.wal.patience(Lane.PREPARE, Long.MAX_VALUE)).isEqualTo(second / 2);
     }
 
     @Test
     void prepareLaneOfAHostedLogIsIdleFromItsStart() throws IOException {
         MemoryDisk disk = new MemoryDisk();
-        WalHarness.create(disk, true).append(1, 1, 1, 100).drain().journal.close();
-        Journal journal = WalHarness.recover(disk, true).journal();
-        journal.start(new HostedListener(), () -> 0);
-        while (journal.turn(Lane.PREPARE)) {}
+        WalHarness.create(disk, true).append(1, 1, 1, 100).drain().wal.close();
+        WriteAheadLog wal = WalHarness.recover(disk, true).wal();
+        wal.start(new HostedListener(), () -> 0);
+        while (wal.doWork(Lane.PREPARE)) {}
 
-        assertThat(journal.patience(Lane.PREPARE, Long.MAX_VALUE)).isGreaterThan(60_000_000_000L);
+        assertThat(wal.patience(Lane.PREPARE, Long.MAX_VALUE)).isGreaterThan(60_000_000_000L);
     }
 
-    private static final class HostedListener implements Journal.Listener, MemberBudget.Carrier {
+    private static final class HostedListener implements WriteAheadLog.Listener, MemberBudget.Carrier {
         private final MemberBudget budget = new MemberBudget(new HostBudget(1 << 22, 1, 1));
 
         @Override

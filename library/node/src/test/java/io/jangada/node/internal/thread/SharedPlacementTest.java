@@ -2,7 +2,7 @@ package io.jangada.node.internal.thread;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.node.internal.runtime.Part;
+import io.jangada.node.internal.runtime.Agent;
 import io.jangada.testing.Await;
 
 import org.junit.jupiter.api.AfterEach;
@@ -28,18 +28,18 @@ final class SharedPlacementTest {
         loop.close();
     }
 
-    private PartRunner start(String name, Part part, WakeSignal signal, long idleNanos) {
-        PartRunner runner = scheduler.newRunner("7", (what, _) -> failures.add(what), loop);
+    private AgentRunner start(String name, Agent agent, WakeSignal signal, long idleNanos) {
+        AgentRunner runner = scheduler.newRunner("7", (what, _) -> failures.add(what), loop);
         if (name.equals("raft")) {
-            runner.startNonBlocking(name, part, signal, idleNanos);
+            runner.startNonBlocking(name, agent, signal, idleNanos);
         } else {
-            runner.start(name, part, signal, idleNanos);
+            runner.start(name, agent, signal, idleNanos);
         }
         return runner;
     }
 
-    private PartRunner start(String name, Part part) {
-        return start(name, part, new WakeSignal(), Long.MAX_VALUE);
+    private AgentRunner start(String name, Agent agent) {
+        return start(name, agent, new WakeSignal(), Long.MAX_VALUE);
     }
 
     private Thread threadOf(String name) {
@@ -113,7 +113,7 @@ final class SharedPlacementTest {
     }
 
     @Test
-    void throwingPartIsReportedAndLeavesItsThreadToTheOthers() {
+    void throwingAgentIsReportedAndLeavesItsThreadToTheOthers() {
         for (String name : List.of("append", "raft")) {
             Thread before = threadOf(name);
             start(
@@ -133,7 +133,7 @@ final class SharedPlacementTest {
     @Test
     void stopWaitsForTheTurnInProgressAndAllowsNoOther() {
         AtomicInteger turns = new AtomicInteger();
-        PartRunner runner = start("append", () -> turns.incrementAndGet() == 1 && gate.join());
+        AgentRunner runner = start("append", () -> turns.incrementAndGet() == 1 && gate.join());
         Await.until(() -> turns.get() == 1);
         Thread closer = Thread.ofPlatform().start(() -> runner.stop(Thread.currentThread()));
         Await.until(() -> closer.getState() == Thread.State.BLOCKED);

@@ -19,12 +19,12 @@ final class TimerQueueTest {
         first.fireWithin(30);
         first.fireWithin(10);
         first.fireWithin(40);
-        assertThat(timers.turn()).isFalse();
+        assertThat(timers.doWork()).isFalse();
         assertThat(timers.patience(100)).isEqualTo(10);
 
         now += 50;
 
-        assertThat(List.of(timers.turn(), timers.turn(), timers.turn()))
+        assertThat(List.of(timers.doWork(), timers.doWork(), timers.doWork()))
                 .containsExactly(true, true, false);
         assertThat(fired).containsExactly("first", "second");
     }

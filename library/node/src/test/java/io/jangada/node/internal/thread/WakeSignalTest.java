@@ -3,7 +3,7 @@ package io.jangada.node.internal.thread;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.jangada.node.internal.runtime.Part;
+import io.jangada.node.internal.runtime.Agent;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -36,19 +36,19 @@ final class WakeSignalTest {
 
     @Test
     void defersWakeUpToEndOfTurn() {
-        Part raising =
+        Agent raising =
                 () -> {
                     signal.run();
                     assertThat(woken).failsWithin(A_WHILE);
                     return true;
                 };
-        assertThat(signal.deferDuring(raising).turn()).isTrue();
+        assertThat(signal.deferDuring(raising).doWork()).isTrue();
         assertThat(woken).succeedsWithin(LONG);
     }
 
     @Test
     void turnWithoutSignalWakesNothingAndEndsDeferral() {
-        assertThat(signal.deferDuring(() -> false).turn()).isFalse();
+        assertThat(signal.deferDuring(() -> false).doWork()).isFalse();
         assertThat(woken).failsWithin(A_WHILE);
         signal.run();
         assertThat(woken).succeedsWithin(LONG);
@@ -56,12 +56,12 @@ final class WakeSignalTest {
 
     @Test
     void wakesAfterTurnThatThrows() {
-        Part failing =
+        Agent failing =
                 () -> {
                     signal.run();
                     throw new IllegalStateException("on purpose");
                 };
-        assertThatThrownBy(signal.deferDuring(failing)::turn).hasMessage("on purpose");
+        assertThatThrownBy(signal.deferDuring(failing)::doWork).hasMessage("on purpose");
         assertThat(woken).succeedsWithin(LONG);
     }
 }

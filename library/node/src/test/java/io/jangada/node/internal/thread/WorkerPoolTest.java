@@ -3,7 +3,7 @@ package io.jangada.node.internal.thread;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.node.internal.budget.TimerLoad;
-import io.jangada.node.internal.runtime.Part;
+import io.jangada.node.internal.runtime.Agent;
 import io.jangada.testing.Await;
 
 import org.junit.jupiter.api.AfterEach;
@@ -33,18 +33,18 @@ final class WorkerPoolTest {
         pool.close();
     }
 
-    private QueuedPart start(RunQueue queue, Part part) {
+    private QueuedAgent start(RunQueue queue, Agent agent) {
         var spec =
-                new PlacedPart.Spec(
+                new PlacedAgent.Spec(
                         "part",
                         "",
-                        part,
+                        agent,
                         new WakeSignal(),
                         Long.MAX_VALUE,
                         false,
                         _ -> {},
                         () -> {});
-        QueuedPart started = new QueuedPart(spec, queue, timers);
+        QueuedAgent started = new QueuedAgent(spec, queue, timers);
         started.wake();
         return started;
     }
@@ -56,13 +56,13 @@ final class WorkerPoolTest {
 
     private void check() {
         now.addAndGet(Place.Pool.CHECK_NANOS);
-        timers.turn();
+        timers.doWork();
     }
 
     @Test
-    void queuesEachPartOnceInTheOrderOfTheWakeUps() {
+    void queuesEachAgentOnceInTheOrderOfTheWakeUps() {
         start(pool, gate::join);
-        QueuedPart first = start(pool, () -> note("first"));
+        QueuedAgent first = start(pool, () -> note("first"));
         start(pool, () -> note("second"));
         first.wake();
         start(pool, () -> note("last"));

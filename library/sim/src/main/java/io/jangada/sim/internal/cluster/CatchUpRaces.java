@@ -5,7 +5,7 @@ import io.jangada.node.internal.member.Member;
 import io.jangada.raft.ServerId;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.world.StoreWorkload;
-import io.jangada.sim.internal.world.Trouble;
+import io.jangada.sim.internal.world.Fault;
 
 import org.jspecify.annotations.Nullable;
 
@@ -212,7 +212,7 @@ public final class CatchUpRaces<R> implements Extension {
 
     private void changeAddresses(SimHost<R> leader) {
         world.faultInjector.apply(
-                new Trouble.Change(world.now(), leader.number + 1, Trouble.What.MOVE, 1, 1));
+                new Fault.Change(world.now(), leader.number + 1, Fault.What.MOVE, 1, 1));
     }
 
     private void isolate(SimHost<R> host, long nanos) {

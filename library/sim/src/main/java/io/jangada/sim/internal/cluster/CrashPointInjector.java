@@ -5,8 +5,8 @@ import io.jangada.raft.ServerId;
 import io.jangada.raft.Snapshot;
 import io.jangada.raft.internal.Output;
 import io.jangada.sim.internal.disk.SimDisk;
-import io.jangada.sim.internal.world.Trouble;
-import io.jangada.sim.internal.world.Trouble.Activity;
+import io.jangada.sim.internal.world.Fault;
+import io.jangada.sim.internal.world.Fault.Activity;
 import io.jangada.sim.world.Coverage;
 
 import org.jspecify.annotations.Nullable;
@@ -22,8 +22,8 @@ import java.util.TreeSet;
 final class CrashPointInjector {
     private final Coverage coverage;
     private final Runnable crashSoon;
-    private Trouble.@Nullable CrashInside armed;
-    private Trouble.@Nullable CrashInside last;
+    private Fault.@Nullable CrashInside armed;
+    private Fault.@Nullable CrashInside last;
     @Nullable SnapshotTransferFault transferFault;
     private int operationsLeft;
 
@@ -55,7 +55,7 @@ final class CrashPointInjector {
         this.crashSoon = crashSoon;
     }
 
-    void arm(Trouble.CrashInside crash) {
+    void arm(Fault.CrashInside crash) {
         startInterruptions.clear();
         last = crash;
         armed = null;
@@ -152,7 +152,7 @@ final class CrashPointInjector {
             if (operationsLeft-- == 0) {
                 interruptingRecovery = false;
                 coverage.count(Activity.RECOVERY.counted());
-                coverage.count(Trouble.CrashInside.REPEATED, lastStartInterrupted ? 1 : 0);
+                coverage.count(Fault.CrashInside.REPEATED, lastStartInterrupted ? 1 : 0);
                 lastStartInterrupted = true;
                 throw new DiskFaultModel.SimulatedCrash();
             }
@@ -163,7 +163,7 @@ final class CrashPointInjector {
         if (transferFault != null) {
             transferFault.beforeOperation(kind, file);
         }
-        Trouble.CrashInside crash = armed;
+        Fault.CrashInside crash = armed;
         if (crash == null || crash.activity() != activity || operationsLeft-- > 0) {
             return;
         }

@@ -1,6 +1,6 @@
 package io.jangada.sim.internal.cluster;
 
-import io.jangada.node.internal.storage.Opening;
+import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.raft.Message;
 import io.jangada.raft.internal.Output;
 import io.jangada.sim.chance.Choice;
@@ -55,14 +55,14 @@ final class CrashRecoveryCheck {
         switch (host.shared == null
                 ? host.open(host.disk.worst())
                 : host.shared.openAfterWorstPowerCut(host)) {
-            case Opening.Recovered recovered ->
+            case RecoveryResult.Recovered recovered ->
                     world.oracle()
                             .checkHypotheticalRecovery(
                                     host.id,
                                     recovered.hardState(),
                                     recovered.prevTerm(),
                                     recovered.log());
-            case Opening.Refused(String reason) ->
+            case RecoveryResult.Refused(String reason) ->
                     world.report(
                             "I9", host.id + " would not restart after a power cut now: " + reason);
         }
@@ -83,8 +83,8 @@ final class CrashRecoveryCheck {
             return;
         }
         world.count("start compared with one that is cut off");
-        Opening direct = host.open(host.disk.copy());
-        Opening afterInterruption = host.open(interruptedCopy(host));
+        RecoveryResult direct = host.open(host.disk.copy());
+        RecoveryResult afterInterruption = host.open(interruptedCopy(host));
         if (!isSameState(direct, afterInterruption)) {
             world.report(
                     "I21",
@@ -114,9 +114,9 @@ final class CrashRecoveryCheck {
         return failing;
     }
 
-    private static boolean isSameState(Opening one, Opening other) {
-        return one instanceof Opening.Recovered first
-                && other instanceof Opening.Recovered second
+    private static boolean isSameState(RecoveryResult one, RecoveryResult other) {
+        return one instanceof RecoveryResult.Recovered first
+                && other instanceof RecoveryResult.Recovered second
                 && first.hardState().equals(second.hardState())
                 && first.log().equals(second.log())
                 && first.suspectFrom() == second.suspectFrom();

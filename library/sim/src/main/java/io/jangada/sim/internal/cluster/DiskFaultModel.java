@@ -3,7 +3,7 @@ package io.jangada.sim.internal.cluster;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.disk.SimDisk;
 import io.jangada.sim.internal.world.Setup;
-import io.jangada.sim.internal.world.Trouble;
+import io.jangada.sim.internal.world.Fault;
 
 import org.jspecify.annotations.Nullable;
 
@@ -33,8 +33,8 @@ public final class DiskFaultModel implements SimDisk.Faults {
     private final SimWorld<?> world;
     private final Choice choice;
     private final CrashPointInjector crashPoints;
-    private final List<Trouble.DiskFault> pendingFaults = new ArrayList<>();
-    private final List<Trouble.NthFault> numberedFaults = new ArrayList<>();
+    private final List<Fault.DiskFault> pendingFaults = new ArrayList<>();
+    private final List<Fault.NthFault> numberedFaults = new ArrayList<>();
     private final EnumMap<SimDisk.Kind, Long> counts = new EnumMap<>(SimDisk.Kind.class);
     private long faultReportedAt;
     private long faultInjectedAt = -1;
@@ -97,11 +97,11 @@ public final class DiskFaultModel implements SimDisk.Faults {
         return sharedSpace != null && sharedSpace.isReportedFull();
     }
 
-    void add(Trouble.DiskFault fault) {
+    void add(Fault.DiskFault fault) {
         pendingFaults.add(fault);
     }
 
-    void add(Trouble.NthFault fault) {
+    void add(Fault.NthFault fault) {
         numberedFaults.add(fault);
     }
 
@@ -179,7 +179,7 @@ public final class DiskFaultModel implements SimDisk.Faults {
             world.count("disk fails at a number");
             return SimDisk.Fault.IO_ERROR;
         }
-        Trouble.DiskFault due = takeDueFault(kind, file);
+        Fault.DiskFault due = takeDueFault(kind, file);
         if (due != null) {
             recordFault();
             if (isSilent(due) && kind == SimDisk.Kind.WRITE) {
@@ -242,7 +242,7 @@ public final class DiskFaultModel implements SimDisk.Faults {
                 .anyMatch(fault -> fault.kind() == kind && fault.number() == number);
     }
 
-    private Trouble.@Nullable DiskFault takeDueFault(SimDisk.Kind kind, String file) {
+    private Fault.@Nullable DiskFault takeDueFault(SimDisk.Kind kind, String file) {
         for (int i = 0; i < pendingFaults.size(); i++) {
             if (pendingFaults.get(i).kind() == kind
                     && file.startsWith(pendingFaults.get(i).file())
@@ -259,7 +259,7 @@ public final class DiskFaultModel implements SimDisk.Faults {
     }
 
     /** No log can detect that its own tail was lost, so such a fault waits for the power cut. */
-    private boolean wouldLoseTail(Trouble.DiskFault fault) {
+    private boolean wouldLoseTail(Fault.DiskFault fault) {
         return isSilent(fault)
                 && fault.kind() == SimDisk.Kind.WRITE
                 && world.isPowerCutNear(fault.member());
@@ -287,7 +287,7 @@ public final class DiskFaultModel implements SimDisk.Faults {
     }
 
     /** Returns whether the operation reports success despite the fault. */
-    public static boolean isSilent(Trouble.DiskFault fault) {
+    public static boolean isSilent(Fault.DiskFault fault) {
         return switch (fault.fault()) {
             case LOST, MISDIRECTED, STALE -> true;
             case NONE, IO_ERROR, NO_SPACE, SHORT, UNREADABLE -> false;

@@ -3,7 +3,7 @@ package io.jangada.sim.internal.cluster;
 import io.jangada.node.DurableStateMachine.Position;
 import io.jangada.node.Frame;
 import io.jangada.node.ImageOutcome;
-import io.jangada.node.internal.storage.Opening;
+import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.internal.wire.PeerCodec;
 import io.jangada.node.internal.wire.PeerMessage;
 import io.jangada.node.internal.wire.RepairMessage;
@@ -106,7 +106,7 @@ public final class DurabilityCheck {
         return last == null ? MonitoredStateMachine.INITIAL_STATE : last.getValue();
     }
 
-    public void onRecovered(Opening.Recovered recovered) {
+    public void onRecovered(RecoveryResult.Recovered recovered) {
         compactedIndex = recovered.log().first() - 1;
         startedEmpty = index == 0 && recovered.log().last() == 0;
         if (recovered.isLost() && !rebuilding && !host.corrupted) {

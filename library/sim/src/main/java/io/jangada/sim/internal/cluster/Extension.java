@@ -2,7 +2,7 @@ package io.jangada.sim.internal.cluster;
 
 import io.jangada.node.Frame;
 import io.jangada.node.internal.member.Member;
-import io.jangada.node.internal.storage.Opening;
+import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.storage.Identity;
 import io.jangada.raft.Members;
 import io.jangada.sim.internal.world.ConfiguredWorld;
@@ -26,7 +26,7 @@ public interface Extension {
     default void onBoot(SimHost<?> host, Identity identity) throws IOException {}
 
     /** Called before the member is assembled. */
-    default void onRecovered(SimHost<?> host, Opening.Recovered recovered) {}
+    default void onRecovered(SimHost<?> host, RecoveryResult.Recovered recovered) {}
 
     /** Called after the member is assembled, before any of its parts runs. */
     default void onStarted(SimHost<?> host, Member<?> member) {}

@@ -3,7 +3,7 @@ package io.jangada.sim.internal.cluster;
 import io.jangada.node.ChangeOutcome;
 import io.jangada.node.internal.member.Member;
 import io.jangada.raft.Members;
-import io.jangada.sim.internal.world.Trouble;
+import io.jangada.sim.internal.world.Fault;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +24,7 @@ final class FaultInjector<R> {
     private long busyUntil;
 
     /** The faults that wait for the next leader. */
-    private final List<Trouble.Elected> waiting = new ArrayList<>();
+    private final List<Fault.Elected> waiting = new ArrayList<>();
 
     FaultInjector(SimWorld<R> world) {
         this.world = world;
@@ -32,7 +32,7 @@ final class FaultInjector<R> {
 
     /** Called when a member becomes the leader. */
     void onLeaderElected() {
-        for (Trouble.Elected each : waiting) {
+        for (Fault.Elected each : waiting) {
             world.after(each.later(), () -> inject(each.then()));
         }
         waiting.clear();
@@ -51,7 +51,7 @@ final class FaultInjector<R> {
         return world.hosts().getFirst();
     }
 
-    void inject(Trouble fault) {
+    void inject(Fault fault) {
         world.trace("!", fault);
         world.count("injected " + fault.getClass().getSimpleName());
         if (fault.at() < busyUntil) {
@@ -70,100 +70,100 @@ final class FaultInjector<R> {
      * Applies a fault and returns whether it took effect. A disk fault takes effect only when the
      * disk is used, and is counted then.
      */
-    boolean apply(Trouble fault) {
+    boolean apply(Fault fault) {
         long now = world.now();
         return switch (fault) {
-            case Trouble.Crash(var at, int member, long down) -> {
+            case Fault.Crash(var at, int member, long down) -> {
                 boolean up = host(member).isUp();
                 world.after(down, host(member)::start);
                 host(member).crash();
                 yield up;
             }
-            case Trouble.PowerCut cut -> powerCut(cut);
-            case Trouble.CutOffStart(var at, int member, int operations) -> {
+            case Fault.PowerCut cut -> powerCut(cut);
+            case Fault.CutOffStart(var at, int member, int operations) -> {
                 host(member).interruptStartAfter = operations;
                 host(member).crashAndRestart(true, world.heartbeat());
                 yield true;
             }
-            case Trouble.CrashInside crash -> {
+            case Fault.CrashInside crash -> {
                 host(crash.member()).crashPoints.arm(crash);
-                if (crash.activity() == Trouble.Activity.RECOVERY) {
+                if (crash.activity() == Fault.Activity.RECOVERY) {
                     host(crash.member()).crashAndRestart(crash.power(), crash.down());
                 }
                 yield true;
             }
-            case Trouble.Interrupt interrupt -> {
+            case Fault.Interrupt interrupt -> {
                 new SnapshotTransferFault(world, host(interrupt.member()), interrupt).begin();
                 yield true;
             }
-            case Trouble.Pause(var at, int member, long length) -> {
+            case Fault.Pause(var at, int member, long length) -> {
                 host(member).pauseUntil(now + length);
                 yield host(member).isUp();
             }
-            case Trouble.Drift(var at, int member, double rate) -> {
+            case Fault.Drift(var at, int member, double rate) -> {
                 host(member).clock.setRate(now, rate);
                 yield true;
             }
-            case Trouble.Leap(var at, int member, long by) -> {
+            case Fault.Leap(var at, int member, long by) -> {
                 host(member).clock.jump(now, by);
                 yield host(member).isUp();
             }
-            case Trouble.Cut cut -> {
+            case Fault.Cut cut -> {
                 cut.links().forEach(link -> cut(host(link.from()), host(link.to()), cut.length()));
                 yield !cut.links().isEmpty();
             }
-            case Trouble.Clog(var at, long length, int one, int other) -> {
+            case Fault.Clog(var at, long length, int one, int other) -> {
                 world.network().clog(one - 1, other - 1, now + length);
                 yield host(one).isUp() && host(other).isUp();
             }
-            case Trouble.Reset(var at, int one, int other) -> {
+            case Fault.Reset(var at, int one, int other) -> {
                 world.network().reset(host(one), host(other));
                 yield host(one).isUp() && host(other).isUp();
             }
-            case Trouble.Storm storm -> {
+            case Fault.Storm storm -> {
                 world.network().storm(storm);
                 yield true;
             }
-            case Trouble.SlowDisk(var at, long length, int member, double times) -> {
+            case Fault.SlowDisk(var at, long length, int member, double times) -> {
                 host(member).diskFaults.slowDown(times, now + length);
                 yield false;
             }
-            case Trouble.DiskFault diskFault -> {
+            case Fault.DiskFault diskFault -> {
                 host(diskFault.member()).corrupted |= DiskFaultModel.isSilent(diskFault);
                 host(diskFault.member()).diskFaults.add(diskFault);
                 yield false;
             }
-            case Trouble.NthFault nth -> {
+            case Fault.NthFault nth -> {
                 host(nth.member()).diskFaults.add(nth);
                 yield false;
             }
-            case Trouble.FullDisk(var at, long length, int member) -> {
+            case Fault.FullDisk(var at, long length, int member) -> {
                 host(member).diskFaults.setFullUntil(now + length);
                 yield false;
             }
-            case Trouble.FullCopyOnWriteDisk(var at, long length, int member, double share) -> {
+            case Fault.FullCopyOnWriteDisk(var at, long length, int member, double share) -> {
                 host(member).diskFaults.refuseChanges(share, now + length);
                 yield false;
             }
-            case Trouble.Rot(var at, int member) -> {
+            case Fault.Rot(var at, int member) -> {
                 host(member).corruptOnNextStart = true;
                 host(member).crashAndRestart(false, world.electionTimeout());
                 yield true;
             }
-            case Trouble.Transfer(var at, int member) -> {
+            case Fault.Transfer(var at, int member) -> {
                 world.leadingHosts().forEach(leader -> leader.transferLeadership(host(member)));
                 yield !world.leadingHosts().isEmpty();
             }
-            case Trouble.Change change -> change(change);
-            case Trouble.Read(var at, int member) -> {
+            case Fault.Change change -> change(change);
+            case Fault.Read(var at, int member) -> {
                 host(member).readByLease();
                 yield host(member).isUp();
             }
-            case Trouble.Elected elected -> waiting.add(elected);
+            case Fault.Elected elected -> waiting.add(elected);
         };
     }
 
-    private boolean powerCut(Trouble.PowerCut cut) {
+    private boolean powerCut(Fault.PowerCut cut) {
         List<SimHost<R>> hosts = cut.members().stream().map(this::host).toList();
         boolean anyUp = hosts.stream().anyMatch(SimHost::isUp);
         powerCut(hosts, cut.down(), POLLS_MAX);
@@ -193,7 +193,7 @@ final class FaultInjector<R> {
                 hasLeader ? "led 5 s after all lost power" : "not led 5 s after all lost power");
     }
 
-    private boolean change(Trouble.Change change) {
+    private boolean change(Fault.Change change) {
         Member<R> target = host(change.asked()).member();
         if (target == null) {
             return false;

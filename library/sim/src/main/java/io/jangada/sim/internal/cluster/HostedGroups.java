@@ -4,7 +4,7 @@ import io.jangada.raft.ServerId;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.check.Violation;
 import io.jangada.sim.internal.world.HostCase;
-import io.jangada.sim.internal.world.Trouble;
+import io.jangada.sim.internal.world.Fault;
 import io.jangada.sim.world.Coverage;
 import io.jangada.sim.world.World;
 
@@ -131,35 +131,35 @@ public final class HostedGroups {
     }
 
     /** Extends a fault of the first group, whose leader is the member {@code leader}. */
-    void spread(Trouble fault, int leader) {
+    void spread(Fault fault, int leader) {
         IntUnaryOperator host = member -> member == 0 ? leader : member;
         switch (fault) {
-            case Trouble.Pause(long at, int member, long length) ->
-                    applyToOthers(new Trouble.Pause(at, host.applyAsInt(member), length));
-            case Trouble.Cut(long at, long length, var links, String shape) -> {
-                List<Trouble.Link> resolved =
+            case Fault.Pause(long at, int member, long length) ->
+                    applyToOthers(new Fault.Pause(at, host.applyAsInt(member), length));
+            case Fault.Cut(long at, long length, var links, String shape) -> {
+                List<Fault.Link> resolved =
                         links.stream()
                                 .map(link ->
-                                        new Trouble.Link(
+                                        new Fault.Link(
                                                 host.applyAsInt(link.from()),
                                                 host.applyAsInt(link.to())))
                                 .toList();
-                applyToOthers(new Trouble.Cut(at, length, resolved, shape));
+                applyToOthers(new Fault.Cut(at, length, resolved, shape));
             }
-            case Trouble.SlowDisk slow ->
+            case Fault.SlowDisk slow ->
                     machines.get(host.applyAsInt(slow.member()) - 1)
                             .faults
                             .slowDown(slow.times(), slow.until());
-            case Trouble.Clog clog -> applyToOthers(clog);
-            case Trouble.Reset reset -> applyToOthers(reset);
-            case Trouble.Storm storm -> applyToOthers(storm);
-            case Trouble.Change change -> applyToOthers(change);
-            case Trouble.Transfer transfer -> applyToOthers(transfer);
+            case Fault.Clog clog -> applyToOthers(clog);
+            case Fault.Reset reset -> applyToOthers(reset);
+            case Fault.Storm storm -> applyToOthers(storm);
+            case Fault.Change change -> applyToOthers(change);
+            case Fault.Transfer transfer -> applyToOthers(transfer);
             default -> {} // The groups share the process and the clock, but no file.
         }
     }
 
-    private void applyToOthers(Trouble fault) {
+    private void applyToOthers(Fault fault) {
         groups.stream().skip(1).forEach(group -> group.faultInjector.apply(fault));
     }
 

@@ -2,7 +2,7 @@ package io.jangada.sim.internal.cluster;
 
 import io.jangada.node.Frame;
 import io.jangada.node.internal.sharedlog.LostWrites;
-import io.jangada.node.internal.storage.Opening;
+import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.world.HostCase;
 
@@ -43,7 +43,7 @@ final class LostWriteReadmissions implements Extension {
     }
 
     @Override
-    public void onRecovered(SimHost<?> host, Opening.Recovered recovered) {
+    public void onRecovered(SimHost<?> host, RecoveryResult.Recovered recovered) {
         if (!host.disk.files().contains(LostWrites.FILE)) {
             return;
         }

@@ -3,7 +3,7 @@ package io.jangada.sim.internal.cluster;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
-import io.jangada.sim.internal.world.Trouble;
+import io.jangada.sim.internal.world.Fault;
 
 import org.jspecify.annotations.Nullable;
 
@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 
-/** Computes the configuration that a simulated operator requests in a {@link Trouble.Change}. */
+/** Computes the configuration that a simulated operator requests in a {@link Fault.Change}. */
 final class MembershipChangePlanner {
     private MembershipChangePlanner() {}
 
@@ -19,7 +19,7 @@ final class MembershipChangePlanner {
      * Returns the new configuration, or null if the change is impossible: no server is eligible, no
      * voter would remain, or the configuration is joint.
      */
-    static @Nullable Members change(Members current, Trouble.Change change, int machines) {
+    static @Nullable Members change(Members current, Fault.Change change, int machines) {
         List<ServerId> eligible = eligible(current, change.what(), machines);
         if (eligible.isEmpty()) {
             return null;
@@ -56,20 +56,20 @@ final class MembershipChangePlanner {
         learners.removeAll(voters);
         joining.retainAll(learners);
         Bytes addresses =
-                change.what() == Trouble.What.MOVE
+                change.what() == Fault.What.MOVE
                         ? Bytes.utf8("at " + change.at())
                         : current.addresses();
         return new Members(voters, new TreeSet<>(), learners, joining, addresses);
     }
 
     /** Returns the servers to which this kind of change can apply. */
-    private static List<ServerId> eligible(Members current, Trouble.What what, int machines) {
+    private static List<ServerId> eligible(Members current, Fault.What what, int machines) {
         return switch (what) {
             case LEARN, JOIN, MOVE ->
                     IntStream.rangeClosed(1, machines)
                             .mapToObj(ServerId::new)
                             .filter(server ->
-                                    what == Trouble.What.MOVE || !current.all().contains(server))
+                                    what == Fault.What.MOVE || !current.all().contains(server))
                             .toList();
             case PROMOTE, SWAP -> List.copyOf(current.learners());
             case DEMOTE -> List.copyOf(current.voters());

@@ -1,7 +1,7 @@
 package io.jangada.sim.internal.cluster;
 
 import io.jangada.node.Config;
-import io.jangada.node.internal.observe.Fill;
+import io.jangada.node.internal.observe.QueueDepths;
 import io.jangada.node.storage.Limits;
 import io.jangada.raft.Settings;
 
@@ -25,7 +25,7 @@ record QueueLimitCheck(Config config, Limits limits, int machines) {
     private static final int APPLY_BATCH_ENTRIES = 1024;
 
     /** Returns a description of the first exceeded limit, or null. */
-    @Nullable String exceeded(Fill depths) {
+    @Nullable String exceeded(QueueDepths depths) {
 
         return first(
                 over("proposals", depths.proposals(), config.proposalsMax()),

@@ -1,7 +1,7 @@
 package io.jangada.sim.internal.cluster;
 
 import io.jangada.node.Image;
-import io.jangada.sim.internal.world.Trouble;
+import io.jangada.sim.internal.world.Fault;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -36,7 +36,7 @@ public final class SeparateClusters {
         host.start();
     }
 
-    public static void inject(SimWorld<?> world, Trouble fault) {
+    public static void inject(SimWorld<?> world, Fault fault) {
         world.at(fault.at(), () -> world.faultInjector.inject(fault));
     }
 

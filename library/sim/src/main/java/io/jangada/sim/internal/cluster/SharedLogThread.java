@@ -1,6 +1,6 @@
 package io.jangada.sim.internal.cluster;
 
-import io.jangada.node.internal.runtime.Part;
+import io.jangada.node.internal.runtime.Agent;
 import io.jangada.node.internal.thread.WakeSignal;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.world.Setup;
@@ -14,9 +14,9 @@ final class SharedLogThread {
     private final SimWorld<?> world;
     private final SimHost<?> host;
     private final Choice choice;
-    private final Part part;
+    private final Agent agent;
     private final WakeSignal signal;
-    private final Predicate<Part> turn;
+    private final Predicate<Agent> turn;
 
     /** Only the turn that was scheduled last runs. */
     private long scheduled;
@@ -25,19 +25,19 @@ final class SharedLogThread {
 
     /**
      * @param host any member on the machine, for its pauses
-     * @param turn gives the part a turn, and handles what that throws
+     * @param turn gives the agent a turn, and handles what that throws
      */
     SharedLogThread(
             SimWorld<?> world,
             SimHost<?> host,
             Choice choice,
-            Part part,
+            Agent agent,
             WakeSignal signal,
-            Predicate<Part> turn) {
+            Predicate<Agent> turn) {
         this.world = world;
         this.host = host;
         this.choice = choice;
-        this.part = part;
+        this.agent = agent;
         this.signal = signal;
         this.turn = turn;
     }
@@ -68,12 +68,12 @@ final class SharedLogThread {
             return;
         }
         signal.clear();
-        if (turn.test(part) || !signal.arm(this::wake)) {
+        if (turn.test(agent) || !signal.arm(this::wake)) {
             // The fsyncs of a checkpoint are synchronous, and so take no time in the turn itself.
             runAfter(choice.spread(1, world.setup().pace().diskMax()));
             return;
         }
-        long sleepNanos = part.patience(SLEEP_NANOS_MAX);
+        long sleepNanos = agent.patience(SLEEP_NANOS_MAX);
         if (sleepNanos < SLEEP_NANOS_MAX) {
             runAfter(sleepNanos);
         }

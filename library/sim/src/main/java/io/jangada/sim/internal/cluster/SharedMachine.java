@@ -3,16 +3,16 @@ package io.jangada.sim.internal.cluster;
 import io.jangada.node.internal.boot.BootGuard;
 import io.jangada.node.internal.budget.HostBudget;
 import io.jangada.node.internal.budget.TimerLoad;
-import io.jangada.node.internal.runtime.Part;
+import io.jangada.node.internal.runtime.Agent;
 import io.jangada.node.internal.sharedlog.LostWrites;
 import io.jangada.node.internal.sharedlog.SharedLog;
-import io.jangada.node.internal.storage.Opening;
+import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.internal.thread.WakeSignal;
 import io.jangada.node.storage.Disk;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.disk.SimDisk;
 import io.jangada.sim.internal.world.HostCase;
-import io.jangada.sim.internal.world.Trouble;
+import io.jangada.sim.internal.world.Fault;
 
 import org.jspecify.annotations.Nullable;
 
@@ -177,7 +177,7 @@ final class SharedMachine {
                 count(HostCase.SHARED_LOG_DAMAGE_REPORTED);
             }
             opened.startOnOneThread(
-                    (name, part, signal, idleNanos) -> startThread(name, part, signal),
+                    (name, agent, signal, idleNanos) -> startThread(name, agent, signal),
                     this::completeWrite);
             world.after(
                     0,
@@ -261,23 +261,23 @@ final class SharedMachine {
         return replicas.get(choice.below(replicas.size()));
     }
 
-    private void startThread(String name, Part part, WakeSignal signal) {
+    private void startThread(String name, Agent agent, WakeSignal signal) {
         boolean checkpoints = name.equals("checkpoint");
         threads.add(
                 new SharedLogThread(
                         world,
                         replicas.getFirst(),
                         choice,
-                        part,
+                        agent,
                         signal,
-                        each -> turn(each, checkpoints)));
+                        each -> doWork(each, checkpoints)));
         threads.getLast().wake();
     }
 
-    private boolean turn(Part part, boolean checkpoints) {
+    private boolean doWork(Agent agent, boolean checkpoints) {
         DiskFaultModel armed = armCrash(checkpoints && crashesInCheckpoint);
         try {
-            boolean worked = part.turn();
+            boolean worked = agent.doWork();
             if (worked && checkpoints && choice.happens(CHECKPOINT_STEPS_SAMPLED)) {
                 anyReplica().checkWorstPowerCut();
             }
@@ -381,9 +381,9 @@ final class SharedMachine {
         }
     }
 
-    private Trouble.DiskFault ioError(String file) {
+    private Fault.DiskFault ioError(String file) {
         SimDisk.Kind kind = choice.happens(0.5) ? SimDisk.Kind.WRITE : SimDisk.Kind.FORCE;
-        return new Trouble.DiskFault(
+        return new Fault.DiskFault(
                 world.now(), replicas.getFirst().number + 1, kind, file, SimDisk.Fault.IO_ERROR);
     }
 
@@ -414,21 +414,21 @@ final class SharedMachine {
      * Recovers a replica from copies of the disks that hold only what is durable. It first tries a
      * log with a destroyed batch, which must keep the replica out or cost it nothing.
      */
-    Opening openAfterWorstPowerCut(SimHost<?> replica) {
+    RecoveryResult openAfterWorstPowerCut(SimHost<?> replica) {
         SimDisk damaged = disk.worst();
         damage.damageBothCopies(damaged);
         SimDisk files = replica.disk.worst();
-        Opening opening = openOnCopy(replica, damaged, files);
-        return isKeptOut(opening, files)
+        RecoveryResult recovery = openOnCopy(replica, damaged, files);
+        return isKeptOut(recovery, files)
                 ? openOnCopy(replica, disk.worst(), replica.disk.worst())
-                : opening;
+                : recovery;
     }
 
-    private boolean isKeptOut(Opening opening, SimDisk files) {
+    private boolean isKeptOut(RecoveryResult recovery, SimDisk files) {
         try {
-            return switch (opening) {
-                case Opening.Refused(String reason) -> isTornBeyondRepair(files, reason);
-                case Opening.Recovered recovered ->
+            return switch (recovery) {
+                case RecoveryResult.Refused(String reason) -> isTornBeyondRepair(files, reason);
+                case RecoveryResult.Recovered recovered ->
                         BootGuard.open(files, recovered.identity(), () -> 1, world::now)
                                 .isRefused();
             };
@@ -444,7 +444,7 @@ final class SharedMachine {
         return files.has(LostWrites.FILE) && refusal.contains("segment-");
     }
 
-    private Opening openOnCopy(SimHost<?> replica, SimDisk logCopy, SimDisk files) {
+    private RecoveryResult openOnCopy(SimHost<?> replica, SimDisk logCopy, SimDisk files) {
         try (SharedLog replayed =
                 open(
                         logCopy,
@@ -453,7 +453,7 @@ final class SharedMachine {
                         key -> files)) {
             return replica.open(replayed.attach(keyOf(replica), files));
         } catch (IOException refusal) {
-            return new Opening.Refused(refusal.toString());
+            return new RecoveryResult.Refused(refusal.toString());
         }
     }
 

@@ -9,9 +9,9 @@ import java.util.ArrayDeque;
 import java.util.List;
 
 /**
- * Gives one {@link Sickness} to the leader, then to a follower, and then to all members.
+ * Gives one {@link GrayFailure} to the leader, then to a follower, and then to all members.
  * Consecutive seeds take the sicknesses in turn. If the scene has no faults of its own, a {@link
- * SicknessCheck} judges each episode.
+ * GrayFailureCheck} judges each episode.
  */
 public final class SickMembers implements Extension {
     /** The members that an episode makes sick. */
@@ -30,22 +30,22 @@ public final class SickMembers implements Extension {
     static final long RECOVERY_NANOS = 5 * SECOND;
 
     private final SimWorld<?> world;
-    private final Sickness sickness;
+    private final GrayFailure grayFailure;
     private final Choice choice;
     private final ArrayDeque<Target> targets = new ArrayDeque<>(List.of(Target.values()));
-    private @Nullable SicknessCheck check;
+    private @Nullable GrayFailureCheck check;
 
     public SickMembers(SimWorld<?> world) {
         this.world = world;
-        this.sickness = sicknessOf(world.seed());
+        this.grayFailure = grayFailureOf(world.seed());
         this.choice = world.choice("sick members");
     }
 
     /** Every fourth round of seeds takes the large work and the pauses. */
-    public static Sickness sicknessOf(long seed) {
-        List<Sickness> all = List.of(Sickness.values());
-        int round = all.indexOf(Sickness.LARGE_COMMANDS);
-        List<Sickness> drawn =
+    public static GrayFailure grayFailureOf(long seed) {
+        List<GrayFailure> all = List.of(GrayFailure.values());
+        int round = all.indexOf(GrayFailure.LARGE_COMMANDS);
+        List<GrayFailure> drawn =
                 Math.floorMod(seed, 4 * round) < 3 * round
                         ? all.subList(0, round)
                         : all.subList(round, all.size());
@@ -53,8 +53,8 @@ public final class SickMembers implements Extension {
     }
 
     /** The coverage counter of the episodes that were judged. */
-    public static String label(Sickness sickness, Target target) {
-        return "judged " + sickness + " of " + target;
+    public static String label(GrayFailure grayFailure, Target target) {
+        return "judged " + grayFailure + " of " + target;
     }
 
     @Override
@@ -72,7 +72,7 @@ public final class SickMembers implements Extension {
         }
         List<? extends SimHost<?>> leaders = world.leadingHosts();
         if (leaders.size() == 1
-                && (!isUndisturbed() || world.hosts().stream().allMatch(SicknessCheck::isReady))) {
+                && (!isUndisturbed() || world.hosts().stream().allMatch(GrayFailureCheck::isReady))) {
             inflict(targets.remove(), leaders.getFirst());
             world.after(EPISODE_NANOS + RECOVERY_NANOS, this::awaitNext);
         } else {
@@ -89,13 +89,13 @@ public final class SickMembers implements Extension {
                     case ALL -> world.hosts().stream().map(host -> host.id).toList();
                 };
         long until = world.now() + EPISODE_NANOS;
-        world.trace("!", sickness, "of", sick);
+        world.trace("!", grayFailure, "of", sick);
         for (SimWorld<?> group : world.hosted == null ? List.of(world) : world.hosted.groups()) {
-            sick.forEach(id -> sickness.inflict(group, id, until));
+            sick.forEach(id -> grayFailure.inflict(group, id, until));
         }
         if (isUndisturbed()) {
-            world.count(label(sickness, target));
-            check = new SicknessCheck(world, sickness, sick, until);
+            world.count(label(grayFailure, target));
+            check = new GrayFailureCheck(world, grayFailure, sick, until);
             check.poll();
         }
     }

@@ -12,11 +12,11 @@ import io.jangada.node.internal.boot.BootGuard;
 import io.jangada.node.internal.budget.HostBudget;
 import io.jangada.node.internal.handshake.MembershipView;
 import io.jangada.node.internal.member.Member;
-import io.jangada.node.internal.runtime.Chance;
+import io.jangada.node.internal.runtime.RandomSource;
 import io.jangada.node.internal.runtime.Clock;
-import io.jangada.node.internal.runtime.Part;
+import io.jangada.node.internal.runtime.Agent;
 import io.jangada.node.internal.storage.Lane;
-import io.jangada.node.internal.storage.Opening;
+import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.internal.storage.Recovery;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Identity;
@@ -24,7 +24,7 @@ import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Standing;
 import io.jangada.sim.chance.Choice;
-import io.jangada.sim.internal.chance.MemberChance;
+import io.jangada.sim.internal.chance.MemberRandomSource;
 import io.jangada.sim.internal.disk.SimDisk;
 import io.jangada.sim.internal.world.HostProcess;
 import io.jangada.sim.internal.world.Setup;
@@ -73,7 +73,7 @@ public final class SimHost<R> {
     public final DiskFaultModel diskFaults;
     public final SimDisk disk;
     private final Choice schedulingRandom;
-    private final Chance memberRandom;
+    private final RandomSource memberRandom;
 
     /** The client calls in flight. Each element fails its call when the member crashes. */
     final LinkedHashSet<Runnable> calls = new LinkedHashSet<>();
@@ -81,7 +81,7 @@ public final class SimHost<R> {
     private @Nullable Member<R> member;
     private @Nullable MonitoredStateMachine<R> machine;
     private @Nullable QueueLimitCheck queueLimits;
-    private final List<Part> agents = new ArrayList<>();
+    private final List<Agent> agents = new ArrayList<>();
     private final boolean[] woken = new boolean[AGENT_COUNT];
 
     /** The polling interval of each agent while it is idle. */
@@ -141,7 +141,7 @@ public final class SimHost<R> {
         this.crashPoints = new CrashPointInjector(world.coverage(), this::crashSoon);
         this.diskFaults = new DiskFaultModel(world, world.choice("disk", number), crashPoints);
         this.disk = new SimDisk(diskFaults, this::scheduleCompletion);
-        this.memberRandom = new MemberChance(world.choice("member", number));
+        this.memberRandom = new MemberRandomSource(world.choice("member", number));
     }
 
     MembershipView membership() {
@@ -200,12 +200,12 @@ public final class SimHost<R> {
         if (!corrupted && !diskFaults.hasFaulted()) {
             world.recoveryCheck().checkInterruptedRecovery(this);
         }
-        Opening opening;
+        RecoveryResult recovery;
         try {
             diskFaults.beginRecovery(interruptStartAfter);
             interruptStartAfter = -1;
             crashPoints.beginRecovery();
-            opening = recordBoot(open(memberDisk(), durable == null ? null : durable::openMachine));
+            recovery = recordBoot(open(memberDisk(), durable == null ? null : durable::openMachine));
         } catch (DiskFaultModel.SimulatedCrash lost) {
             diskFaults.endRecovery();
             world.count("start cut off");
@@ -224,9 +224,9 @@ public final class SimHost<R> {
         }
         diskFaults.endRecovery();
         crashPoints.endRecovery();
-        switch (opening) {
-            case Opening.Refused(String reason) -> onStartRefused(reason);
-            case Opening.Recovered recovered -> run(recovered);
+        switch (recovery) {
+            case RecoveryResult.Refused(String reason) -> onStartRefused(reason);
+            case RecoveryResult.Recovered recovered -> run(recovered);
         }
     }
 
@@ -260,16 +260,16 @@ public final class SimHost<R> {
         return attached == null ? disk : attached;
     }
 
-    private Opening recordBoot(Opening opening) {
+    private RecoveryResult recordBoot(RecoveryResult recovery) {
         try {
-            if (opening instanceof Opening.Recovered recovered) {
+            if (recovery instanceof RecoveryResult.Recovered recovered) {
                 for (Extension each : world.extensions) {
                     each.onBoot(this, recovered.identity());
                 }
             }
-            return opening;
+            return recovery;
         } catch (IOException failure) {
-            return new Opening.Refused(String.valueOf(failure.getMessage()));
+            return new RecoveryResult.Refused(String.valueOf(failure.getMessage()));
         }
     }
 
@@ -302,11 +302,11 @@ public final class SimHost<R> {
      * Recovers a copy of this host's disk with this member's identity. A durable state machine
      * counts as having only what it has reported as durable.
      */
-    public Opening open(Disk copy) {
+    public RecoveryResult open(Disk copy) {
         return open(copy, durable == null ? null : durable.check()::durablePosition);
     }
 
-    private Opening open(Disk opened, @Nullable Supplier<Position> machine) {
+    private RecoveryResult open(Disk opened, @Nullable Supplier<Position> machine) {
         Identity identity = world.identity(id, memberRandom.bits());
         boolean alone = world.hasSoleMember || (world.setup().voters() == 1 && number == 0);
         return machine == null
@@ -320,7 +320,7 @@ public final class SimHost<R> {
         }
     }
 
-    private void run(Opening.Recovered recovered) {
+    private void run(RecoveryResult.Recovered recovered) {
         world.recovered(this, recovered);
         recovered
                 .warnings()
@@ -358,7 +358,7 @@ public final class SimHost<R> {
         }
     }
 
-    private Member<R> assemble(Config config, Opening.Recovered storage, StateMachine<R> watched) {
+    private Member<R> assemble(Config config, RecoveryResult.Recovered storage, StateMachine<R> watched) {
         membership = world.newMembership(id);
         Transport transport = new SimTransport();
         Clock time =
@@ -493,11 +493,11 @@ public final class SimHost<R> {
 
     /** As in a real member, every agent sleeps for as long as it says. */
     private boolean turnUnlessAsleep(int agent) {
-        Part part = agents.get(agent);
+        Agent due = agents.get(agent);
 
         long now = clock.read(world.now());
         // A real member's Raft thread wakes the applier when the state machine needs maintenance.
-        boolean needed = agent == APPLIER && part.patience(SLEEP_NANOS_MAX) <= IDLE_NANOS;
+        boolean needed = agent == APPLIER && due.patience(SLEEP_NANOS_MAX) <= IDLE_NANOS;
         if (now < sleepsUntil[agent] && !needed) {
             return false;
         }
@@ -505,8 +505,8 @@ public final class SimHost<R> {
         if (agent == DRIVER && shared != null) {
             shared.timerLoad().observeWait(now - driverQueuedAtNanos, now);
         }
-        boolean worked = part.turn();
-        long sleepNanos = worked || woken[agent] ? 0 : part.patience(SLEEP_NANOS_MAX);
+        boolean worked = due.doWork();
+        long sleepNanos = worked || woken[agent] ? 0 : due.patience(SLEEP_NANOS_MAX);
         if (sleepNanos > idleNanos[agent]) {
             sleepsUntil[agent] = now + sleepNanos;
         }

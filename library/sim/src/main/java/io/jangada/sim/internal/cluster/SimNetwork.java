@@ -3,7 +3,7 @@ package io.jangada.sim.internal.cluster;
 import io.jangada.node.Frame;
 import io.jangada.node.internal.wire.TrafficClass;
 import io.jangada.sim.chance.Choice;
-import io.jangada.sim.internal.world.Trouble;
+import io.jangada.sim.internal.world.Fault;
 
 import java.util.EnumMap;
 import java.util.function.BiPredicate;
@@ -55,7 +55,7 @@ public final class SimNetwork {
     private final long latencyMin;
     private final long latencyMax;
     private final boolean ordered;
-    private Trouble.Storm storm = new Trouble.Storm(0, 0, 0, 0, 0);
+    private Fault.Storm storm = new Fault.Storm(0, 0, 0, 0, 0);
     private long stormUntil;
 
     /** Latencies are in nanoseconds. Unless it is {@code ordered}, frames overtake each other. */
@@ -204,7 +204,7 @@ public final class SimNetwork {
         other.connectionLost(one.id);
     }
 
-    void storm(Trouble.Storm next) {
+    void storm(Fault.Storm next) {
         storm = next;
         stormUntil = world.now() + next.length();
     }

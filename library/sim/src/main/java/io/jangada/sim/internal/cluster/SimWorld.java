@@ -3,7 +3,7 @@ package io.jangada.sim.internal.cluster;
 import io.jangada.node.Config;
 import io.jangada.node.Frame;
 import io.jangada.node.internal.handshake.MembershipView;
-import io.jangada.node.internal.storage.Opening;
+import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.storage.Identity;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
@@ -17,7 +17,7 @@ import io.jangada.sim.internal.check.InvariantOracle;
 import io.jangada.sim.internal.world.ConfiguredWorld;
 import io.jangada.sim.internal.world.HealingGoal;
 import io.jangada.sim.internal.world.Setup;
-import io.jangada.sim.internal.world.Trouble;
+import io.jangada.sim.internal.world.Fault;
 import io.jangada.sim.internal.world.Witness;
 import io.jangada.sim.world.Workload;
 import io.jangada.sim.world.World;
@@ -35,7 +35,7 @@ public final class SimWorld<R> extends SimRun {
     private static final long STOP_DEADLINE_NANOS = 100_000_000;
 
     private final Setup setup;
-    private final List<Trouble> faults;
+    private final List<Fault> faults;
     private final Workload<R> workload;
     private final InvariantOracle oracle;
     private final SimNetwork network;
@@ -72,7 +72,7 @@ public final class SimWorld<R> extends SimRun {
     /** Whether an operator has made a cluster of one of the hosts. */
     boolean hasSoleMember;
 
-    public SimWorld(long seed, Setup setup, List<Trouble> faults, Workload<R> workload) {
+    public SimWorld(long seed, Setup setup, List<Fault> faults, Workload<R> workload) {
         super(seed);
         this.setup = setup;
         this.faults = List.copyOf(faults);
@@ -101,10 +101,10 @@ public final class SimWorld<R> extends SimRun {
         this.healing = new HealingPhase<>(this);
     }
 
-    private static boolean keepsLeasesSafe(Trouble fault) {
+    private static boolean keepsLeasesSafe(Fault fault) {
         return switch (fault) {
-            case Trouble.Leap ignored -> false;
-            case Trouble.Drift(var at, var member, double rate) ->
+            case Fault.Leap ignored -> false;
+            case Fault.Drift(var at, var member, double rate) ->
                     rate >= ConfiguredWorld.LEASE_RATE_MIN
                             && rate <= ConfiguredWorld.LEASE_RATE_MAX;
             default -> true;
@@ -138,7 +138,7 @@ public final class SimWorld<R> extends SimRun {
     }
 
     void runFaultPhase() {
-        for (Trouble fault : faults) {
+        for (Fault fault : faults) {
             eventQueue.at(fault.at(), () -> faultInjector.inject(fault));
         }
         runUntil(setup.troubled());
@@ -191,7 +191,7 @@ public final class SimWorld<R> extends SimRun {
         return extensions.stream().filter(type::isInstance).map(type::cast).findFirst();
     }
 
-    public List<Trouble> faults() {
+    public List<Fault> faults() {
         return faults;
     }
 
@@ -373,7 +373,7 @@ public final class SimWorld<R> extends SimRun {
         long to = eventQueue.now() + logTailNanos();
         return faults.stream()
                 .anyMatch(fault ->
-                        fault instanceof Trouble.PowerCut cut
+                        fault instanceof Fault.PowerCut cut
                                 && cut.members().contains(member)
                                 && cut.at() >= from
                                 && cut.at() <= to);
@@ -433,7 +433,7 @@ public final class SimWorld<R> extends SimRun {
         extensions.forEach(each -> each.onConnected(from, to));
     }
 
-    void recovered(SimHost<R> host, Opening.Recovered recovered) {
+    void recovered(SimHost<R> host, RecoveryResult.Recovered recovered) {
         trace(host.id, "starts", recovered.hardState(), "log to", recovered.log().last());
         extensions.forEach(each -> each.onRecovered(host, recovered));
         HardState hardState = recovered.hardState();

@@ -7,7 +7,7 @@ import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
 import io.jangada.sim.internal.disk.SimDisk;
-import io.jangada.sim.internal.world.Trouble;
+import io.jangada.sim.internal.world.Fault;
 import io.jangada.sim.world.Coverage;
 
 import org.jspecify.annotations.Nullable;
@@ -27,7 +27,7 @@ final class SnapshotTransferFault {
 
     private final SimWorld<?> world;
     private final SimHost<?> host;
-    private final Trouble.Interrupt interrupt;
+    private final Fault.Interrupt interrupt;
 
     /** The part that the names of the snapshot's files share, or null until it is known. */
     private @Nullable String snapshotName;
@@ -51,7 +51,7 @@ final class SnapshotTransferFault {
 
     private boolean ended;
 
-    SnapshotTransferFault(SimWorld<?> world, SimHost<?> host, Trouble.Interrupt interrupt) {
+    SnapshotTransferFault(SimWorld<?> world, SimHost<?> host, Fault.Interrupt interrupt) {
         this.world = world;
         this.host = host;
         this.interrupt = interrupt;
@@ -81,7 +81,7 @@ final class SnapshotTransferFault {
             return;
         }
         snapshotName = newest.substring("manifest-".length());
-        if (interrupt.how() == Trouble.How.LEADER) {
+        if (interrupt.how() == Fault.How.LEADER) {
             cutLinksToFollowers();
         }
         // Give the others time to compact their logs.
@@ -113,7 +113,7 @@ final class SnapshotTransferFault {
             case WRITE -> {
                 written++;
                 unforced++;
-                boolean byDisk = interrupt.how() != Trouble.How.DAMAGE_ON_THE_WAY;
+                boolean byDisk = interrupt.how() != Fault.How.DAMAGE_ON_THE_WAY;
                 if (byDisk && !injected && written == interrupt.chunks()) {
                     injected = true;
                     world.after(0, this::inject);
@@ -145,7 +145,7 @@ final class SnapshotTransferFault {
 
     Frame onReceive(Frame frame) {
         if (injected
-                || interrupt.how() != Trouble.How.DAMAGE_ON_THE_WAY
+                || interrupt.how() != Fault.How.DAMAGE_ON_THE_WAY
                 || !(PeerCodec.decode(frame)
                         instanceof PeerMessage.ChunkResponse(var chunk, var payloads))
                 || chunk.offset() < 0
@@ -154,7 +154,7 @@ final class SnapshotTransferFault {
             return frame;
         }
         injected = true;
-        world.count(Trouble.Interrupt.DISTURBED);
+        world.count(Fault.Interrupt.DISTURBED);
         unnoticed = true;
         justifiedRepeats = totalRequests() - written;
         corruptOffset = chunk.offset();
@@ -166,7 +166,7 @@ final class SnapshotTransferFault {
     }
 
     private void inject() {
-        world.count(Trouble.Interrupt.DISTURBED);
+        world.count(Fault.Interrupt.DISTURBED);
         justifiedRepeats += totalRequests() - written;
         long down = world.electionTimeout();
         switch (interrupt.how()) {
@@ -217,21 +217,21 @@ final class SnapshotTransferFault {
         ended = true;
         host.crashPoints.transferFault = null;
         Coverage coverage = world.coverage();
-        coverage.count(Trouble.Interrupt.CHUNKS, requestCounts.size());
+        coverage.count(Fault.Interrupt.CHUNKS, requestCounts.size());
         if (!injected) {
             return; // the snapshot has too few chunks for the fault
         }
         long repeats = totalRequests() - requestCounts.size();
-        coverage.count(Trouble.Interrupt.AGAIN, repeats);
-        coverage.count(Trouble.Interrupt.UNEXPLAINED, Math.max(0, repeats - justifiedRepeats));
+        coverage.count(Fault.Interrupt.AGAIN, repeats);
+        coverage.count(Fault.Interrupt.UNEXPLAINED, Math.max(0, repeats - justifiedRepeats));
         boolean missed = corruptOffset >= 0 && requestCounts.getOrDefault(corruptOffset, 0) < 2;
-        coverage.count(Trouble.Interrupt.UNNOTICED, missed ? 1 : 0);
+        coverage.count(Fault.Interrupt.UNNOTICED, missed ? 1 : 0);
         String file = "snapshot-" + name;
         for (SimHost<?> other : world.peers(host)) {
             if (other.disk.has(file)) {
                 boolean identical =
                         haveSameChunks(host.disk.contents(file), other.disk.contents(file));
-                coverage.count(identical ? Trouble.Interrupt.ALIKE : Trouble.Interrupt.UNLIKE);
+                coverage.count(identical ? Fault.Interrupt.ALIKE : Fault.Interrupt.UNLIKE);
             }
         }
     }

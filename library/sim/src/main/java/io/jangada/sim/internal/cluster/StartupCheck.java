@@ -1,7 +1,7 @@
 package io.jangada.sim.internal.cluster;
 
 import io.jangada.node.internal.member.Member;
-import io.jangada.node.internal.storage.Opening;
+import io.jangada.node.internal.storage.RecoveryResult;
 
 import java.util.TreeMap;
 
@@ -23,7 +23,7 @@ final class StartupCheck implements Extension {
     }
 
     @Override
-    public void onRecovered(SimHost<?> host, Opening.Recovered recovered) {
+    public void onRecovered(SimHost<?> host, RecoveryResult.Recovered recovered) {
         closed.put(host.number, world.oracle().committed());
     }
 

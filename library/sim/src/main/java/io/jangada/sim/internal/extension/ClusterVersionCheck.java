@@ -3,7 +3,7 @@ package io.jangada.sim.internal.extension;
 import io.jangada.node.ClusterVersion;
 import io.jangada.node.Frame;
 import io.jangada.node.internal.member.Member;
-import io.jangada.node.internal.storage.Opening;
+import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.internal.wire.EntryCodec;
 import io.jangada.node.internal.wire.NodeCommand;
 import io.jangada.node.internal.wire.PeerCodec;
@@ -71,7 +71,7 @@ final class ClusterVersionCheck implements Extension {
     }
 
     @Override
-    public void onRecovered(SimHost<?> host, Opening.Recovered recovered) {
+    public void onRecovered(SimHost<?> host, RecoveryResult.Recovered recovered) {
         running[host.number] = host.release;
     }
 

@@ -6,7 +6,7 @@ import io.jangada.node.internal.boot.BootGuard;
 import io.jangada.node.internal.boot.ReadmissionPlan;
 import io.jangada.node.internal.boot.Ruling;
 import io.jangada.node.internal.member.Member;
-import io.jangada.node.internal.storage.Opening;
+import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.internal.storage.Recovery;
 import io.jangada.node.storage.Identity;
 import io.jangada.raft.Message;
@@ -17,7 +17,7 @@ import io.jangada.sim.internal.cluster.Handshakes;
 import io.jangada.sim.internal.cluster.SimHost;
 import io.jangada.sim.internal.cluster.SimWorld;
 import io.jangada.sim.internal.disk.SimDisk;
-import io.jangada.sim.internal.world.Trouble;
+import io.jangada.sim.internal.world.Fault;
 
 import org.jspecify.annotations.Nullable;
 
@@ -86,9 +86,9 @@ public final class DiskRollbacks implements Extension {
         }
     }
 
-    private static boolean corrupts(Trouble fault) {
-        return fault instanceof Trouble.Rot
-                || (fault instanceof Trouble.DiskFault disk && DiskFaultModel.isSilent(disk));
+    private static boolean corrupts(Fault fault) {
+        return fault instanceof Fault.Rot
+                || (fault instanceof Fault.DiskFault disk && DiskFaultModel.isSilent(disk));
     }
 
     private void nextEpisode() {
@@ -163,7 +163,7 @@ public final class DiskRollbacks implements Extension {
                 Identity.expected(
                         OTHER_CLUSTER_ID, host.id, choice.bits() | 1, own.initialCluster());
         Recovery.open(other, foreign, false, world.setup().limits());
-        if (host.open(other.copy()) instanceof Opening.Recovered) {
+        if (host.open(other.copy()) instanceof RecoveryResult.Recovered) {
             world.report("B3", host.id + " started on a disk of another cluster");
         }
         BootGuard earlier = handshakes.bootInPlaceOf(host, emptyDisk(), foreign.incarnation());

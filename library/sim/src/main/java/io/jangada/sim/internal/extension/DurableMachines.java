@@ -1,7 +1,7 @@
 package io.jangada.sim.internal.extension;
 
 import io.jangada.node.Frame;
-import io.jangada.node.internal.storage.Opening;
+import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.sim.internal.cluster.CoreStep;
 import io.jangada.sim.internal.cluster.DurabilityCheck;
 import io.jangada.sim.internal.cluster.DurableHost;
@@ -34,7 +34,7 @@ public final class DurableMachines<R> implements Extension {
     }
 
     @Override
-    public void onRecovered(SimHost<?> host, Opening.Recovered recovered) {
+    public void onRecovered(SimHost<?> host, RecoveryResult.Recovered recovered) {
         check(host).onRecovered(recovered);
     }
 

@@ -10,7 +10,7 @@ import io.jangada.kv.Put;
 import io.jangada.kv.Range;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Store;
 import io.jangada.kv.Txn;
 import io.jangada.kv.Value;
@@ -35,14 +35,14 @@ final class HistoryMapper {
     static Command command(Request request) {
         return switch (request) {
             case Request.Put put -> put(put);
-            case Request.Delete delete -> new DeleteRange(span(delete.key()), false);
+            case Request.Delete delete -> new DeleteRange(keyRange(delete.key()), false);
             case Request.Txn txn -> {
                 List<Compare> compares =
                         txn.conditions().stream().map(HistoryMapper::compare).toList();
                 List<Operation> then = new ArrayList<>();
                 txn.then().forEach(one -> then.add(put(one)));
                 List<Operation> otherwise = new ArrayList<>();
-                txn.otherwise().forEach(key -> otherwise.add(Range.of(span(key))));
+                txn.otherwise().forEach(key -> otherwise.add(Range.of(keyRange(key))));
                 yield new Txn(compares, then, otherwise);
             }
             case Request.Get get ->
@@ -54,13 +54,13 @@ final class HistoryMapper {
         return Put.of(Key.of(put.key()), Value.of(put.value()));
     }
 
-    static Span span(String key) {
-        return Span.of(Key.of(key));
+    static KeyRange keyRange(String key) {
+        return KeyRange.of(Key.of(key));
     }
 
     private static Compare compare(Condition condition) {
         return Compare.of(
-                span(condition.key()),
+                keyRange(condition.key()),
                 Compare.Target.MOD,
                 Compare.Relation.EQUAL,
                 condition.revision());
@@ -107,13 +107,13 @@ final class HistoryMapper {
     static CommittedRevision commit(Store store, long revision) {
         List<KeyChange> changes = new ArrayList<>();
         Range.Filter changed = new Range.Filter(revision, revision, 0, 0);
-        List<KeyValue> now = all(store, Range.of(Span.ALL).filter(changed));
+        List<KeyValue> now = all(store, Range.of(KeyRange.ALL).filter(changed));
         now.forEach(kv -> changes.add(new KeyChange(name(kv), text(kv.value()))));
         if (now.isEmpty()) {
             // No key was put, so the revision deleted keys: those that only the previous revision
             // has.
-            List<KeyValue> left = all(store, Range.of(Span.ALL));
-            for (KeyValue before : all(store, Range.of(Span.ALL).at(revision - 1))) {
+            List<KeyValue> left = all(store, Range.of(KeyRange.ALL));
+            for (KeyValue before : all(store, Range.of(KeyRange.ALL).at(revision - 1))) {
                 if (left.stream().noneMatch(kv -> kv.key().equals(before.key()))) {
                     changes.add(new KeyChange(name(before), null));
                 }

@@ -167,7 +167,7 @@ final class KeyValueClient {
                         member,
                         machine ->
                                 KeyValueLoad.store(machine)
-                                        .range(Range.of(HistoryMapper.span(get.key()))),
+                                        .range(Range.of(HistoryMapper.keyRange(get.key()))),
                         done);
             } else if (session != null && id != null) {
                 session.propose(member, id, command(), done);

@@ -8,7 +8,7 @@ import io.jangada.kv.Key;
 import io.jangada.kv.Operation;
 import io.jangada.kv.Put;
 import io.jangada.kv.Range;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Txn;
 import io.jangada.kv.Value;
 import io.jangada.node.session.SessionLimits;
@@ -84,13 +84,13 @@ final class SessionCommands {
     private Bytes withReads(int reads) {
         List<Operation> operations = new ArrayList<>();
         operations.add(Put.of(LARGE_KEY, LARGE_VALUE));
-        operations.addAll(Collections.nCopies(reads, Range.of(Span.of(LARGE_KEY))));
+        operations.addAll(Collections.nCopies(reads, Range.of(KeyRange.of(LARGE_KEY))));
         return encode(txn(Value.of("v5"), operations));
     }
 
     /** Both branches write, and a key's current value decides which is taken. */
     private Txn txn(Value threshold, List<Operation> more) {
-        Compare compare = Compare.of(Span.of(key()), Compare.Relation.LESS, threshold);
+        Compare compare = Compare.of(KeyRange.of(key()), Compare.Relation.LESS, threshold);
         List<Operation> branch = new ArrayList<>(more);
         branch.add(put(0));
         return new Txn(List.of(compare), branch, branch);

@@ -13,7 +13,7 @@ import io.jangada.sim.internal.world.MachineStorage;
 import io.jangada.sim.internal.world.SessionLifetimeCheck;
 import io.jangada.sim.internal.world.Setup;
 import io.jangada.sim.internal.world.StoreWorkload;
-import io.jangada.sim.internal.world.Trouble;
+import io.jangada.sim.internal.world.Fault;
 import io.jangada.sim.world.Cluster;
 
 import org.jspecify.annotations.Nullable;
@@ -68,7 +68,7 @@ public final class SessionLoad extends ClientLoad implements StoreWorkload<Resul
      * @param size of which the number of clients and their pause are used
      */
     public static ConfiguredWorld<Result> world(
-            long seed, Setup setup, List<Trouble> faults, KeyValueLoad.Size size, Flood flood) {
+            long seed, Setup setup, List<Fault> faults, KeyValueLoad.Size size, Flood flood) {
         ConfiguredWorld<Result> world =
                 new SessionLoad(size, flood, setup).world(seed, setup, faults);
         if (seed % 2 != 0) {
@@ -79,7 +79,7 @@ public final class SessionLoad extends ClientLoad implements StoreWorkload<Resul
 
     /** Like {@link #world}, with a {@link ModelMachine} in place of the database. */
     public static ConfiguredWorld<Result> durableModelWorld(
-            long seed, Setup setup, List<Trouble> faults, KeyValueLoad.Size size) {
+            long seed, Setup setup, List<Fault> faults, KeyValueLoad.Size size) {
         SessionLoad load = new SessionLoad(size, Flood.NONE, setup);
         return load.world(seed, setup, faults)
                 .withDurableMachines(host ->
@@ -92,7 +92,7 @@ public final class SessionLoad extends ClientLoad implements StoreWorkload<Resul
 
     /** Like {@link #world}, with the database on a storage engine. */
     public static ConfiguredWorld<Result> durableDatabaseWorld(
-            long seed, Setup setup, List<Trouble> faults, KeyValueLoad.Size size) {
+            long seed, Setup setup, List<Fault> faults, KeyValueLoad.Size size) {
         SessionLoad load = new SessionLoad(size, Flood.NONE, setup);
         return load.world(seed, setup, faults).withDurableMachines(load::onEngine);
     }
@@ -107,7 +107,7 @@ public final class SessionLoad extends ClientLoad implements StoreWorkload<Resul
         revision = Math.max(revision, store.revision());
     }
 
-    private ConfiguredWorld<Result> world(long seed, Setup setup, List<Trouble> faults) {
+    private ConfiguredWorld<Result> world(long seed, Setup setup, List<Fault> faults) {
         ConfiguredWorld<Result> world = new ConfiguredWorld<>(seed, setup, faults, this);
         lifetimes = world.checkSessions();
         return world.withCommandBytesMax(SessionCommands.COMMAND_BYTES_MAX);

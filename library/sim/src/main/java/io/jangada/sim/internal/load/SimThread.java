@@ -44,11 +44,11 @@ public final class SimThread {
     public void wake() {
         if (!woken) {
             woken = true;
-            timer.after(delayNanos.getAsLong(), this::turn);
+            timer.after(delayNanos.getAsLong(), this::doWork);
         }
     }
 
-    private void turn() {
+    private void doWork() {
         woken = false;
         long idleNanos = work.getAsLong();
         long turn = ++turns;

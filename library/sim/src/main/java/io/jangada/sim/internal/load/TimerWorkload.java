@@ -14,7 +14,7 @@ import io.jangada.sim.internal.cluster.SimClock;
 import io.jangada.sim.internal.world.ConfiguredWorld;
 import io.jangada.sim.internal.world.HealingGoal;
 import io.jangada.sim.internal.world.Setup;
-import io.jangada.sim.internal.world.Trouble;
+import io.jangada.sim.internal.world.Fault;
 import io.jangada.sim.world.Answer;
 import io.jangada.sim.world.Cluster;
 import io.jangada.sim.world.Workload;
@@ -56,19 +56,19 @@ public final class TimerWorkload implements Workload<Result>, HealingGoal {
     private long highestOffsetMillis;
     private long errorMillis;
 
-    private TimerWorkload(Setup setup, List<Trouble> faults) {
+    private TimerWorkload(Setup setup, List<Fault> faults) {
         this.drifts = faults.stream().anyMatch(TimerWorkload::isDrift);
         this.hasMinority = setup.voters() >= 3 && !setup.changes();
     }
 
-    private static boolean isDrift(Trouble fault) {
-        return fault instanceof Trouble.Drift
-                || fault instanceof Trouble.Leap
-                || (fault instanceof Trouble.Elected elected && isDrift(elected.then()));
+    private static boolean isDrift(Fault fault) {
+        return fault instanceof Fault.Drift
+                || fault instanceof Fault.Leap
+                || (fault instanceof Fault.Elected elected && isDrift(elected.then()));
     }
 
     /** Returns a run that is not yet started, on a durable state machine if the seed is even. */
-    public static ConfiguredWorld<Result> world(long seed, Setup setup, List<Trouble> faults) {
+    public static ConfiguredWorld<Result> world(long seed, Setup setup, List<Fault> faults) {
         TimerWorkload load = new TimerWorkload(setup, faults);
         var world = new ConfiguredWorld<>(seed, setup, faults, load).withHealingGoal(load);
         return seed % 2 != 0

@@ -1,7 +1,7 @@
 package io.jangada.sim.internal.model;
 
 import io.jangada.kv.Refusal;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.auth.AuthCommand;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.kv.auth.Caller;
@@ -78,8 +78,8 @@ public final class AuthModel {
                 .map(Grant::permission)
                 .sorted(
                         Comparator.comparing(
-                                Permission::span,
-                                Comparator.comparing(Span::key).thenComparing(Span::end)))
+                                Permission::keyRange,
+                                Comparator.comparing(KeyRange::key).thenComparing(KeyRange::end)))
                 .toList();
     }
 
@@ -105,21 +105,21 @@ public final class AuthModel {
     /**
      * @param needed {@code READ} or {@code WRITE}
      */
-    @Nullable Refusal check(Caller caller, Permission.Type needed, Span span) {
+    @Nullable Refusal check(Caller caller, Permission.Type needed, KeyRange keyRange) {
         Refusal unauthenticated = checkAuthenticated(caller);
         if (unauthenticated != null || !enabled || isRoot(caller.name())) {
             return unauthenticated;
         }
-        List<Span> granted =
+        List<KeyRange> granted =
                 grants.stream()
                         .filter(grant ->
                                 memberships.contains(new Membership(caller.name(), grant.role())))
                         .map(Grant::permission)
                         .filter(each ->
                                 each.type() == needed || each.type() == Permission.Type.READWRITE)
-                        .map(Permission::span)
+                        .map(Permission::keyRange)
                         .toList();
-        return SpanModel.cover(granted, span) ? null : Refusal.PERMISSION_DENIED;
+        return KeyRangeModel.cover(granted, keyRange) ? null : Refusal.PERMISSION_DENIED;
     }
 
     @Nullable Refusal apply(AuthCommand command) {
@@ -161,16 +161,16 @@ public final class AuthModel {
             case AuthCommand.DeleteRole(var role) -> requireRole(role);
             case AuthCommand.GrantPermission(var role, var permission) when !roles.contains(role) ->
                     Refusal.ROLE_NOT_FOUND;
-            case AuthCommand.GrantPermission(var unusedRole, Permission(Span span, var type)) ->
+            case AuthCommand.GrantPermission(var unusedRole, Permission(KeyRange keyRange, var type)) ->
                     unless(
-                            !span.key().isEmpty() && !SpanModel.isEmpty(span),
+                            !keyRange.key().isEmpty() && !KeyRangeModel.isEmpty(keyRange),
                             Refusal.INVALID_AUTH_MANAGEMENT);
             case AuthCommand.RevokePermission(var role, var unusedSpan)
                     when !roles.contains(role) ->
                     Refusal.ROLE_NOT_FOUND;
-            case AuthCommand.RevokePermission(var role, var span) ->
+            case AuthCommand.RevokePermission(var role, var keyRange) ->
                     unless(
-                            permissionsOf(role).stream().anyMatch(each -> each.span().equals(span)),
+                            permissionsOf(role).stream().anyMatch(each -> each.keyRange().equals(keyRange)),
                             Refusal.PERMISSION_NOT_GRANTED);
         };
     }
@@ -228,15 +228,15 @@ public final class AuthModel {
                 grants.removeIf(grant -> grant.role().equals(role));
             }
             case AuthCommand.GrantPermission(var role, var permission) -> {
-                revoke(role, permission.span());
+                revoke(role, permission.keyRange());
                 grants.add(new Grant(role, permission));
             }
-            case AuthCommand.RevokePermission(var role, var span) -> revoke(role, span);
+            case AuthCommand.RevokePermission(var role, var keyRange) -> revoke(role, keyRange);
         }
     }
 
-    private void revoke(String role, Span span) {
+    private void revoke(String role, KeyRange keyRange) {
         grants.removeIf(
-                grant -> grant.role().equals(role) && grant.permission().span().equals(span));
+                grant -> grant.role().equals(role) && grant.permission().keyRange().equals(keyRange));
     }
 }

@@ -14,7 +14,7 @@ import io.jangada.kv.Put;
 import io.jangada.kv.Range;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Txn;
 import io.jangada.kv.auth.AuthCommand;
 import io.jangada.kv.auth.Caller;
@@ -86,9 +86,9 @@ public final class DatabaseModel {
         return denied == null ? store.read(operation) : denied;
     }
 
-    /** Why {@code caller} may not watch {@code span}, or null if it may. */
-    public @Nullable Refusal authorizeWatch(Caller caller, Span span) {
-        return auth.check(caller, Permission.Type.READ, span);
+    /** Why {@code caller} may not watch {@code keyRange}, or null if it may. */
+    public @Nullable Refusal authorizeWatch(Caller caller, KeyRange keyRange) {
+        return auth.check(caller, Permission.Type.READ, keyRange);
     }
 
     /** Why {@code caller} may not list the keys of {@code lease}, or null if it may. */
@@ -118,24 +118,24 @@ public final class DatabaseModel {
     }
 
     private List<Permission> onLeasedKeys(long lease, Permission.Type type) {
-        return store.leased(lease).stream().map(key -> new Permission(Span.of(key), type)).toList();
+        return store.leased(lease).stream().map(key -> new Permission(KeyRange.of(key), type)).toList();
     }
 
     /** Every permission that an operation needs, in both branches of a transaction. */
     private List<Permission> needs(Operation operation) {
         List<Permission> needs = new ArrayList<>();
         switch (operation) {
-            case Range range -> needs.add(new Permission(range.span(), Permission.Type.READ));
+            case Range range -> needs.add(new Permission(range.keyRange(), Permission.Type.READ));
             case Put put -> {
-                needs.addAll(toWrite(Span.of(put.key()), put.prevKv()));
+                needs.addAll(toWrite(KeyRange.of(put.key()), put.prevKv()));
                 if (put.lease() != 0) {
                     needs.addAll(onLeasedKeys(put.lease(), Permission.Type.WRITE));
                 }
             }
-            case DeleteRange(Span span, boolean prevKv) -> needs.addAll(toWrite(span, prevKv));
+            case DeleteRange(KeyRange keyRange, boolean prevKv) -> needs.addAll(toWrite(keyRange, prevKv));
             case Txn(var compares, var success, var failure) -> {
                 compares.forEach(
-                        each -> needs.add(new Permission(each.span(), Permission.Type.READ)));
+                        each -> needs.add(new Permission(each.keyRange(), Permission.Type.READ)));
                 success.forEach(each -> needs.addAll(needs(each)));
                 failure.forEach(each -> needs.addAll(needs(each)));
             }
@@ -143,14 +143,14 @@ public final class DatabaseModel {
         return needs;
     }
 
-    private static List<Permission> toWrite(Span span, boolean prevKv) {
-        Permission write = new Permission(span, Permission.Type.WRITE);
-        return prevKv ? List.of(write, new Permission(span, Permission.Type.READ)) : List.of(write);
+    private static List<Permission> toWrite(KeyRange keyRange, boolean prevKv) {
+        Permission write = new Permission(keyRange, Permission.Type.WRITE);
+        return prevKv ? List.of(write, new Permission(keyRange, Permission.Type.READ)) : List.of(write);
     }
 
     private @Nullable Refusal check(Caller caller, List<Permission> needs) {
         for (Permission need : needs) {
-            Refusal refusal = auth.check(caller, need.type(), need.span());
+            Refusal refusal = auth.check(caller, need.type(), need.keyRange());
             if (refusal != null) {
                 return refusal;
             }

@@ -5,7 +5,7 @@ import io.jangada.kv.Key;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Range;
 import io.jangada.kv.Result;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Value;
 
 import java.util.Comparator;
@@ -16,13 +16,13 @@ import java.util.SortedMap;
 final class QueryModel {
     private QueryModel() {}
 
-    /** The keys of {@code span}, in ascending order. */
-    static List<KeyValue> select(SortedMap<Key, KeyValue> keys, Span span) {
-        return keys.values().stream().filter(kv -> SpanModel.contains(span, kv.key())).toList();
+    /** The keys of {@code keyRange}, in ascending order. */
+    static List<KeyValue> select(SortedMap<Key, KeyValue> keys, KeyRange keyRange) {
+        return keys.values().stream().filter(kv -> KeyRangeModel.contains(keyRange, kv.key())).toList();
     }
 
     static Result.RangeResult range(SortedMap<Key, KeyValue> keys, Range range, long revision) {
-        List<KeyValue> all = select(keys, range.span());
+        List<KeyValue> all = select(keys, range.keyRange());
         List<KeyValue> matching =
                 all.stream()
                         .filter(kv -> !range.countOnly() && matches(range.filter(), kv))
@@ -70,7 +70,7 @@ final class QueryModel {
     }
 
     static boolean holds(SortedMap<Key, KeyValue> keys, Compare compare) {
-        List<KeyValue> found = select(keys, compare.span());
+        List<KeyValue> found = select(keys, compare.keyRange());
         if (found.isEmpty()) {
             KeyValue missing = new KeyValue(Key.EMPTY, 0, 0, 0, Value.EMPTY, 0);
             return compare.target() != Compare.Target.VALUE && holds(missing, compare);

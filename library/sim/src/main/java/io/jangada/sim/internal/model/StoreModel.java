@@ -18,7 +18,7 @@ import io.jangada.kv.Put;
 import io.jangada.kv.Range;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Txn;
 
 import java.util.ArrayList;
@@ -104,17 +104,17 @@ public final class StoreModel {
     }
 
     /**
-     * The events of {@code span} in the revisions {@code first} to {@code last} inclusive, ordered
+     * The events of {@code keyRange} in the revisions {@code first} to {@code last} inclusive, ordered
      * by revision and key. Each has its previous version, even if that is compacted.
      */
-    public List<Event> events(Span span, long first, long last) {
+    public List<Event> events(KeyRange keyRange, long first, long last) {
         List<Event> events = new ArrayList<>();
         for (long at = Math.max(2, first); at <= last; at++) {
             TreeSet<Key> candidates = new TreeSet<>(at(at - 1).keySet());
             candidates.addAll(at(at).keySet());
             for (Key key : candidates) {
                 KeyValue kv = at(at).getOrDefault(key, KeyValue.tombstone(key, at));
-                if (kv.modRevision() == at && SpanModel.contains(span, key)) {
+                if (kv.modRevision() == at && KeyRangeModel.contains(keyRange, key)) {
                     events.add(new Event(kv, at(at - 1).get(key)));
                 }
             }
@@ -245,7 +245,7 @@ public final class StoreModel {
     }
 
     private Result.Answer delete(DeleteRange delete) {
-        List<KeyValue> deleted = QueryModel.select(keys, delete.span());
+        List<KeyValue> deleted = QueryModel.select(keys, delete.keyRange());
         deleted.forEach(kv -> keys.remove(kv.key()));
         return new Result.DeleteResult(
                 pendingRevision(), deleted.size(), delete.prevKv() ? deleted : List.of());

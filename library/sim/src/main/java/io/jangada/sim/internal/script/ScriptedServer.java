@@ -12,7 +12,7 @@ import io.jangada.raft.internal.Input;
 import io.jangada.raft.internal.Output;
 import io.jangada.raft.internal.Probes;
 import io.jangada.raft.internal.Raft;
-import io.jangada.raft.internal.Start;
+import io.jangada.raft.internal.RecoveredState;
 import io.jangada.sim.internal.check.InvariantOracle;
 import io.jangada.sim.internal.trace.RaftTraceFormatter;
 
@@ -74,8 +74,8 @@ final class ScriptedServer {
         Entries whole = entriesOf(durable);
         long suspect = suspectFrom == 0 ? whole.last() + 1 : suspectFrom;
         oracle.recovered(id, saved, whole, suspect);
-        Start start = Start.of(id, members, saved, whole, suspect, firstToken);
-        Raft started = new Raft(start, settings, (min, ignored) -> min, Probes.NONE);
+        RecoveredState recovered = RecoveredState.of(id, members, saved, whole, suspect, firstToken);
+        Raft started = new Raft(recovered, settings, (min, ignored) -> min, Probes.NONE);
         if (trace != null) {
             trace.running(id, started);
         }

@@ -5,7 +5,7 @@ import io.jangada.node.storage.Limits;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.chance.KeyedRandom;
 import io.jangada.sim.internal.world.Setup;
-import io.jangada.sim.internal.world.Trouble;
+import io.jangada.sim.internal.world.Fault;
 import io.jangada.sim.seed.Family;
 
 import java.util.ArrayList;
@@ -33,36 +33,36 @@ final class GrowingClusterScene {
     static Scene of(Scene drawn) {
         Choice choice = KeyedRandom.of(drawn.seed(), "grown cluster", 0);
         long election = drawn.setup().core().electionTimeoutMin();
-        List<Trouble> faults = new ArrayList<>();
+        List<Fault> faults = new ArrayList<>();
         for (int joiner = 1; joiner < MEMBERS; joiner++) {
-            faults.add(new Trouble.Change(4L * joiner * SECOND, 0, Trouble.What.JOIN, 0, 1));
+            faults.add(new Fault.Change(4L * joiner * SECOND, 0, Fault.What.JOIN, 0, 1));
         }
-        faults.add(new Trouble.Crash(14 * SECOND, FOUNDER, SECOND));
+        faults.add(new Fault.Crash(14 * SECOND, FOUNDER, SECOND));
 
         int behind = 2 + choice.below(MEMBERS - 1);
         long corruptAt = choice.between(36 * SECOND, 38 * SECOND);
         long crashAt = 17 * SECOND;
-        faults.add(new Trouble.Crash(crashAt, behind, corruptAt + election - crashAt));
-        faults.add(new Trouble.Rot(corruptAt, FOUNDER));
+        faults.add(new Fault.Crash(crashAt, behind, corruptAt + election - crashAt));
+        faults.add(new Fault.Rot(corruptAt, FOUNDER));
         faults.add(
-                new Trouble.Cut(corruptAt, 3 * election, partitionLinks(behind), "founder apart"));
+                new Fault.Cut(corruptAt, 3 * election, partitionLinks(behind), "founder apart"));
 
         int removed = 1 + choice.below(MEMBERS);
-        faults.add(new Trouble.Crash(47 * SECOND, removed, 7 * SECOND));
-        faults.add(new Trouble.Change(52 * SECOND, 0, Trouble.What.REMOVE, removed - 1, 1));
-        faults.add(new Trouble.Crash(57 * SECOND, removed, SECOND));
-        faults.sort(Comparator.comparingLong(Trouble::at));
+        faults.add(new Fault.Crash(47 * SECOND, removed, 7 * SECOND));
+        faults.add(new Fault.Change(52 * SECOND, 0, Fault.What.REMOVE, removed - 1, 1));
+        faults.add(new Fault.Crash(57 * SECOND, removed, SECOND));
+        faults.sort(Comparator.comparingLong(Fault::at));
         return new Scene(drawn.seed(), setup(drawn.setup()), drawn.load(), faults);
     }
 
     /** The links between the founder and {@code behind} on one side and the others. */
-    private static List<Trouble.Link> partitionLinks(int behind) {
-        List<Trouble.Link> links = new ArrayList<>();
+    private static List<Fault.Link> partitionLinks(int behind) {
+        List<Fault.Link> links = new ArrayList<>();
         for (int other = 2; other <= MEMBERS; other++) {
             if (other != behind) {
                 for (int one : List.of(FOUNDER, behind)) {
-                    links.add(new Trouble.Link(one, other));
-                    links.add(new Trouble.Link(other, one));
+                    links.add(new Fault.Link(one, other));
+                    links.add(new Fault.Link(other, one));
                 }
             }
         }

@@ -1,8 +1,8 @@
 package io.jangada.sim.internal.seed;
 
 import io.jangada.sim.chance.Choice;
-import io.jangada.sim.internal.world.Trouble;
-import io.jangada.sim.internal.world.Trouble.Link;
+import io.jangada.sim.internal.world.Fault;
+import io.jangada.sim.internal.world.Fault.Link;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -37,8 +37,8 @@ enum PartitionShape {
     }
 
     /** Returns a partition of {@link #of these links}. Only for shapes that affect one member. */
-    Trouble.Cut around(int target, int members, long at, long length) {
-        return new Trouble.Cut(at, length, of(target, members), word());
+    Fault.Cut around(int target, int members, long at, long length) {
+        return new Fault.Cut(at, length, of(target, members), word());
     }
 
     /** Returns the links to cut around one member; 0 stands for the current leader. */

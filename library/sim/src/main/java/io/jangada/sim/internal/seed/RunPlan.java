@@ -6,7 +6,7 @@ import io.jangada.sim.internal.world.ConfiguredWorld;
 import io.jangada.sim.internal.world.Features;
 import io.jangada.sim.internal.world.Setup;
 import io.jangada.sim.internal.world.Setups;
-import io.jangada.sim.internal.world.Trouble;
+import io.jangada.sim.internal.world.Fault;
 import io.jangada.sim.internal.world.Variant;
 
 import org.jspecify.annotations.Nullable;
@@ -42,7 +42,7 @@ public record RunPlan(WorkloadKind workload, @Nullable Variant variant) {
         if (variant == Variant.CATCH_UP_RACES) {
             setup = Setups.withSnapshotsOnRequest(setup);
         }
-        List<Trouble> faults = ScriptedFaults.afterTargetsReport(scene.troubles(), setup.pace());
+        List<Fault> faults = ScriptedFaults.afterTargetsReport(scene.troubles(), setup.pace());
         return new Scene(scene.seed(), setup, scene.load(), faults);
     }
 

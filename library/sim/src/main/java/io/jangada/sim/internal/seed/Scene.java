@@ -4,7 +4,7 @@ import io.jangada.kv.Result;
 import io.jangada.sim.internal.load.KeyValueLoad;
 import io.jangada.sim.internal.world.ConfiguredWorld;
 import io.jangada.sim.internal.world.Setup;
-import io.jangada.sim.internal.world.Trouble;
+import io.jangada.sim.internal.world.Fault;
 
 import java.util.List;
 
@@ -16,7 +16,7 @@ import java.util.List;
  * @param load the size of the workload
  * @param troubles the faults to inject, in order of time
  */
-public record Scene(long seed, Setup setup, KeyValueLoad.Size load, List<Trouble> troubles) {
+public record Scene(long seed, Setup setup, KeyValueLoad.Size load, List<Fault> troubles) {
 
     /** Returns a simulation of this scene with the key-value workload, not yet run. */
     public ConfiguredWorld<Result> world() {
@@ -28,7 +28,7 @@ public record Scene(long seed, Setup setup, KeyValueLoad.Size load, List<Trouble
         return new ConfiguredWorld<>(seed, setup, troubles, clients);
     }
 
-    Scene with(List<Trouble> others) {
+    Scene with(List<Fault> others) {
         return new Scene(seed, setup, load, others);
     }
 

@@ -8,7 +8,7 @@ import io.jangada.sim.internal.disk.SimDisk;
 import io.jangada.sim.internal.load.KeyValueLoad;
 import io.jangada.sim.internal.world.ConfiguredWorld;
 import io.jangada.sim.internal.world.Setup;
-import io.jangada.sim.internal.world.Trouble;
+import io.jangada.sim.internal.world.Fault;
 import io.jangada.sim.seed.Family;
 import io.jangada.sim.world.Workload;
 
@@ -46,7 +46,7 @@ public final class SceneGenerator {
                     SimDisk.Kind.CREATE);
     private static final List<SimDisk.Fault> SILENT_FAULTS =
             List.of(SimDisk.Fault.LOST, SimDisk.Fault.MISDIRECTED, SimDisk.Fault.STALE);
-    private static final List<Trouble.What> CHANGE_KINDS = List.of(Trouble.What.values());
+    private static final List<Fault.What> CHANGE_KINDS = List.of(Fault.What.values());
     private static final int[] VOTER_COUNTS = {1, 2, 3, 3, 3, 4, 5, 5, 7};
     private static final int[] SCRIPTED_VOTER_COUNTS = {2, 3, 3, 3, 3, 4, 5};
 
@@ -58,7 +58,7 @@ public final class SceneGenerator {
     private final Settings core;
     private final boolean narrow;
     private final SnapshotPolicy snapshots;
-    private final List<Trouble> faults = new ArrayList<>();
+    private final List<Fault> faults = new ArrayList<>();
 
     private SceneGenerator(Family family, long seed, long length) {
         this.choice = KeyedRandom.of(seed, "scene " + family.word(), 0);
@@ -272,7 +272,7 @@ public final class SceneGenerator {
             case IMPATIENT -> faults.addAll(scripted.leaseExpiryRace());
             default -> addBursts();
         }
-        faults.sort(Comparator.comparingLong(Trouble::at));
+        faults.sort(Comparator.comparingLong(Fault::at));
     }
 
     /** Schedules a few bursts of faults, with quiet periods between them. */
@@ -299,7 +299,7 @@ public final class SceneGenerator {
         }
         if (family == Family.SWARM) {
             long at = choice.between(length / 4, 3 * length / 4);
-            faults.add(new Trouble.Crash(at, 0, drawDurationNanos()));
+            faults.add(new Fault.Crash(at, 0, drawDurationNanos()));
         }
     }
 
@@ -325,26 +325,26 @@ public final class SceneGenerator {
 
     private void add(FamilyFaults.FaultKind kind, long at, long end) {
         switch (kind) {
-            case CRASH -> faults.add(new Trouble.Crash(at, drawTarget(), drawDurationNanos()));
-            case POWER -> faults.add(new Trouble.PowerCut(at, drawMembers(), drawDurationNanos()));
+            case CRASH -> faults.add(new Fault.Crash(at, drawTarget(), drawDurationNanos()));
+            case POWER -> faults.add(new Fault.PowerCut(at, drawMembers(), drawDurationNanos()));
             case CUT_OFF_START ->
-                    faults.add(new Trouble.CutOffStart(at, drawTarget(), choice.below(60)));
-            case PAUSE -> faults.add(new Trouble.Pause(at, drawTarget(), drawDurationNanos()));
+                    faults.add(new Fault.CutOffStart(at, drawTarget(), choice.below(60)));
+            case PAUSE -> faults.add(new Fault.Pause(at, drawTarget(), drawDurationNanos()));
             case DRIFT ->
                     faults.add(
-                            new Trouble.Drift(
+                            new Fault.Drift(
                                     at,
                                     drawTarget(),
                                     choice.happens(0.5) ? 0.5 : choice.logUniform(0.5, 2)));
-            case LEAP -> faults.add(new Trouble.Leap(at, drawTarget(), drawDurationNanos()));
+            case LEAP -> faults.add(new Fault.Leap(at, drawTarget(), drawDurationNanos()));
             case PARTITION -> addPartition(at, end);
             case CLOG ->
                     addForPair(
-                            (one, other) -> new Trouble.Clog(at, drawDurationNanos(), one, other));
-            case RESET -> addForPair((one, other) -> new Trouble.Reset(at, one, other));
+                            (one, other) -> new Fault.Clog(at, drawDurationNanos(), one, other));
+            case RESET -> addForPair((one, other) -> new Fault.Reset(at, one, other));
             case STORM ->
                     faults.add(
-                            new Trouble.Storm(
+                            new Fault.Storm(
                                     at,
                                     end - at,
                                     choice.logUniform(0.001, 0.4),
@@ -352,23 +352,23 @@ public final class SceneGenerator {
                                     choice.logUniform(0.001, 0.3)));
             case SLOW_DISK ->
                     faults.add(
-                            new Trouble.SlowDisk(
+                            new Fault.SlowDisk(
                                     at,
                                     drawDurationNanos(),
                                     drawTarget(),
                                     choice.logUniform(10, 100_000)));
             case DISK_FAULT -> faults.add(diskFault(at));
             case FULL_DISK ->
-                    faults.add(new Trouble.FullDisk(at, 3 * drawDurationNanos(), drawTarget()));
+                    faults.add(new Fault.FullDisk(at, 3 * drawDurationNanos(), drawTarget()));
             case ROT -> {
                 if (members > 2) {
-                    faults.add(new Trouble.Rot(at, drawMinorityMember()));
+                    faults.add(new Fault.Rot(at, drawMinorityMember()));
                 }
             }
             case STALE -> addStaleLeader(at);
             case LEASE -> addLeaseRace(at);
             case LIE -> addSilentDiskFault(at);
-            case TRANSFER -> faults.add(new Trouble.Transfer(at, 1 + choice.below(members)));
+            case TRANSFER -> faults.add(new Fault.Transfer(at, 1 + choice.below(members)));
             case CHANGE -> addMembershipChange(at);
         }
     }
@@ -378,19 +378,19 @@ public final class SceneGenerator {
      * the new learner.
      */
     private void addMembershipChange(long at) {
-        Trouble.What what = CHANGE_KINDS.get(choice.below(CHANGE_KINDS.size()));
+        Fault.What what = CHANGE_KINDS.get(choice.below(CHANGE_KINDS.size()));
         int member = 1 + choice.below(members);
         int other = 1 + choice.below(members);
-        faults.add(new Trouble.Change(at, drawTarget(), what, member, other));
+        faults.add(new Fault.Change(at, drawTarget(), what, member, other));
         if (choice.happens(0.4)) {
             long soon = at + choice.spread(MS / 10, 2 * core.heartbeat());
             faults.add(
-                    new Trouble.Crash(soon, choice.happens(0.6) ? 0 : member, drawDurationNanos()));
+                    new Fault.Crash(soon, choice.happens(0.6) ? 0 : member, drawDurationNanos()));
         }
-        if (what == Trouble.What.LEARN && choice.happens(0.7)) {
-            Trouble.What next = choice.happens(0.5) ? Trouble.What.PROMOTE : Trouble.What.SWAP;
+        if (what == Fault.What.LEARN && choice.happens(0.7)) {
+            Fault.What next = choice.happens(0.5) ? Fault.What.PROMOTE : Fault.What.SWAP;
             long later = at + choice.between(0, 8 * core.electionTimeoutMin());
-            faults.add(new Trouble.Change(later, drawTarget(), next, member, other));
+            faults.add(new Fault.Change(later, drawTarget(), next, member, other));
         }
     }
 
@@ -400,7 +400,7 @@ public final class SceneGenerator {
      */
     private void addStaleLeader(long at) {
         if (members > 1) {
-            faults.add(new Trouble.Drift(at, 0, 0.5));
+            faults.add(new Fault.Drift(at, 0, 0.5));
             PartitionShape shape =
                     choice.happens(0.5) ? PartitionShape.ISOLATE : PartitionShape.DEAF;
             long durationNanos =
@@ -408,7 +408,7 @@ public final class SceneGenerator {
                             + choice.between(0, 4 * core.electionTimeoutMin());
             faults.add(shape.around(0, members, at + core.heartbeat(), durationNanos));
             for (int member = 1; member <= members; member++) {
-                faults.add(new Trouble.Drift(at + 2 * durationNanos, member, 1));
+                faults.add(new Fault.Drift(at + 2 * durationNanos, member, 1));
             }
         }
     }
@@ -422,12 +422,12 @@ public final class SceneGenerator {
             return;
         }
         for (int member = 1; member <= members; member++) {
-            faults.add(new Trouble.Drift(at, member, ConfiguredWorld.LEASE_RATE_MAX));
+            faults.add(new Fault.Drift(at, member, ConfiguredWorld.LEASE_RATE_MAX));
         }
-        faults.add(new Trouble.Drift(at, 0, ConfiguredWorld.LEASE_RATE_MIN));
+        faults.add(new Fault.Drift(at, 0, ConfiguredWorld.LEASE_RATE_MIN));
         boolean transfers = choice.happens(0.5);
         if (transfers) {
-            faults.add(new Trouble.Transfer(at, 1 + choice.below(members)));
+            faults.add(new Fault.Transfer(at, 1 + choice.below(members)));
         }
         long cut = at + (transfers ? choice.spread(MS / 2, 5 * MS) : core.heartbeat());
         long durationNanos =
@@ -436,11 +436,11 @@ public final class SceneGenerator {
     }
 
     /** Draws an I/O error. About a third of them hit the vote file. */
-    private Trouble diskFault(long at) {
+    private Fault diskFault(long at) {
         boolean vote = choice.happens(0.3);
         List<SimDisk.Kind> kinds = vote ? VOTE_KINDS : FAILING_OPERATIONS;
         SimDisk.Kind kind = kinds.get(choice.below(kinds.size()));
-        return new Trouble.DiskFault(
+        return new Fault.DiskFault(
                 at, drawTarget(), kind, vote ? "vote" : "", SimDisk.Fault.IO_ERROR);
     }
 
@@ -455,9 +455,9 @@ public final class SceneGenerator {
             SimDisk.Fault fault = SILENT_FAULTS.get(choice.below(SILENT_FAULTS.size()));
             SimDisk.Kind kind =
                     fault == SimDisk.Fault.STALE ? SimDisk.Kind.READ : SimDisk.Kind.WRITE;
-            faults.add(new Trouble.DiskFault(at, member, kind, "segment", fault));
+            faults.add(new Fault.DiskFault(at, member, kind, "segment", fault));
             long cut = at + 10 * core.electionTimeoutMin() + choice.between(0, 5 * SECOND);
-            faults.add(new Trouble.PowerCut(cut, List.of(member), drawDurationNanos()));
+            faults.add(new Fault.PowerCut(cut, List.of(member), drawDurationNanos()));
         }
     }
 
@@ -473,7 +473,7 @@ public final class SceneGenerator {
         return chosen.isEmpty() ? List.of(drawTarget()) : chosen;
     }
 
-    private void addForPair(BiFunction<Integer, Integer, Trouble> fault) {
+    private void addForPair(BiFunction<Integer, Integer, Fault> fault) {
         if (members > 1) {
             int one = 1 + choice.below(members);
             int other = 1 + (one + choice.below(members - 1)) % members;
@@ -486,7 +486,7 @@ public final class SceneGenerator {
             PartitionShape shape = SHAPES.get(choice.below(SHAPES.size()));
             long durationNanos = Math.max(MS, Math.min(end - at, drawDurationNanos()));
             faults.add(
-                    new Trouble.Cut(at, durationNanos, shape.links(members, choice), shape.word()));
+                    new Fault.Cut(at, durationNanos, shape.links(members, choice), shape.word()));
         }
     }
 }

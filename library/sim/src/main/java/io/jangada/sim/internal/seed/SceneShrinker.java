@@ -2,7 +2,7 @@ package io.jangada.sim.internal.seed;
 
 import io.jangada.sim.check.Violation;
 import io.jangada.sim.internal.script.DeltaDebugger;
-import io.jangada.sim.internal.world.Trouble;
+import io.jangada.sim.internal.world.Fault;
 
 import org.jspecify.annotations.Nullable;
 
@@ -77,7 +77,7 @@ public final class SceneShrinker {
     }
 
     private void dropFaultsAfter(long failedAt) {
-        List<Trouble> before =
+        List<Fault> before =
                 smallest.troubles().stream().filter(trouble -> trouble.at() <= failedAt).toList();
         tryScene(smallest.with(before));
     }

@@ -4,7 +4,7 @@ import io.jangada.raft.Settings;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.world.ConfiguredWorld;
 import io.jangada.sim.internal.world.Setup;
-import io.jangada.sim.internal.world.Trouble;
+import io.jangada.sim.internal.world.Fault;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +22,7 @@ final class ScriptedFaults {
     private final long election;
     private final long heartbeat;
     private final long length;
-    private final List<Trouble> faults = new ArrayList<>();
+    private final List<Fault> faults = new ArrayList<>();
 
     ScriptedFaults(Choice choice, int voters, int members, Settings core, long length) {
         this.choice = choice;
@@ -39,12 +39,12 @@ final class ScriptedFaults {
      * meet short logs of new terms, some of them committed. Duplicated messages arrive in later
      * terms.
      */
-    List<Trouble> leaderChurn() {
+    List<Fault> leaderChurn() {
         long at = 4 * election;
         while (at < length - 12 * election) {
             if (choice.happens(0.5)) {
                 double duplicateProbability = choice.logUniform(0.01, 0.5);
-                faults.add(new Trouble.Storm(at, 12 * election, 0, duplicateProbability, 0));
+                faults.add(new Fault.Storm(at, 12 * election, 0, duplicateProbability, 0));
             }
             int leaders = 2 + choice.below(3);
             for (int i = 0; i < leaders; i++) {
@@ -67,7 +67,7 @@ final class ScriptedFaults {
      * remains to repair that. The last repetition ends with the fault phase, when every surviving
      * member may be needed for a quorum.
      */
-    List<Trouble> highTermStaleLog() {
+    List<Fault> highTermStaleLog() {
         for (long at = 4 * election;
                 at < length - 16 * election;
                 at += choice.between(12 * election, 20 * election)) {
@@ -79,12 +79,12 @@ final class ScriptedFaults {
 
     private void addHighTermStaleLog(long at, long end) {
         int member = 1 + choice.below(members);
-        faults.add(new Trouble.Transfer(at, member));
+        faults.add(new Fault.Transfer(at, member));
         faults.add(
-                new Trouble.Cut(
+                new Fault.Cut(
                         at + 1, end - at, PartitionShape.MUTE.of(member, members), "unheard"));
         for (int each = 1; each <= members; each++) {
-            faults.add(new Trouble.Crash(end, each, election));
+            faults.add(new Fault.Crash(end, each, election));
         }
     }
 
@@ -92,17 +92,17 @@ final class ScriptedFaults {
      * Delays the cuts of {@link #highTermStaleLog} a little. A shipped leader begins a transfer
      * only when the target has reported its progress, which a mute target cannot do.
      */
-    static List<Trouble> afterTargetsReport(List<Trouble> faults, Setup.Pace pace) {
+    static List<Fault> afterTargetsReport(List<Fault> faults, Setup.Pace pace) {
         // The report takes two messages, and the vote request two more and an fsync.
         long delayNanos = 2 * pace.netMin() + pace.netMax() + pace.diskMin();
-        List<Trouble> delayed = new ArrayList<>(faults);
+        List<Fault> delayed = new ArrayList<>(faults);
         for (int i = 1; i < faults.size(); i++) {
-            if (faults.get(i - 1) instanceof Trouble.Transfer transfer
+            if (faults.get(i - 1) instanceof Fault.Transfer transfer
                     && faults.get(i)
-                            instanceof Trouble.Cut(long at, long nanos, var links, String shape)
+                            instanceof Fault.Cut(long at, long nanos, var links, String shape)
                     && at == transfer.at() + 1
                     && shape.equals("unheard")) {
-                delayed.set(i, new Trouble.Cut(at + delayNanos, nanos - delayNanos, links, shape));
+                delayed.set(i, new Fault.Cut(at + delayNanos, nanos - delayNanos, links, shape));
             }
         }
         return delayed;
@@ -112,25 +112,25 @@ final class ScriptedFaults {
      * Crashes the leader or transfers leadership, and asks the next leader to change the membership
      * before it can have committed anything.
      */
-    List<Trouble> reconfigureAfterElection() {
+    List<Fault> reconfigureAfterElection() {
         for (long at = 4 * election;
                 at < length - 6 * election;
                 at += choice.between(3 * election, 8 * election)) {
             long soon = choice.spread(1, heartbeat / 10);
-            faults.add(new Trouble.Elected(at, soon, change(at)));
+            faults.add(new Fault.Elected(at, soon, change(at)));
             faults.add(
                     choice.happens(0.5)
-                            ? new Trouble.Crash(at, 0, choice.between(heartbeat, 2 * election))
-                            : new Trouble.Transfer(at, 1 + choice.below(members)));
+                            ? new Fault.Crash(at, 0, choice.between(heartbeat, 2 * election))
+                            : new Fault.Transfer(at, 1 + choice.below(members)));
         }
         return faults;
     }
 
-    private Trouble change(long at) {
-        List<Trouble.What> all = List.of(Trouble.What.values());
-        Trouble.What what = all.get(choice.below(all.size()));
+    private Fault change(long at) {
+        List<Fault.What> all = List.of(Fault.What.values());
+        Fault.What what = all.get(choice.below(all.size()));
         int member = 1 + choice.below(members);
-        return new Trouble.Change(at, 0, what, member, 1 + choice.below(members));
+        return new Fault.Change(at, 0, what, member, 1 + choice.below(members));
     }
 
     /**
@@ -139,7 +139,7 @@ final class ScriptedFaults {
      * more than the others know and it does not know what is committed. When the member returns,
      * the others send it a snapshot.
      */
-    List<Trouble> rejoinAfterCompaction() {
+    List<Fault> rejoinAfterCompaction() {
         long at = 4 * election;
         while (at < length - 4 * election - 3 * SECOND) {
             long durationNanos = 4 * election + choice.between(SECOND, 3 * SECOND);
@@ -162,25 +162,25 @@ final class ScriptedFaults {
      * @param replaces whether the leader is also asked to replace a voter with a learner, so that
      *     it reaches a majority of the new configuration only
      */
-    List<Trouble> leaderWithLearners(boolean replaces) {
+    List<Fault> leaderWithLearners(boolean replaces) {
         long at = 4 * election;
         for (int member = voters + 1; member <= members; member++) {
-            faults.add(new Trouble.Change(at, 0, Trouble.What.LEARN, member, member));
+            faults.add(new Fault.Change(at, 0, Fault.What.LEARN, member, member));
             at += election;
         }
         while (at < length - 10 * election) {
             int leader = 1 + choice.below(voters);
-            faults.add(new Trouble.Transfer(at, leader));
+            faults.add(new Fault.Transfer(at, leader));
             at += election;
-            faults.add(new Trouble.Drift(at, leader, 0.5));
+            faults.add(new Fault.Drift(at, leader, 0.5));
             long durationNanos = 4 * election;
-            faults.add(new Trouble.Cut(at, durationNanos, linksToOtherVoters(leader), "audience"));
+            faults.add(new Fault.Cut(at, durationNanos, linksToOtherVoters(leader), "audience"));
             if (replaces) {
                 int other = 1 + leader % voters;
-                faults.add(new Trouble.Change(at, leader, Trouble.What.SWAP, 0, other));
+                faults.add(new Fault.Change(at, leader, Fault.What.SWAP, 0, other));
             }
             at += durationNanos;
-            faults.add(new Trouble.Drift(at, leader, 1));
+            faults.add(new Fault.Drift(at, leader, 1));
             at += choice.between(4 * election, 8 * election);
         }
         return faults;
@@ -190,13 +190,13 @@ final class ScriptedFaults {
      * Returns the links between the other voters on one side, and {@code leader} and the learners
      * on the other.
      */
-    private List<Trouble.Link> linksToOtherVoters(int leader) {
-        List<Trouble.Link> cut = new ArrayList<>();
+    private List<Fault.Link> linksToOtherVoters(int leader) {
+        List<Fault.Link> cut = new ArrayList<>();
         for (int one = 1; one <= voters; one++) {
             for (int other = 1; other <= members; other++) {
                 if (one != leader && (other == leader || other > voters)) {
-                    cut.add(new Trouble.Link(one, other));
-                    cut.add(new Trouble.Link(other, one));
+                    cut.add(new Fault.Link(one, other));
+                    cut.add(new Fault.Link(other, one));
                 }
             }
         }
@@ -209,7 +209,7 @@ final class ScriptedFaults {
      * If the leader has compacted some of them meanwhile, it offers a snapshot that ends inside the
      * member's log.
      */
-    List<Trouble> snapshotInsideLog() {
+    List<Fault> snapshotInsideLog() {
         long at = 4 * election;
         while (at < length - 6 * election) {
             int member = 1 + choice.below(voters);
@@ -217,7 +217,7 @@ final class ScriptedFaults {
             muteAndCrash(member, at, durationNanos);
             for (int other = 1; other <= members; other++) {
                 if (other != member) {
-                    faults.add(new Trouble.Reset(at + durationNanos + 1, member, other));
+                    faults.add(new Fault.Reset(at + durationNanos + 1, member, other));
                 }
             }
             at += durationNanos + choice.between(2 * election, 4 * election);
@@ -231,26 +231,26 @@ final class ScriptedFaults {
      * the others' the fastest, that lease reads allow. The leader gets lease reads just as its
      * lease ends and the others elect a new leader.
      */
-    List<Trouble> leaseExpiryRace() {
+    List<Fault> leaseExpiryRace() {
         for (int member = 1; member <= members; member++) {
-            faults.add(new Trouble.Drift(1, member, ConfiguredWorld.LEASE_RATE_MAX));
+            faults.add(new Fault.Drift(1, member, ConfiguredWorld.LEASE_RATE_MAX));
         }
         long at = 4 * election;
         while (at < length - 8 * election) {
             int leader = 1 + choice.below(voters);
             int other = 1 + leader % voters;
-            faults.add(new Trouble.Transfer(at, leader));
+            faults.add(new Fault.Transfer(at, leader));
             at += election / 2;
-            faults.add(new Trouble.Drift(at, leader, ConfiguredWorld.LEASE_RATE_MIN));
-            List<Trouble.Link> both =
-                    List.of(new Trouble.Link(leader, other), new Trouble.Link(other, leader));
-            faults.add(new Trouble.Cut(at, 5 * election, both, "impatient"));
+            faults.add(new Fault.Drift(at, leader, ConfiguredWorld.LEASE_RATE_MIN));
+            List<Fault.Link> both =
+                    List.of(new Fault.Link(leader, other), new Fault.Link(other, leader));
+            faults.add(new Fault.Cut(at, 5 * election, both, "impatient"));
             at += choice.between(5 * election / 2, 3 * election);
             addLeaseReads(leader, at - 2 * heartbeat, at, heartbeat / 4);
             faults.add(PartitionShape.ISOLATE.around(leader, members, at, 2 * election));
             addLeaseReads(leader, at + election * 9 / 10, at + election * 11 / 10, heartbeat / 20);
             at += 2 * election;
-            faults.add(new Trouble.Drift(at, leader, ConfiguredWorld.LEASE_RATE_MAX));
+            faults.add(new Fault.Drift(at, leader, ConfiguredWorld.LEASE_RATE_MAX));
             at += choice.between(election, 2 * election);
         }
         return faults;
@@ -258,12 +258,12 @@ final class ScriptedFaults {
 
     private void addLeaseReads(int member, long from, long to, long pause) {
         for (long at = from; at < to; at += pause) {
-            faults.add(new Trouble.Read(at, member));
+            faults.add(new Fault.Read(at, member));
         }
     }
 
     private void muteAndCrash(int member, long at, long nanos) {
-        faults.add(new Trouble.Cut(at, nanos, PartitionShape.MUTE.of(member, members), "unheard"));
-        faults.add(new Trouble.Crash(at + nanos - heartbeat, member, heartbeat));
+        faults.add(new Fault.Cut(at, nanos, PartitionShape.MUTE.of(member, members), "unheard"));
+        faults.add(new Fault.Crash(at + nanos - heartbeat, member, heartbeat));
     }
 }

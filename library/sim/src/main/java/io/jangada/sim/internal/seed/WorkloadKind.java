@@ -10,7 +10,7 @@ import io.jangada.sim.internal.world.ConfiguredWorld;
 import io.jangada.sim.internal.world.DurableCase;
 import io.jangada.sim.internal.world.Setup;
 import io.jangada.sim.internal.world.Setups;
-import io.jangada.sim.internal.world.Trouble;
+import io.jangada.sim.internal.world.Fault;
 import io.jangada.sim.seed.Family;
 
 import java.util.EnumSet;
@@ -58,7 +58,7 @@ public enum WorkloadKind {
     /** A run of {@code scene} with this workload, not yet started. */
     public ConfiguredWorld<Result> world(Scene scene) {
         long seed = scene.seed();
-        List<Trouble> faults = scene.troubles();
+        List<Fault> faults = scene.troubles();
         Setup chunked = Setups.withSmallChunks(scene.setup());
         ConfiguredWorld<Result> world =
                 switch (this) {

@@ -36,7 +36,7 @@ public final class ConfiguredWorld<R> implements World<R> {
      *
      * @param faults the faults to inject, in order of time
      */
-    public ConfiguredWorld(long seed, Setup setup, List<Trouble> faults, Workload<R> workload) {
+    public ConfiguredWorld(long seed, Setup setup, List<Fault> faults, Workload<R> workload) {
         this.world = new SimWorld<>(seed, setup, faults, workload);
         this.features = new Features<>(world);
     }

@@ -1,6 +1,6 @@
 /**
  * Configures a run: {@link ConfiguredWorld} is one run, {@link Setup} its cluster, and {@link
- * Trouble} its faults. The hosts, the network and virtual time are in {@code
+ * Fault} its faults. The hosts, the network and virtual time are in {@code
  * io.jangada.sim.internal.cluster}.
  */
 @NullMarked

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.sim.internal.load.KeyValueLoad;
 import io.jangada.sim.internal.seed.Scene;
 import io.jangada.sim.internal.seed.SceneGenerator;
-import io.jangada.sim.internal.world.Trouble;
+import io.jangada.sim.internal.world.Fault;
 import io.jangada.sim.seed.Family;
 
 import org.junit.jupiter.api.Test;
@@ -23,8 +23,8 @@ final class HostedGroupsTest {
         hosts.add(first);
         hosts.add(second);
 
-        first.faultInjector.inject(new Trouble.Leap(0, 1, 1_000));
-        first.faultInjector.inject(new Trouble.Drift(0, 2, 1.5));
+        first.faultInjector.inject(new Fault.Leap(0, 1, 1_000));
+        first.faultInjector.inject(new Fault.Drift(0, 2, 1.5));
 
         assertThat(second.hosts())
                 .allSatisfy(host ->

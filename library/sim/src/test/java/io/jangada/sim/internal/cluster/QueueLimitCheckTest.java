@@ -3,7 +3,7 @@ package io.jangada.sim.internal.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.node.Config;
-import io.jangada.node.internal.observe.Fill;
+import io.jangada.node.internal.observe.QueueDepths;
 import io.jangada.node.storage.Limits;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
@@ -25,12 +25,12 @@ final class QueueLimitCheckTest {
      * Returns queue depths in which the component at position {@code changed} has {@code value},
      * and all others are 2.
      */
-    private static Fill depths(int changed, long value) {
+    private static QueueDepths depths(int changed, long value) {
         List<Long> all = new ArrayList<>();
         for (int i = 0; i < 12; i++) {
             all.add(i == changed ? value : 2L);
         }
-        return new Fill(
+        return new QueueDepths(
                 all.get(0).intValue(),
                 all.get(1),
                 all.get(2).intValue(),
@@ -75,7 +75,7 @@ final class QueueLimitCheckTest {
 
     @Test
     void allowsSingleOversizedItem() {
-        Fill alone = new Fill(1, 1L << 40, 0, 0, 1, 1L << 40, 1, 1L << 40, 0, 0, 0, 0);
+        QueueDepths alone = new QueueDepths(1, 1L << 40, 0, 0, 1, 1L << 40, 1, 1L << 40, 0, 0, 0, 0);
         assertThat(BOUNDS.exceeded(alone)).isNull();
     }
 }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.jangada.sim.internal.world.ConfiguredWorld;
 import io.jangada.sim.internal.world.DurableCase;
 import io.jangada.sim.internal.world.SessionCase;
-import io.jangada.sim.internal.world.Trouble;
+import io.jangada.sim.internal.world.Fault;
 import io.jangada.sim.internal.world.Variant;
 import io.jangada.sim.seed.Family;
 import io.jangada.sim.world.Coverage;
@@ -32,7 +32,7 @@ final class DefaultMixTest {
                         .filter(scene -> scene.setup().members() == 3)
                         .findFirst()
                         .orElseThrow();
-        return calm.with(List.of(new Trouble.Crash(TEN_SECONDS * 7 / 10, 0, TEN_SECONDS / 4)));
+        return calm.with(List.of(new Fault.Crash(TEN_SECONDS * 7 / 10, 0, TEN_SECONDS / 4)));
     }
 
     private static Coverage run(ConfiguredWorld<?> world) {

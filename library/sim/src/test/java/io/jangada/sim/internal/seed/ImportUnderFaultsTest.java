@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.sim.internal.cluster.DurabilityCheck;
 import io.jangada.sim.internal.world.Setup;
-import io.jangada.sim.internal.world.Trouble;
+import io.jangada.sim.internal.world.Fault;
 import io.jangada.sim.internal.world.Variant;
 import io.jangada.sim.seed.Family;
 import io.jangada.sim.world.World;
@@ -56,16 +56,16 @@ final class ImportUnderFaultsTest {
                         base.narrow(),
                         noLog,
                         base.pace());
-        List<Trouble> troubles = new ArrayList<>(drawn.troubles());
+        List<Fault> troubles = new ArrayList<>(drawn.troubles());
         for (int joiner = 0; joiner < JOINERS; joiner++) {
             int member = base.members() + 1 + joiner;
             long at = (7 + 2 * joiner) * SECOND;
-            troubles.add(new Trouble.Change(at, 0, Trouble.What.JOIN, member, member));
+            troubles.add(new Fault.Change(at, 0, Fault.What.JOIN, member, member));
             troubles.add(
-                    new Trouble.PowerCut(
+                    new Fault.PowerCut(
                             at + (1 + seed % 10) * SECOND / 10, List.of(member), SECOND / 10));
         }
-        troubles.sort(Comparator.comparingLong(Trouble::at));
+        troubles.sort(Comparator.comparingLong(Fault::at));
         return new Scene(seed, setup, drawn.load(), troubles);
     }
 }

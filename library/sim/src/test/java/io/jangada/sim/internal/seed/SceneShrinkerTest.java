@@ -3,7 +3,7 @@ package io.jangada.sim.internal.seed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.sim.check.Violation;
-import io.jangada.sim.internal.world.Trouble;
+import io.jangada.sim.internal.world.Fault;
 import io.jangada.sim.seed.Family;
 
 import org.jspecify.annotations.Nullable;
@@ -17,11 +17,11 @@ final class SceneShrinkerTest {
 
     /** Simulates a bug that needs a transfer after a clock drift, two clients and one key. */
     private static @Nullable Violation run(Scene scene) {
-        List<Trouble> troubles = scene.troubles();
+        List<Fault> troubles = scene.troubles();
         for (int i = 0; i < troubles.size(); i++) {
-            if (troubles.get(i) instanceof Trouble.Drift) {
-                List<Trouble> rest = troubles.subList(i, troubles.size());
-                boolean found = rest.stream().anyMatch(Trouble.Transfer.class::isInstance);
+            if (troubles.get(i) instanceof Fault.Drift) {
+                List<Fault> rest = troubles.subList(i, troubles.size());
+                boolean found = rest.stream().anyMatch(Fault.Transfer.class::isInstance);
                 return found && scene.load().clients() >= 2
                         ? VIOLATION
                         : new Violation("I1", "other");
@@ -51,7 +51,7 @@ final class SceneShrinkerTest {
                         () -> false);
         assertThat(shrunk.scene().troubles())
                 .hasSize(2)
-                .hasExactlyElementsOfTypes(Trouble.Drift.class, Trouble.Transfer.class)
+                .hasExactlyElementsOfTypes(Fault.Drift.class, Fault.Transfer.class)
                 .isSubsetOf(scene.troubles());
         assertThat(shrunk.scene().load().clients()).isBetween(2, 3);
         assertThat(shrunk.scene().load().keys()).isEqualTo(1);

@@ -2,7 +2,7 @@ package io.jangada.sim.internal.seed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.sim.internal.world.Trouble;
+import io.jangada.sim.internal.world.Fault;
 import io.jangada.sim.seed.Family;
 import io.jangada.sim.world.World;
 
@@ -38,7 +38,7 @@ final class ScriptedFaultsTest {
                 assertThat(scene.setup().members()).isGreaterThan(1);
                 assertThat(scene.troubles())
                         .isNotEmpty()
-                        .isSortedAccordingTo(Comparator.comparingLong(Trouble::at))
+                        .isSortedAccordingTo(Comparator.comparingLong(Fault::at))
                         .allMatch(trouble -> trouble.at() < LENGTH);
             }
         }
@@ -60,17 +60,17 @@ final class ScriptedFaultsTest {
         for (long seed = 1; seed <= 50; seed++) {
             Scene scene = scene(Family.AHEAD, seed);
             int members = scene.setup().members();
-            List<Trouble> all = scene.troubles();
-            List<Trouble> last = all.subList(all.size() - members - 2, all.size());
-            assertThat(last.getFirst()).isInstanceOf(Trouble.Transfer.class);
-            int chosen = ((Trouble.Transfer) last.getFirst()).member();
-            Trouble.Cut cut = (Trouble.Cut) last.get(1);
+            List<Fault> all = scene.troubles();
+            List<Fault> last = all.subList(all.size() - members - 2, all.size());
+            assertThat(last.getFirst()).isInstanceOf(Fault.Transfer.class);
+            int chosen = ((Fault.Transfer) last.getFirst()).member();
+            Fault.Cut cut = (Fault.Cut) last.get(1);
             assertThat(cut.links()).hasSize(members - 1);
             assertThat(cut.links()).allMatch(link -> link.from() == chosen);
             assertThat(cut.at() + cut.length()).isEqualTo(LENGTH);
             assertThat(last.subList(2, last.size()))
                     .allMatch(each ->
-                            each instanceof Trouble.Crash crash && crash.at() == LENGTH - 1);
+                            each instanceof Fault.Crash crash && crash.at() == LENGTH - 1);
         }
     }
 }

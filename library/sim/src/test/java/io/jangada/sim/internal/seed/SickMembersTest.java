@@ -3,7 +3,7 @@ package io.jangada.sim.internal.seed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.sim.internal.cluster.SickMembers;
-import io.jangada.sim.internal.cluster.Sickness;
+import io.jangada.sim.internal.cluster.GrayFailure;
 import io.jangada.sim.internal.world.Variant;
 import io.jangada.sim.seed.Family;
 import io.jangada.sim.world.World;
@@ -20,26 +20,26 @@ import java.util.stream.LongStream;
 /** Runs each sickness on the leader, a follower and all members of a cluster of three. */
 @Tag("long")
 final class SickMembersTest {
-    static List<Sickness> sampleForHosts() {
-        return Sampling.every(4, List.of(Sickness.values()));
+    static List<GrayFailure> sampleForHosts() {
+        return Sampling.every(4, List.of(GrayFailure.values()));
     }
 
     @ParameterizedTest
     @EnumSource
-    void singleGroup(Sickness sickness) {
-        run(WorkloadKind.KEY_VALUE, sickness);
+    void singleGroup(GrayFailure grayFailure) {
+        run(WorkloadKind.KEY_VALUE, grayFailure);
     }
 
     @ParameterizedTest
     @MethodSource("sampleForHosts")
-    void hosts(Sickness sickness) {
-        run(WorkloadKind.HOSTS, sickness);
+    void hosts(GrayFailure grayFailure) {
+        run(WorkloadKind.HOSTS, grayFailure);
     }
 
-    private static void run(WorkloadKind workload, Sickness sickness) {
+    private static void run(WorkloadKind workload, GrayFailure grayFailure) {
         Scene scene =
                 LongStream.iterate(1, seed -> seed + 1)
-                        .filter(seed -> SickMembers.sicknessOf(seed) == sickness)
+                        .filter(seed -> SickMembers.grayFailureOf(seed) == grayFailure)
                         .mapToObj(seed ->
                                 SceneGenerator.scene(
                                         Family.CALM, seed, SeedRunner.FAULT_PHASE_NANOS))
@@ -51,7 +51,7 @@ final class SickMembersTest {
 
         assertThat(run.violation()).as("seed %d", scene.seed()).isNull();
         for (SickMembers.Target target : SickMembers.Target.values()) {
-            assertThat(run.coverage().counts()).containsKey(SickMembers.label(sickness, target));
+            assertThat(run.coverage().counts()).containsKey(SickMembers.label(grayFailure, target));
         }
     }
 }

@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * One client sends small writes one at a time, so each takes a padded block of the journal. The
+ * One client sends small writes one at a time, so each takes a padded block of the WAL. The
  * snapshot policy has to count those blocks, and a member has to free a full disk by itself.
  */
 final class DiskSpaceTest {
@@ -42,7 +42,7 @@ final class DiskSpaceTest {
 
     @ParameterizedTest(name = "restarts: {0}")
     @ValueSource(booleans = {false, true})
-    void journalStaysWithinSnapshotBytesPlusRetainedBytes(boolean restarts) {
+    void walStaysWithinSnapshotBytesPlusRetainedBytes(boolean restarts) {
         long bytes = 4 * SEGMENT;
         SnapshotPolicy policy =
                 new SnapshotPolicy(

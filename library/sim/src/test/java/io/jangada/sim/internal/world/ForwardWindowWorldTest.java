@@ -199,8 +199,8 @@ final class ForwardWindowWorldTest {
         }
     }
 
-    private static List<Burst> runSeeds(Trouble afterOutage) {
-        Trouble outage = new Trouble.Storm(BURST_AT, OUTAGE_ENDS_AT - BURST_AT, 1, 0, 0);
+    private static List<Burst> runSeeds(Fault afterOutage) {
+        Fault outage = new Fault.Storm(BURST_AT, OUTAGE_ENDS_AT - BURST_AT, 1, 0, 0);
         List<Burst> bursts = new ArrayList<>();
         for (long seed = 1; seed <= SEEDS; seed++) {
             Burst burst = new Burst();
@@ -219,14 +219,14 @@ final class ForwardWindowWorldTest {
 
     @Test
     void releasesFullWindowWhileMessagesAreLost() {
-        assertThat(runSeeds(new Trouble.Storm(OUTAGE_ENDS_AT + MS, 1_000 * MS, 0.05, 0.05, 0)))
+        assertThat(runSeeds(new Fault.Storm(OUTAGE_ENDS_AT + MS, 1_000 * MS, 0.05, 0.05, 0)))
                 .as("without the help of an election")
                 .anyMatch(burst -> burst.bytesForwardedToNextLeader == 0);
     }
 
     @Test
     void releasesFullWindowWhenLeaderChanges() {
-        assertThat(runSeeds(new Trouble.Crash(OUTAGE_ENDS_AT, 0, 3_000 * MS)))
+        assertThat(runSeeds(new Fault.Crash(OUTAGE_ENDS_AT, 0, 3_000 * MS)))
                 .as("the follower does not always win the election itself")
                 .anyMatch(burst -> burst.bytesForwardedToNextLeader > 2 * WINDOW_BYTES);
     }

@@ -41,9 +41,9 @@ public final class PeerMessages {
                 .toBytes();
     }
 
-    public static Joining decodeMembersReply(Bytes message) throws Malformed {
+    public static JoinInfo decodeMembersReply(Bytes message) throws Malformed {
         ProtoReader in = new ProtoReader(message);
         Members members = Codec.decodeMembers(in.bytes(3));
-        return new Joining(in.fixed64(1), in.string(2), members, Addresses.of(members));
+        return new JoinInfo(in.fixed64(1), in.string(2), members, Addresses.of(members));
     }
 }

@@ -59,7 +59,7 @@ public final class PeerService {
     private final Consumer<ServerId> onMemberConnected;
     private final Function<ServerId, PeerCounters> counters;
     private final RateLimitedLog warnings;
-    private final Answerer requestHandler;
+    private final PeerRpcHandler requestHandler;
     private final HandshakeOffloader offloader;
     // Shared by the event loops of all connections.
     private final Map<StreamKey, FrameStream> streams = new ConcurrentHashMap<>();
@@ -80,7 +80,7 @@ public final class PeerService {
             Consumer<ServerId> onMemberConnected,
             Function<ServerId, PeerCounters> counters,
             RateLimitedLog warnings,
-            Answerer requestHandler,
+            PeerRpcHandler requestHandler,
             Executor handshakeLoop) {
         this.limits = limits;
         this.helloExchange = helloExchange;

@@ -57,7 +57,7 @@ public final class PeerTransport implements Transport {
     // In the order of the connection types. Written once by start, read by every sender.
     private volatile List<ConnectionGroup> groups = List.of();
     private @Nullable PeerService service;
-    private volatile Answerer requestHandler = (member, bytes, callback) -> callback.accept(null);
+    private volatile PeerRpcHandler requestHandler = (member, bytes, callback) -> callback.accept(null);
     private volatile ObjLongConsumer<ServerId> roundTripListener = (member, value) -> {};
     private boolean closing;
     private @Nullable SocketHandle server;
@@ -259,7 +259,7 @@ public final class PeerTransport implements Transport {
      * Sets the handler for requests that other members send with {@link #ask}. Until it is set,
      * those requests get no response.
      */
-    public void setRequestHandler(Answerer handler) {
+    public void setRequestHandler(PeerRpcHandler handler) {
         requestHandler = handler;
     }
 

@@ -8,7 +8,7 @@ import io.jangada.raft.Malformed;
 import io.jangada.transport.Address;
 import io.jangada.transport.PeerTls;
 import io.jangada.transport.internal.codec.Headers;
-import io.jangada.transport.internal.codec.Joining;
+import io.jangada.transport.internal.codec.JoinInfo;
 import io.jangada.transport.internal.codec.PeerMessages;
 import io.jangada.transport.internal.codec.PeerProtocol;
 
@@ -43,7 +43,7 @@ public final class SeedCalls implements AutoCloseable {
     }
 
     /** Asks the member at {@code seed} for its cluster's committed configuration. */
-    public static Joining fetchMembers(
+    public static JoinInfo fetchMembers(
             Address seed,
             @Nullable PeerTls tls,
             Duration timeout,
@@ -91,7 +91,7 @@ public final class SeedCalls implements AutoCloseable {
      * token and has known a data directory at {@code ownUrls}, or else null. Blocks for at most
      * five seconds. Safety does not depend on the answer.
      */
-    public static @Nullable Joining findFormerCluster(
+    public static @Nullable JoinInfo findFormerCluster(
             List<Address> founders,
             String token,
             List<String> ownUrls,
@@ -147,7 +147,7 @@ public final class SeedCalls implements AutoCloseable {
         sockets.shutdown(CLOSE_TIMEOUT);
     }
 
-    private static @Nullable Joining await(CompletableFuture<@Nullable Bytes> response) {
+    private static @Nullable JoinInfo await(CompletableFuture<@Nullable Bytes> response) {
         try {
             Bytes reply = response.get(FOUNDER_CALL_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
             return reply == null ? null : PeerMessages.decodeMembersReply(reply);

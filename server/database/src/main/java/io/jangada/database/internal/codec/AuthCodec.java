@@ -149,9 +149,9 @@ public final class AuthCodec {
                 writeTypeAndTexts(GRANT_PERMISSION, to, role);
                 writePermission(permission, to);
             }
-            case AuthCommand.RevokePermission(var role, var span) -> {
+            case AuthCommand.RevokePermission(var role, var keyRange) -> {
                 writeTypeAndTexts(REVOKE_PERMISSION, to, role);
-                to.span(span);
+                to.keyRange(keyRange);
             }
         }
         return to.bytes();
@@ -165,12 +165,12 @@ public final class AuthCodec {
     }
 
     private static void writePermission(Permission permission, FieldEncoder to) {
-        to.span(permission.span());
+        to.keyRange(permission.keyRange());
         to.oneByte(TYPES.indexOf(permission.type()));
     }
 
     private static Permission readPermission(FieldDecoder from) {
-        return new Permission(from.span(), from.oneOf(TYPES, "permission type"));
+        return new Permission(from.keyRange(), from.oneOf(TYPES, "permission type"));
     }
 
     public static AuthCommand decode(Bytes bytes) {
@@ -191,7 +191,7 @@ public final class AuthCodec {
                     case GRANT_PERMISSION ->
                             new AuthCommand.GrantPermission(readText(from), readPermission(from));
                     case REVOKE_PERMISSION ->
-                            new AuthCommand.RevokePermission(readText(from), from.span());
+                            new AuthCommand.RevokePermission(readText(from), from.keyRange());
                     default -> throw from.malformed("unknown auth command type " + type);
                 };
         from.requireEnd();

@@ -9,8 +9,8 @@ import io.jangada.kv.DeleteRange;
 import io.jangada.kv.Operation;
 import io.jangada.kv.Put;
 import io.jangada.kv.Range;
-import io.jangada.kv.Rules;
-import io.jangada.kv.Span;
+import io.jangada.kv.RequestValidator;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Txn;
 
 import java.util.List;
@@ -38,17 +38,17 @@ public final class CommandSizes {
                             + stringBytes(put.key().size())
                             + stringBytes(put.value().size())
                             + signedBytes(put.lease());
-            case DeleteRange delete -> HEADER_BYTES + spanBytes(delete.span());
-            case Range range -> NUMBERS_BYTES + spanBytes(range.span());
+            case DeleteRange delete -> HEADER_BYTES + spanBytes(delete.keyRange());
+            case Range range -> NUMBERS_BYTES + spanBytes(range.keyRange());
             // The encoder rejects a deeper one.
-            case Txn txn -> depth > Rules.DEPTH_MAX ? 0 : txnBytes(txn, depth);
+            case Txn txn -> depth > RequestValidator.DEPTH_MAX ? 0 : txnBytes(txn, depth);
         };
     }
 
     private static int txnBytes(Txn txn, int depth) {
         int bytes = NUMBERS_BYTES;
         for (Compare compare : txn.compares()) {
-            bytes += HEADER_BYTES + spanBytes(compare.span());
+            bytes += HEADER_BYTES + spanBytes(compare.keyRange());
             bytes +=
                     compare.target() == Compare.Target.VALUE
                             ? stringBytes(compare.value().size())
@@ -65,7 +65,7 @@ public final class CommandSizes {
         return bytes;
     }
 
-    private static int spanBytes(Span span) {
-        return stringBytes(span.key().size()) + stringBytes(span.end().size());
+    private static int spanBytes(KeyRange keyRange) {
+        return stringBytes(keyRange.key().size()) + stringBytes(keyRange.end().size());
     }
 }

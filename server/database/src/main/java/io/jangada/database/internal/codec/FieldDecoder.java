@@ -1,7 +1,7 @@
 package io.jangada.database.internal.codec;
 
 import io.jangada.kv.Key;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Value;
 import io.jangada.raft.Bytes;
 
@@ -123,8 +123,8 @@ public final class FieldDecoder {
         position += size;
     }
 
-    public Span span() {
-        return new Span(key(), key());
+    public KeyRange keyRange() {
+        return new KeyRange(key(), key());
     }
 
     /** Reads all that is left, without a copy. */

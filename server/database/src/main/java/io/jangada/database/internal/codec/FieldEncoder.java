@@ -1,7 +1,7 @@
 package io.jangada.database.internal.codec;
 
 import io.jangada.kv.Key;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Value;
 import io.jangada.raft.Bytes;
 
@@ -83,9 +83,9 @@ public final class FieldEncoder {
         encoded.writeTo(ensureCapacity(encoded.size()));
     }
 
-    public void span(Span span) {
-        key(span.key());
-        key(span.end());
+    public void keyRange(KeyRange keyRange) {
+        key(keyRange.key());
+        key(keyRange.end());
     }
 
     /**

@@ -3,7 +3,7 @@ package io.jangada.database.internal.codec;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
-import io.jangada.kv.Rules;
+import io.jangada.kv.RequestValidator;
 import io.jangada.raft.Bytes;
 
 import java.util.List;
@@ -119,8 +119,8 @@ public final class ResultFormat {
     }
 
     private static List<Result.Answer> readAnswers(int depth, FieldDecoder from) {
-        if (depth > Rules.DEPTH_MAX) {
-            throw from.malformed("transactions nest deeper than " + Rules.DEPTH_MAX);
+        if (depth > RequestValidator.DEPTH_MAX) {
+            throw from.malformed("transactions nest deeper than " + RequestValidator.DEPTH_MAX);
         }
         return from.list(() -> readAnswer(from.oneByte(), depth + 1, from));
     }

@@ -1,9 +1,9 @@
 package io.jangada.database.internal.engine;
 
 import io.jangada.database.internal.codec.DecodedCommand;
-import io.jangada.kv.Assembly;
+import io.jangada.kv.StoreBuilder;
 import io.jangada.kv.EventOrder;
-import io.jangada.kv.Image;
+import io.jangada.kv.StoreSnapshot;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Lease;
 import io.jangada.kv.ResultBudget;
@@ -39,9 +39,9 @@ public final class StoreCopy implements AutoCloseable {
     private record Queued(DecodedCommand command, int encodedBytes) {}
 
     private final StorageEngine engine;
-    private final Image source;
+    private final StoreSnapshot source;
     private final Iterator<Lease> leases;
-    private final Assembly assembly;
+    private final StoreBuilder builder;
     private final ArrayDeque<Queued> queue = new ArrayDeque<>();
     private boolean eventOrdersCopied;
     private boolean versionsCopied;
@@ -53,20 +53,20 @@ public final class StoreCopy implements AutoCloseable {
     private @Nullable CompletableFuture<Void> flush;
 
     /** Starts to copy {@code source} into an empty engine. */
-    public StoreCopy(Image source, StorageEngine engine, long cacheBytes) {
+    public StoreCopy(StoreSnapshot source, StorageEngine engine, long cacheBytes) {
         this.engine = engine;
         this.source = source;
         this.leases = source.leases().iterator();
-        this.assembly =
-                new Assembly(
+        this.builder =
+                new StoreBuilder(
                         engine,
                         cacheBytes,
                         source.revision(),
                         source.compactRevision(),
                         source.isFull());
-        assembly.histories(source.histories());
-        assembly.leaseKeeper(source.leaseKeeper());
-        assembly.leaseGrants(source.leaseGrants());
+        builder.histories(source.histories());
+        builder.leaseKeeper(source.leaseKeeper());
+        builder.leaseGrants(source.leaseGrants());
     }
 
     public StorageEngine engine() {
@@ -75,7 +75,7 @@ public final class StoreCopy implements AutoCloseable {
 
     /** See {@link Store#useFormat2}. Call it before the first step. */
     public void useFormat2() {
-        assembly.useFormat2();
+        builder.useFormat2();
     }
 
     /** Leaves the events within each revision in key order, which reads no change. */
@@ -115,24 +115,24 @@ public final class StoreCopy implements AutoCloseable {
             eventOrdersCopied = events.isEmpty();
             EventOrder order = EventOrder.of(events);
             if (order != null) {
-                assembly.add(order);
+                builder.add(order);
             }
             return (long) EVENT_BYTES * events.size();
         }
         if (leases.hasNext()) {
-            assembly.add(leases.next());
+            builder.add(leases.next());
             return ITEM_BYTES;
         }
         KeyValue version = versionsCopied ? null : source.next();
         if (version == null) {
             versionsCopied = true;
             source.close();
-            if (!assembly.prepareEnd(CHANGES_INDEXED_AT_ONCE)) {
-                target = assembly.end();
+            if (!builder.prepareEnd(CHANGES_INDEXED_AT_ONCE)) {
+                target = builder.end();
             }
             return (long) CHANGES_INDEXED_AT_ONCE * INDEXED_CHANGE_BYTES;
         }
-        assembly.add(version);
+        builder.add(version);
         return (long) ITEM_BYTES + version.key().size() + version.value().size();
     }
 

@@ -2,7 +2,7 @@ package io.jangada.database.internal.salvage;
 
 import io.jangada.database.internal.engine.DatabaseEngine;
 import io.jangada.database.internal.engine.StoreCopy;
-import io.jangada.kv.Image;
+import io.jangada.kv.StoreSnapshot;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Store;
 import io.jangada.kv.engine.EngineDirectory;
@@ -30,7 +30,7 @@ final class SalvageAttempt implements AutoCloseable {
     final Source source;
     final StoreCopy copy;
     private final @Nullable DerivedKeyIndex index;
-    private final Image trial;
+    private final StoreSnapshot trial;
     private boolean readable;
 
     SalvageAttempt(Store store, Source source, EngineDirectory directory, long cacheBytes) {
@@ -38,7 +38,7 @@ final class SalvageAttempt implements AutoCloseable {
         StorageEngine target = directory.create();
         this.index =
                 source == Source.CHANGES ? new DerivedKeyIndex(store, directory.create()) : null;
-        Image snapshot = index == null ? store.snapshot() : index.snapshot();
+        StoreSnapshot snapshot = index == null ? store.snapshot() : index.snapshot();
         this.trial = snapshot.reopen();
         this.copy = new StoreCopy(snapshot, target, cacheBytes);
         if (store.usesFormat2()) {

@@ -5,7 +5,7 @@ import io.jangada.database.internal.codec.FieldEncoder;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Range;
 import io.jangada.kv.Result;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Store;
 import io.jangada.kv.Value;
 import io.jangada.kv.engine.EngineException;
@@ -83,7 +83,7 @@ final class ValuePatches {
     private static @Nullable Value read(Store store, ValueId id) {
         long revision = Math.max(id.revision(), store.compactRevision());
         try {
-            if (store.range(Range.of(Span.of(id.key())).at(revision))
+            if (store.range(Range.of(KeyRange.of(id.key())).at(revision))
                     instanceof Result.RangeResult range) {
                 for (KeyValue pair : range.kvs()) {
                     // After a compaction, this may be a later version.

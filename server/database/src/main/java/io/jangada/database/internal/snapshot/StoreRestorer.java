@@ -1,7 +1,7 @@
 package io.jangada.database.internal.snapshot;
 
 import io.jangada.database.StoreImage;
-import io.jangada.kv.Assembly;
+import io.jangada.kv.StoreBuilder;
 import io.jangada.kv.EventOrder;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Lease;
@@ -34,7 +34,7 @@ public final class StoreRestorer implements Loader, StoreSnapshotReader.Sink {
     private final ParkedEventOrders eventOrders;
     private boolean hasEventOrders;
     private AuthStore.State auth = AuthStore.State.INITIAL;
-    private @Nullable Assembly assembly;
+    private @Nullable StoreBuilder builder;
 
     /**
      * @param empty receives the store, and must be discarded after a failure
@@ -67,8 +67,8 @@ public final class StoreRestorer implements Loader, StoreSnapshotReader.Sink {
 
     @Override
     public void header(StoreSnapshotHeader header) {
-        Assembly started =
-                new Assembly(
+        StoreBuilder started =
+                new StoreBuilder(
                         engine,
                         cacheBytes,
                         header.revision(),
@@ -81,26 +81,26 @@ public final class StoreRestorer implements Loader, StoreSnapshotReader.Sink {
         started.leaseKeeper(header.leaseKeeper());
         started.leaseGrants(header.leaseGrants());
         eventOrders.drainTo(started::add);
-        assembly = started;
+        builder = started;
     }
 
     @Override
     public void lease(Lease lease) {
-        requireAssembly().add(lease);
+        requireBuilder().add(lease);
     }
 
     @Override
     public void version(KeyValue version) {
-        requireAssembly().add(version);
+        requireBuilder().add(version);
     }
 
     @Override
     public void end() {
         reader.end();
-        callback.restored(requireAssembly().end(), new AuthStore(auth), hasEventOrders);
+        callback.restored(requireBuilder().end(), new AuthStore(auth), hasEventOrders);
     }
 
-    private Assembly requireAssembly() {
-        return Objects.requireNonNull(assembly, "a snapshot record came before the header");
+    private StoreBuilder requireBuilder() {
+        return Objects.requireNonNull(builder, "a snapshot record came before the header");
     }
 }

@@ -8,7 +8,7 @@ import io.jangada.kv.Store;
 import io.jangada.kv.auth.Caller;
 import io.jangada.node.Outcome;
 import io.jangada.node.internal.runtime.Clock;
-import io.jangada.node.internal.runtime.Part;
+import io.jangada.node.internal.runtime.Agent;
 
 import java.time.Duration;
 
@@ -16,7 +16,7 @@ import java.time.Duration;
  * Compacts the key history periodically. Only the leader proposes a compaction, but followers
  * sample revisions too, so that a new leader knows which revisions are old.
  */
-public final class AutoCompaction implements Part {
+public final class AutoCompaction implements Agent {
     private static final System.Logger LOG = System.getLogger(AutoCompaction.class.getName());
 
     private final TimerHost host;
@@ -41,7 +41,7 @@ public final class AutoCompaction implements Part {
     }
 
     @Override
-    public boolean turn() {
+    public boolean doWork() {
         if (clock.now() - dueNanos < 0) {
             return false;
         }

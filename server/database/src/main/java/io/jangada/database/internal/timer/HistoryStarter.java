@@ -3,7 +3,7 @@ package io.jangada.database.internal.timer;
 import io.jangada.database.ForkRequest;
 import io.jangada.kv.auth.Caller;
 import io.jangada.node.internal.runtime.Clock;
-import io.jangada.node.internal.runtime.Part;
+import io.jangada.node.internal.runtime.Agent;
 
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +17,7 @@ import java.util.function.LongSupplier;
  * Makes the leader commit the fork that its data directory asks for, or else the cluster's first
  * history. A standby has the histories of its source.
  */
-public final class HistoryStarter implements Part {
+public final class HistoryStarter implements Agent {
 
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -79,7 +79,7 @@ public final class HistoryStarter implements Part {
     }
 
     @Override
-    public boolean turn() {
+    public boolean doWork() {
         ForkRequest due = findDue();
         long now = environment.clock().now();
         if (due == null

@@ -3,7 +3,7 @@ package io.jangada.database.internal.timer;
 import io.jangada.database.internal.timer.LeaseExpirer.LeaseQuery;
 import io.jangada.node.NodeListener;
 import io.jangada.node.internal.runtime.Clock;
-import io.jangada.node.internal.runtime.Part;
+import io.jangada.node.internal.runtime.Agent;
 
 import org.jspecify.annotations.Nullable;
 
@@ -14,11 +14,11 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * The part that runs the {@link LeaseExpirer}, and the tasks that share its state. It ticks only on
- * a leader that has leases or has not fenced its predecessor. The thread that calls {@link #turn}
+ * The agent that runs the {@link LeaseExpirer}, and the tasks that share its state. It ticks only on
+ * a leader that has leases or has not fenced its predecessor. The thread that calls {@link #doWork}
  * is the timer thread.
  */
-public final class LeaseTimer implements Part, NodeListener, AutoCloseable {
+public final class LeaseTimer implements Agent, NodeListener, AutoCloseable {
     private static final long TICK_NANOS = 500_000_000;
 
     /** How long the response to a renewal waits for the leader's state machine. */
@@ -136,7 +136,7 @@ public final class LeaseTimer implements Part, NodeListener, AutoCloseable {
     }
 
     @Override
-    public boolean turn() {
+    public boolean doWork() {
         int count = 0;
         while (count < TASKS_PER_TURN_MAX && runDueTask()) {
             count++;

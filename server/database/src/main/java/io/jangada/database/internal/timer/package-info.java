@@ -1,6 +1,6 @@
 /**
  * The timers that decide replicated state: lease expiry and auto-compaction. Each is a passive
- * {@link io.jangada.node.internal.runtime.Part} on an injected clock, so the server and the
+ * {@link io.jangada.node.internal.runtime.Agent} on an injected clock, so the server and the
  * simulator run the same code.
  */
 @NullMarked

@@ -11,7 +11,7 @@ import io.jangada.kv.KeyValue;
 import io.jangada.kv.Put;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Value;
 import io.jangada.kv.auth.AuthCommand;
 import io.jangada.kv.auth.Caller;
@@ -27,7 +27,7 @@ import java.util.List;
 
 /** Tests the encoding of auth commands in log entries, and of users and roles in snapshots. */
 class AuthCodecTest {
-    private static final Span SOME = Span.of(Key.of("a"), Key.of("c"));
+    private static final KeyRange SOME = KeyRange.of(Key.of("a"), Key.of("c"));
 
     /** One command of every kind, in an order in which all succeed. */
     private static final List<AuthCommand> ALL =
@@ -40,8 +40,8 @@ class AuthCodecTest {
                             "reader", new Permission(SOME, Permission.Type.READ)),
                     new AuthCommand.GrantPermission(
                             "reader",
-                            new Permission(Span.of(Key.of("x")), Permission.Type.READWRITE)),
-                    new AuthCommand.RevokePermission("reader", Span.of(Key.of("x"))),
+                            new Permission(KeyRange.of(Key.of("x")), Permission.Type.READWRITE)),
+                    new AuthCommand.RevokePermission("reader", KeyRange.of(Key.of("x"))),
                     new AuthCommand.DeleteRole("ponte é mar"),
                     new AuthCommand.AddUser("ana", ""),
                     new AuthCommand.AddUser("rui", "other"),
@@ -133,7 +133,7 @@ class AuthCodecTest {
         assertThat(database.store().revision()).isEqualTo(1);
         assertThat(database.apply(1, Commands.withCaller(new Caller("root", revision), put)))
                 .isInstanceOf(Result.PutResult.class);
-        assertThat(database.store().range(io.jangada.kv.Range.of(Span.ALL)))
+        assertThat(database.store().range(io.jangada.kv.Range.of(KeyRange.ALL)))
                 .isInstanceOfSatisfying(
                         Result.RangeResult.class,
                         all ->

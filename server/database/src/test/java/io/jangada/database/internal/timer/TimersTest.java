@@ -15,7 +15,7 @@ import io.jangada.kv.Store;
 import io.jangada.kv.Value;
 import io.jangada.kv.auth.Caller;
 import io.jangada.node.Outcome;
-import io.jangada.node.internal.runtime.Part;
+import io.jangada.node.internal.runtime.Agent;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Standing;
 import io.jangada.raft.Status;
@@ -108,7 +108,7 @@ final class TimersTest implements TimerHost {
     @Test
     void newLeaderCompactsByTheSamplesItTookAsAFollower() {
         role = Standing.FOLLOWER;
-        Part compaction =
+        Agent compaction =
                 new AutoCompaction(this, () -> now, new AutoCompaction.Time(Duration.ofHours(1)));
         apply(Put.of(Key.of("old"), Value.EMPTY));
         run(compaction, 7200);
@@ -122,7 +122,7 @@ final class TimersTest implements TimerHost {
     @Test
     void onlyATrustedLeaderCompacts() {
         trust = StoreTrust.UNCHECKED;
-        Part compaction = new AutoCompaction(this, () -> now, new AutoCompaction.Revisions(1));
+        Agent compaction = new AutoCompaction(this, () -> now, new AutoCompaction.Revisions(1));
         apply(Put.of(Key.of("a"), Value.EMPTY));
         run(compaction, 300);
         assertThat(store.compactRevision()).isNotPositive();
@@ -131,10 +131,10 @@ final class TimersTest implements TimerHost {
         assertThat(store.compactRevision()).isOne();
     }
 
-    private void run(Part part, long seconds) {
+    private void run(Agent agent, long seconds) {
         long end = now + TimeUnit.SECONDS.toNanos(seconds);
-        while (part.turn() || now != end) {
-            now += part.patience(end - now);
+        while (agent.doWork() || now != end) {
+            now += agent.patience(end - now);
         }
     }
 

@@ -16,7 +16,7 @@ import io.jangada.kv.Put;
 import io.jangada.kv.Range;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
-import io.jangada.kv.Rules;
+import io.jangada.kv.RequestValidator;
 import io.jangada.kv.Txn;
 import io.jangada.kv.engine.EngineException;
 import io.jangada.kv.internal.lease.LeaseTable;
@@ -165,7 +165,7 @@ public final class CommandExecutor {
         if (grant.id() == 0 || leases.has(grant.id())) {
             return Refusal.LEASE_EXISTS;
         }
-        leases.grant(grant.id(), Math.clamp(grant.ttl(), 1, Rules.TTL_MAX));
+        leases.grant(grant.id(), Math.clamp(grant.ttl(), 1, RequestValidator.TTL_MAX));
         return new Result.Done(history.revision());
     }
 

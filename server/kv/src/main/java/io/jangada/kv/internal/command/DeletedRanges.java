@@ -1,7 +1,7 @@
 package io.jangada.kv.internal.command;
 
 import io.jangada.kv.Key;
-import io.jangada.kv.Rules;
+import io.jangada.kv.RequestValidator;
 import io.jangada.kv.internal.mvcc.KeyInterval;
 
 import java.util.ArrayList;
@@ -54,7 +54,7 @@ final class DeletedRanges {
     }
 
     /**
-     * Notes a put. {@link Rules} refuses a put into a deleted range, but the store still executes
+     * Notes a put. {@link RequestValidator} refuses a put into a deleted range, but the store still executes
      * one in order, so a later delete has to find its key.
      */
     void put(Key key) {

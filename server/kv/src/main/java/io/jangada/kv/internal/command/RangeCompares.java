@@ -55,7 +55,7 @@ final class RangeCompares implements Predicate<Compare> {
         this.view = view;
         this.compares = compares;
         for (Compare compare : compares) {
-            KeyInterval interval = KeyInterval.of(compare.span());
+            KeyInterval interval = KeyInterval.of(compare.keyRange());
             bounds.add(interval.start());
             if (interval.end() != null) {
                 bounds.add(interval.end());
@@ -73,7 +73,7 @@ final class RangeCompares implements Predicate<Compare> {
     private static void collect(Txn txn, List<Compare> into) {
         for (int i = 0; i < txn.compares().size(); i++) {
             Compare compare = txn.compares().get(i);
-            if (!compare.span().isSingleKey()) {
+            if (!compare.keyRange().isSingleKey()) {
                 into.add(compare);
             }
         }
@@ -91,8 +91,8 @@ final class RangeCompares implements Predicate<Compare> {
 
     @Override
     public boolean test(Compare compare) {
-        KeyInterval interval = KeyInterval.of(compare.span());
-        if (compare.span().isSingleKey() || interval.isEmpty()) {
+        KeyInterval interval = KeyInterval.of(compare.keyRange());
+        if (compare.keyRange().isSingleKey() || interval.isEmpty()) {
             return view.evaluate(compare);
         }
         int operand = rank(compare.target(), operand(compare));

@@ -4,7 +4,7 @@ import io.jangada.kv.History;
 import io.jangada.kv.Key;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Lease;
-import io.jangada.kv.Rules;
+import io.jangada.kv.RequestValidator;
 import io.jangada.kv.Value;
 import io.jangada.kv.internal.lease.LeaseTable;
 import io.jangada.kv.internal.mvcc.KeyVersion;
@@ -110,7 +110,7 @@ public final class RevisionImporter {
 
     /** Grants a lease, or changes its TTL. */
     public void setLease(long id, long ttl) {
-        long bounded = Math.clamp(ttl, 1, Rules.TTL_MAX);
+        long bounded = Math.clamp(ttl, 1, RequestValidator.TTL_MAX);
         Lease old = leases.find(id);
         if (id != 0 && (old == null || old.ttl() != bounded)) {
             change(() -> leases.grant(id, bounded));

@@ -83,7 +83,7 @@ final class RevisionWriter {
     }
 
     Result.DeleteResult delete(DeleteRange delete, ResultMeter budget) {
-        PairCollector prevs = versions.collector(budget, Range.of(delete.span()), currentRevision);
+        PairCollector prevs = versions.collector(budget, Range.of(delete.keyRange()), currentRevision);
         long keysBefore = sizes.keys();
         Consumer<KeyVersions> deleteKey =
                 history -> {
@@ -95,10 +95,10 @@ final class RevisionWriter {
                         }
                     }
                 };
-        if (delete.span().isSingleKey()) {
-            versions.in(delete.span()).forEach(deleteKey);
+        if (delete.keyRange().isSingleKey()) {
+            versions.in(delete.keyRange()).forEach(deleteKey);
         } else {
-            for (KeyInterval part : deletedRanges.add(KeyInterval.of(delete.span()))) {
+            for (KeyInterval part : deletedRanges.add(KeyInterval.of(delete.keyRange()))) {
                 versions.forEachLive(part, currentRevision, deleteKey);
             }
         }

@@ -5,7 +5,7 @@ import io.jangada.kv.Key;
 import io.jangada.kv.Operation;
 import io.jangada.kv.Put;
 import io.jangada.kv.Range;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Txn;
 
 import org.jspecify.annotations.Nullable;
@@ -26,7 +26,7 @@ import java.util.TreeSet;
 public final class TxnWriteSet {
 
     private NavigableSet<Key> puts = new TreeSet<>();
-    private List<Span> deletes = new ArrayList<>();
+    private List<KeyRange> deletes = new ArrayList<>();
 
     /** Whether two operations of a branch collide. */
     public static boolean hasCollision(List<Operation> branch) {
@@ -50,7 +50,7 @@ public final class TxnWriteSet {
             case Range ignored -> true;
             case Put put -> !isDeleted(put.key()) && puts.add(put.key());
             case DeleteRange delete ->
-                    !containsAny(delete.span(), puts) && deletes.add(delete.span());
+                    !containsAny(delete.keyRange(), puts) && deletes.add(delete.keyRange());
             case Txn txn -> tryAddEither(of(txn.success()), of(txn.failure()));
         };
     }
@@ -75,16 +75,16 @@ public final class TxnWriteSet {
     }
 
     private boolean isDeleted(Key key) {
-        return !deletes.isEmpty() && deletes.stream().anyMatch(span -> span.contains(key));
+        return !deletes.isEmpty() && deletes.stream().anyMatch(keyRange -> keyRange.contains(key));
     }
 
     private boolean deletesAny(NavigableSet<Key> keys) {
-        return deletes.stream().anyMatch(span -> containsAny(span, keys));
+        return deletes.stream().anyMatch(keyRange -> containsAny(keyRange, keys));
     }
 
-    private static boolean containsAny(Span span, NavigableSet<Key> keys) {
-        Key first = keys.ceiling(span.key());
-        return first != null && span.contains(first);
+    private static boolean containsAny(KeyRange keyRange, NavigableSet<Key> keys) {
+        Key first = keys.ceiling(keyRange.key());
+        return first != null && keyRange.contains(first);
     }
 
     /** Merges the smaller set into the larger, so that deep nesting stays cheap. */
@@ -96,7 +96,7 @@ public final class TxnWriteSet {
         }
         puts.addAll(other.puts);
         if (deletes.size() < other.deletes.size()) {
-            List<Span> mine = deletes;
+            List<KeyRange> mine = deletes;
             deletes = other.deletes;
             other.deletes = mine;
         }

@@ -39,7 +39,7 @@ record RangeScan(Range range, Position end) {
             @Nullable Key after,
             long wanted,
             Predicate<StoredVersion> visitor) {
-        KeyInterval keys = KeyInterval.of(range.span());
+        KeyInterval keys = KeyInterval.of(range.keyRange());
         if (after != null) {
             keys = new KeyInterval(after.successor(), keys.end());
         }

@@ -69,7 +69,7 @@ final class StoredPairCollector implements PairCollector {
         this.budget = budget;
         this.keysOnly = keysOnly;
         this.scan = scan;
-        boolean scans = scan != null && !scan.range().span().isSingleKey();
+        boolean scans = scan != null && !scan.range().keyRange().isSingleKey();
         this.keyBytesMax =
                 scans ? Math.min(budget.freeKeyBytes(), reader.memory().readAheadBytes()) : 0;
         this.asksForKeyBytes = scans && budget.mayKeepKeys();

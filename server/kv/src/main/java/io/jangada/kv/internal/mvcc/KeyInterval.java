@@ -1,23 +1,23 @@
 package io.jangada.kv.internal.mvcc;
 
 import io.jangada.kv.Key;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys from {@code start} up to, but not including, {@code end}. Unlike in a {@link Span}, no
+ * The keys from {@code start} up to, but not including, {@code end}. Unlike in a {@link KeyRange}, no
  * key has a special meaning, so any two keys can bound an interval.
  *
  * @param end null if the interval has no upper bound
  */
 public record KeyInterval(Key start, @Nullable Key end) {
 
-    public static KeyInterval of(Span span) {
-        if (span.isSingleKey()) {
-            return new KeyInterval(span.key(), span.key().successor());
+    public static KeyInterval of(KeyRange keyRange) {
+        if (keyRange.isSingleKey()) {
+            return new KeyInterval(keyRange.key(), keyRange.key().successor());
         }
-        return new KeyInterval(span.key(), span.isOpen() ? null : span.end());
+        return new KeyInterval(keyRange.key(), keyRange.isOpen() ? null : keyRange.end());
     }
 
     public boolean isEmpty() {

@@ -34,7 +34,7 @@ final class RangeSelection {
 
     /** Visits every key. Those that are garbage at {@code compacted} do not count as scanned. */
     void walk(long compacted) {
-        for (KeyVersions history : view.versions().in(range.span())) {
+        for (KeyVersions history : view.versions().in(range.keyRange())) {
             KeyVersion live = view.liveVersion(history);
             // Members collect garbage at different times, and must reach the same result.
             if ((live != null || history.isRetained(compacted)) && !budget.tryScan()) {
@@ -48,7 +48,7 @@ final class RangeSelection {
 
     /** Visits only the live keys that may be in the result, and leaves the rest to the counter. */
     void select(KeyCounter counter) {
-        KeyInterval keys = KeyInterval.of(range.span());
+        KeyInterval keys = KeyInterval.of(range.keyRange());
         if (range.countOnly()) {
             count = counter.count(keys);
         } else if (!byKey

@@ -5,7 +5,7 @@ import io.jangada.kv.Key;
 import io.jangada.kv.Page;
 import io.jangada.kv.Range;
 import io.jangada.kv.Result;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +29,7 @@ public record RevisionView(VersionReader versions, long revision) {
     public Result.RangeResult range(Range range, long current, long compacted, ResultMeter budget) {
         RangeSelection selection = new RangeSelection(this, range, budget);
         KeyCounter counter =
-                range.span().isSingleKey() || !budget.tryUseIndex(range.revision())
+                range.keyRange().isSingleKey() || !budget.tryUseIndex(range.revision())
                         ? null
                         : versions.counter(revision);
         if (counter != null) {
@@ -44,10 +44,10 @@ public record RevisionView(VersionReader versions, long revision) {
      * The first keys of a span: up to {@code limit} of them, and no more once they cost {@code
      * bytesMax} bytes.
      */
-    public Page page(Span span, long limit, long bytesMax, boolean keysOnly) {
+    public Page page(KeyRange keyRange, long limit, long bytesMax, boolean keysOnly) {
         List<KeyVersion> kvs = new ArrayList<>();
         long bytes = 0;
-        for (KeyVersion kv : live(span, Math.max(limit, limit + 1))) {
+        for (KeyVersion kv : live(keyRange, Math.max(limit, limit + 1))) {
             if (kvs.size() == limit || bytes >= bytesMax) {
                 return new Page(versions.loadAll(kvs, keysOnly), kv.key());
             }
@@ -62,13 +62,13 @@ public record RevisionView(VersionReader versions, long revision) {
 
     /** Whether a compare is true. */
     public boolean evaluate(Compare compare) {
-        if (compare.span().isSingleKey()) {
-            KeyVersion one = liveVersion(compare.span().key());
+        if (compare.keyRange().isSingleKey()) {
+            KeyVersion one = liveVersion(compare.keyRange().key());
             return one == null ? evaluateOnMissingKey(compare) : evaluate(compare, one);
         }
         boolean any = false;
 
-        for (KeyVersion kv : live(compare.span(), Long.MAX_VALUE)) {
+        for (KeyVersion kv : live(compare.keyRange(), Long.MAX_VALUE)) {
             any = true;
             if (!evaluate(compare, kv)) {
                 return false;
@@ -82,11 +82,11 @@ public record RevisionView(VersionReader versions, long revision) {
         return versions.live(keys, revision, wanted);
     }
 
-    private Iterable<? extends KeyVersion> live(Span span, long wanted) {
-        if (!span.isSingleKey()) {
-            return live(KeyInterval.of(span), wanted);
+    private Iterable<? extends KeyVersion> live(KeyRange keyRange, long wanted) {
+        if (!keyRange.isSingleKey()) {
+            return live(KeyInterval.of(keyRange), wanted);
         }
-        KeyVersion one = liveVersion(span.key());
+        KeyVersion one = liveVersion(keyRange.key());
         return one == null ? List.<KeyVersion>of() : List.of(one);
     }
 

@@ -3,7 +3,7 @@ package io.jangada.kv.internal.mvcc;
 import io.jangada.kv.Key;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Range;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 
 import org.jspecify.annotations.Nullable;
 
@@ -25,12 +25,12 @@ public interface VersionReader {
     /** The keys of an interval, in order. */
     Iterable<? extends KeyVersions> in(KeyInterval interval);
 
-    default Iterable<? extends KeyVersions> in(Span span) {
-        if (span.isSingleKey()) {
-            KeyVersions one = get(span.key());
+    default Iterable<? extends KeyVersions> in(KeyRange keyRange) {
+        if (keyRange.isSingleKey()) {
+            KeyVersions one = get(keyRange.key());
             return one == null ? List.<KeyVersions>of() : List.of(one);
         }
-        return in(KeyInterval.of(span));
+        return in(KeyInterval.of(keyRange));
     }
 
     /**

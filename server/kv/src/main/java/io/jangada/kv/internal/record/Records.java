@@ -7,7 +7,7 @@ import static java.util.Objects.requireNonNull;
 import io.jangada.kv.Key;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Lease;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Value;
 import io.jangada.kv.engine.EngineException;
 import io.jangada.kv.internal.mvcc.KeyVersion;
@@ -177,7 +177,7 @@ public final class Records {
     }
 
     public static byte[] leasedKeysEnd(long lease) {
-        return Span.prefix(Key.wrap(leasedKey(lease, Key.EMPTY))).end().array();
+        return KeyRange.prefix(Key.wrap(leasedKey(lease, Key.EMPTY))).end().array();
     }
 
     public static Key keyOfLeased(byte[] leasedKey) {

@@ -1,6 +1,6 @@
 package io.jangada.kv.internal.salvage;
 
-import io.jangada.kv.Image;
+import io.jangada.kv.StoreSnapshot;
 import io.jangada.kv.Store;
 import io.jangada.kv.Value;
 import io.jangada.kv.engine.EngineReader;
@@ -29,7 +29,7 @@ public final class DerivedKeyIndex implements AutoCloseable {
     private final WriteBuffer buffer;
     private final EngineReader keys;
     private final RecordCursor changes;
-    private final Image snapshot;
+    private final StoreSnapshot snapshot;
     private boolean closed;
 
     /**
@@ -94,7 +94,7 @@ public final class DerivedKeyIndex implements AutoCloseable {
     }
 
     /** The snapshot, whose versions may be read once {@link #step} has returned true. */
-    public Image snapshot() {
+    public StoreSnapshot snapshot() {
         return snapshot;
     }
 

@@ -1,7 +1,7 @@
 package io.jangada.kv.internal.salvage;
 
 import io.jangada.kv.Key;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Store;
 import io.jangada.kv.Value;
 import io.jangada.kv.engine.EngineException;
@@ -50,7 +50,7 @@ public final class UnreadableValues {
             return found;
         }
         long done = 0;
-        for (KeyVersions history : storage.reader().in(Span.from(from))) {
+        for (KeyVersions history : storage.reader().in(KeyRange.from(from))) {
             Key key = history.newest().key();
             long previous = key.equals(from) ? nextRevision : 0;
             nextKey = key;

@@ -1,6 +1,6 @@
 package io.jangada.kv.internal.watch;
 
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.internal.mvcc.KeyVersion;
 
 /**
@@ -8,12 +8,12 @@ import io.jangada.kv.internal.mvcc.KeyVersion;
  *
  * @param previous whether they carry the previous versions
  */
-public record EventFilter(Span span, boolean puts, boolean deletes, boolean previous) {
+public record EventFilter(KeyRange keyRange, boolean puts, boolean deletes, boolean previous) {
     boolean acceptsType(KeyVersion change) {
         return change.isTombstone() ? deletes : puts;
     }
 
     boolean accepts(KeyVersion change) {
-        return acceptsType(change) && span.contains(change.key());
+        return acceptsType(change) && keyRange.contains(change.key());
     }
 }

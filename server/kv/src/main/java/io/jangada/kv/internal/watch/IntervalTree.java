@@ -3,7 +3,7 @@ package io.jangada.kv.internal.watch;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.kv.Key;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 
 import org.jspecify.annotations.Nullable;
 
@@ -16,11 +16,11 @@ import java.util.List;
  * the ranges' starts, in which each node knows the farthest end below it. No range is a single key.
  */
 final class IntervalTree<V> {
-    private static final Comparator<Span> ORDER =
-            Comparator.comparing(Span::key).thenComparing(Span::end);
+    private static final Comparator<KeyRange> ORDER =
+            Comparator.comparing(KeyRange::key).thenComparing(KeyRange::end);
 
     private static final class Node<V> {
-        final Span span;
+        final KeyRange keyRange;
         final V value;
         final long sequence;
         @Nullable Node<V> left;
@@ -28,20 +28,20 @@ final class IntervalTree<V> {
         int height = 1;
 
         /** The range of this subtree that ends last. */
-        Span farthest;
+        KeyRange farthest;
 
-        Node(Span span, V value, long sequence) {
-            this.span = span;
+        Node(KeyRange keyRange, V value, long sequence) {
+            this.keyRange = keyRange;
             this.value = value;
             this.sequence = sequence;
-            this.farthest = span;
+            this.farthest = keyRange;
         }
 
         Node<V> withChildren(@Nullable Node<V> newLeft, @Nullable Node<V> newRight) {
             left = newLeft;
             right = newRight;
             height = 1 + Math.max(height(left), height(right));
-            farthest = farther(farther(span, left), right);
+            farthest = farther(farther(keyRange, left), right);
             return this;
         }
     }
@@ -51,13 +51,13 @@ final class IntervalTree<V> {
     private long visits;
 
     /** Adds a range that is not in the tree. */
-    void add(Span span, V value) {
-        root = insert(root, new Node<>(span, value, nextSequence++));
+    void add(KeyRange keyRange, V value) {
+        root = insert(root, new Node<>(keyRange, value, nextSequence++));
     }
 
     /** Removes a range that is in the tree. */
-    void remove(Span span) {
-        root = delete(requireNonNull(root), span);
+    void remove(KeyRange keyRange) {
+        root = delete(requireNonNull(root), keyRange);
     }
 
     /**
@@ -86,8 +86,8 @@ final class IntervalTree<V> {
         }
         visits++;
         collect(node.left, key, found);
-        if (node.span.key().compareTo(key) <= 0) {
-            if (endsAfter(node.span, key)) {
+        if (node.keyRange.key().compareTo(key) <= 0) {
+            if (endsAfter(node.keyRange, key)) {
                 found.add(node);
             }
             collect(node.right, key, found);
@@ -98,18 +98,18 @@ final class IntervalTree<V> {
         if (node == null) {
             return added;
         }
-        return ORDER.compare(added.span, node.span) < 0
+        return ORDER.compare(added.keyRange, node.keyRange) < 0
                 ? balance(insert(node.left, added), node, node.right)
                 : balance(node.left, node, insert(node.right, added));
     }
 
-    private @Nullable Node<V> delete(Node<V> node, Span span) {
-        int order = ORDER.compare(span, node.span);
+    private @Nullable Node<V> delete(Node<V> node, KeyRange keyRange) {
+        int order = ORDER.compare(keyRange, node.keyRange);
         if (order < 0) {
-            return balance(delete(requireNonNull(node.left), span), node, node.right);
+            return balance(delete(requireNonNull(node.left), keyRange), node, node.right);
         }
         if (order > 0) {
-            return balance(node.left, node, delete(requireNonNull(node.right), span));
+            return balance(node.left, node, delete(requireNonNull(node.right), keyRange));
         }
         if (node.right == null) {
             return node.left;
@@ -118,7 +118,7 @@ final class IntervalTree<V> {
         while (next.left != null) {
             next = next.left;
         }
-        return balance(node.left, next, delete(node.right, next.span));
+        return balance(node.left, next, delete(node.right, next.keyRange));
     }
 
     /** Joins two subtrees whose heights differ by at most two. */
@@ -146,13 +146,13 @@ final class IntervalTree<V> {
         return node == null ? 0 : node.height;
     }
 
-    private static Span farther(Span span, @Nullable Node<?> node) {
-        return node != null && !span.isOpen() && endsAfter(node.farthest, span.end())
+    private static KeyRange farther(KeyRange keyRange, @Nullable Node<?> node) {
+        return node != null && !keyRange.isOpen() && endsAfter(node.farthest, keyRange.end())
                 ? node.farthest
-                : span;
+                : keyRange;
     }
 
-    private static boolean endsAfter(Span span, Key key) {
-        return span.isOpen() || span.end().compareTo(key) > 0;
+    private static boolean endsAfter(KeyRange keyRange, Key key) {
+        return keyRange.isOpen() || keyRange.end().compareTo(key) > 0;
     }
 }

@@ -3,7 +3,7 @@ package io.jangada.kv.internal.watch;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.kv.Key;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.internal.mvcc.KeyVersion;
 
 import org.jspecify.annotations.Nullable;
@@ -88,7 +88,7 @@ final class WatcherIndex {
     }
 
     /** A range has one group for each filter in use, so at most eight. */
-    private final Map<Span, List<Group>> groups = new LinkedHashMap<>();
+    private final Map<KeyRange, List<Group>> groups = new LinkedHashMap<>();
 
     private final IntervalTree<List<Group>> otherRanges = new IntervalTree<>();
     private int size;
@@ -105,12 +105,12 @@ final class WatcherIndex {
     }
 
     void add(Subscription watcher) {
-        Span span = watcher.filter.span();
-        List<Group> ofSpan = groups.get(span);
+        KeyRange keyRange = watcher.filter.keyRange();
+        List<Group> ofSpan = groups.get(keyRange);
         if (ofSpan == null) {
             ofSpan = new ArrayList<>(1);
-            groups.put(span, ofSpan);
-            updateRangeIndex(span, ofSpan, 1);
+            groups.put(keyRange, ofSpan);
+            updateRangeIndex(keyRange, ofSpan, 1);
         }
         Group group = groupOf(watcher);
         if (group == null) {
@@ -122,7 +122,7 @@ final class WatcherIndex {
 
     /** The group with the filter of {@code watcher}; null if there is none. */
     @Nullable Group groupOf(Subscription watcher) {
-        for (Group group : groups.getOrDefault(watcher.filter.span(), List.of())) {
+        for (Group group : groups.getOrDefault(watcher.filter.keyRange(), List.of())) {
             if (group.filter.equals(watcher.filter)) {
                 return group;
             }
@@ -136,24 +136,24 @@ final class WatcherIndex {
             return;
         }
         size--;
-        Span span = watcher.filter.span();
-        List<Group> ofSpan = requireNonNull(groups.get(span));
+        KeyRange keyRange = watcher.filter.keyRange();
+        List<Group> ofSpan = requireNonNull(groups.get(keyRange));
         if (group.isEmpty() && ofSpan.remove(group) && ofSpan.isEmpty()) {
-            groups.remove(span);
-            updateRangeIndex(span, ofSpan, -1);
+            groups.remove(keyRange);
+            updateRangeIndex(keyRange, ofSpan, -1);
         }
     }
 
-    private void updateRangeIndex(Span span, List<Group> ofSpan, int delta) {
-        if (span.isSingleKey()) {
+    private void updateRangeIndex(KeyRange keyRange, List<Group> ofSpan, int delta) {
+        if (keyRange.isSingleKey()) {
             return;
         }
-        int length = span.key().size();
-        if (!span.equals(Span.prefix(span.key()))) {
+        int length = keyRange.key().size();
+        if (!keyRange.equals(KeyRange.prefix(keyRange.key()))) {
             if (delta > 0) {
-                otherRanges.add(span, ofSpan);
+                otherRanges.add(keyRange, ofSpan);
             } else {
-                otherRanges.remove(span);
+                otherRanges.remove(keyRange);
             }
             return;
         }
@@ -165,14 +165,14 @@ final class WatcherIndex {
     /** Adds all groups that receive {@code change} to {@code found}. */
     void find(KeyVersion change, List<Group> found) {
         Key key = change.key();
-        add(groups.get(Span.of(key)), change, found);
+        add(groups.get(KeyRange.of(key)), change, found);
         for (int length : prefixCounts.keySet()) {
             if (length > key.size()) {
                 break;
             }
             if (length > 0) {
                 Key prefix = length == key.size() ? key : Key.copyOf(key.buffer().limit(length));
-                add(groups.get(Span.prefix(prefix)), change, found);
+                add(groups.get(KeyRange.prefix(prefix)), change, found);
             }
         }
         for (List<Group> ofSpan : otherRanges.find(key)) {

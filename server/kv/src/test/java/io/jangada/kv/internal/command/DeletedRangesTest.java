@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.kv.DeleteRange;
 import io.jangada.kv.Key;
 import io.jangada.kv.Result;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Store;
 import io.jangada.kv.internal.mvcc.KeyInterval;
 
@@ -59,7 +59,7 @@ final class DeletedRangesTest {
     @Test
     void deletesKeyPutBetweenTwoDeletes() {
         Store store = Store.inMemory();
-        DeleteRange all = DeleteRange.of(Span.ALL);
+        DeleteRange all = DeleteRange.of(KeyRange.ALL);
         Result.TxnResult result = applyTxn(store, txn(all, put("a", "1"), all));
         assertThat(result.results().getLast()).isEqualTo(new Result.DeleteResult(2, 1, List.of()));
         assertThat(store.keys()).isZero();

@@ -3,7 +3,7 @@ package io.jangada.kv.internal.watch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.kv.Key;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Random;
 
 final class IntervalTreeTest {
-    private final IntervalTree<Span> tree = new IntervalTree<>();
+    private final IntervalTree<KeyRange> tree = new IntervalTree<>();
 
     private static Key key(int number) {
         return Key.of("k" + (100_000 + number));
@@ -23,18 +23,18 @@ final class IntervalTreeTest {
     @Test
     void findsWhatAWalkFinds() {
         Random random = new Random(1);
-        List<Span> model = new ArrayList<>();
+        List<KeyRange> model = new ArrayList<>();
         for (int step = 0; step < 5000; step++) {
             int start = random.nextInt(60);
-            Span span =
+            KeyRange keyRange =
                     random.nextInt(50) == 0
-                            ? Span.from(key(start))
-                            : Span.of(key(start), key(start + random.nextInt(-1, 7)));
-            if (model.remove(span)) {
-                tree.remove(span);
+                            ? KeyRange.from(key(start))
+                            : KeyRange.of(key(start), key(start + random.nextInt(-1, 7)));
+            if (model.remove(keyRange)) {
+                tree.remove(keyRange);
             } else {
-                model.add(span);
-                tree.add(span, span);
+                model.add(keyRange);
+                tree.add(keyRange, keyRange);
             }
             Key key = key(random.nextInt(-2, 70));
             assertThat(tree.find(key))
@@ -47,8 +47,8 @@ final class IntervalTreeTest {
     void visitsOnePathAmongUnrelatedRanges(int ranges) {
         for (int i = 0; i < ranges; i++) {
             int start = i % 2 == 0 ? i : 2 * ranges - i;
-            Span span = Span.of(key(start), key(start + 1));
-            tree.add(span, span);
+            KeyRange keyRange = KeyRange.of(key(start), key(start + 1));
+            tree.add(keyRange, keyRange);
         }
         for (int i = 0; i < ranges; i += 98) {
             long before = tree.visits();

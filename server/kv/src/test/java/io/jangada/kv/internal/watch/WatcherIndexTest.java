@@ -6,7 +6,7 @@ import com.sun.management.ThreadMXBean;
 
 import io.jangada.kv.Event;
 import io.jangada.kv.Key;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Watcher;
 
 import org.junit.jupiter.api.Test;
@@ -33,7 +33,7 @@ final class WatcherIndexTest {
         Key prefix = Key.of("k".repeat(4 << 20));
         Subscription watcher =
                 new Subscription(
-                        new EventFilter(Span.prefix(prefix), true, true, true),
+                        new EventFilter(KeyRange.prefix(prefix), true, true, true),
                         1,
                         new IdleListener(),
                         events -> {

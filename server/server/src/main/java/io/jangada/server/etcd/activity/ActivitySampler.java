@@ -4,7 +4,7 @@ import io.jangada.frontend.call.CallContext;
 import io.jangada.frontend.memory.MemoryAccount;
 import io.jangada.frontend.memory.MemoryKind;
 import io.jangada.frontend.memory.Reservation;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 
 import org.jspecify.annotations.Nullable;
 
@@ -57,10 +57,10 @@ public final class ActivitySampler {
     }
 
     /** Counts events that are sent to a watcher of {@code user}. */
-    public void recordEvents(CallContext call, String user, Span span, int events, long bytes) {
+    public void recordEvents(CallContext call, String user, KeyRange keyRange, int events, long bytes) {
         ActivityWindow window = current;
         if (window != null) {
-            window.addEvents(ClientName.of(call, user), span, events, bytes);
+            window.addEvents(ClientName.of(call, user), keyRange, events, bytes);
         }
     }
 

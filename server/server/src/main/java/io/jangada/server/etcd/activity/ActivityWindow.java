@@ -5,7 +5,7 @@ import com.google.protobuf.ByteString;
 import io.jangada.api.jangadapb.TopEntry;
 import io.jangada.api.jangadapb.TopRequest.Order;
 import io.jangada.api.jangadapb.TopResponse;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 
 import java.util.List;
 import java.util.stream.Stream;
@@ -52,12 +52,12 @@ final class ActivityWindow {
         }
     }
 
-    void addEvents(ClientName client, Span span, int events, long bytes) {
+    void addEvents(ClientName client, KeyRange keyRange, int events, long bytes) {
         WatchedRange range =
                 new WatchedRange(
                         client,
-                        KeyPrefixes.cut(span.key().buffer()),
-                        KeyPrefixes.cut(span.end().buffer()));
+                        KeyPrefixes.cut(keyRange.key().buffer()),
+                        KeyPrefixes.cut(keyRange.end().buffer()));
         synchronized (this) {
             watchers.add(range, events, bytes);
             clients.add(client, 0, bytes);

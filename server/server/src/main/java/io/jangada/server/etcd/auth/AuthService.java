@@ -42,7 +42,7 @@ import io.jangada.api.etcdserverpb.AuthenticateResponse;
 import io.jangada.frontend.call.CallContext;
 import io.jangada.kv.Key;
 import io.jangada.kv.Refusal;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.auth.AuthCommand;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.kv.auth.Caller;
@@ -263,18 +263,18 @@ public final class AuthService implements AuthGrpc.AsyncService {
         }
         AuthRoleGetResponse.Builder response = AuthRoleGetResponse.newBuilder();
         if (role.equals(AuthStore.ROOT)) {
-            response.addPerm(permission(Span.from(Key.EMPTY), Permission.Type.READWRITE.name()));
+            response.addPerm(permission(KeyRange.from(Key.EMPTY), Permission.Type.READWRITE.name()));
         } else {
-            granted.forEach(each -> response.addPerm(permission(each.span(), each.type().name())));
+            granted.forEach(each -> response.addPerm(permission(each.keyRange(), each.type().name())));
         }
         return response.build();
     }
 
-    private static Permission permission(Span span, String type) {
+    private static Permission permission(KeyRange keyRange, String type) {
         return Permission.newBuilder()
                 .setPermType(Permission.Type.valueOf(type))
-                .setKey(ResponseMapper.bytes(span.key()))
-                .setRangeEnd(ResponseMapper.bytes(span.end()))
+                .setKey(ResponseMapper.bytes(keyRange.key()))
+                .setRangeEnd(ResponseMapper.bytes(keyRange.end()))
                 .build();
     }
 
@@ -301,7 +301,7 @@ public final class AuthService implements AuthGrpc.AsyncService {
                 new AuthCommand.GrantPermission(
                         request.getName(),
                         new io.jangada.kv.auth.Permission(
-                                RequestMapper.span(wanted.getKey(), wanted.getRangeEnd()), type)),
+                                RequestMapper.keyRange(wanted.getKey(), wanted.getRangeEnd()), type)),
                 out,
                 AuthRoleGrantPermissionResponse.getDefaultInstance());
     }
@@ -313,7 +313,7 @@ public final class AuthService implements AuthGrpc.AsyncService {
         change(
                 new AuthCommand.RevokePermission(
                         request.getRole(),
-                        RequestMapper.span(request.getKey(), request.getRangeEnd())),
+                        RequestMapper.keyRange(request.getKey(), request.getRangeEnd())),
                 out,
                 AuthRoleRevokePermissionResponse.getDefaultInstance());
     }

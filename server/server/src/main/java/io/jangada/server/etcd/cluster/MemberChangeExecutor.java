@@ -1,6 +1,6 @@
 package io.jangada.server.etcd.cluster;
 
-import io.jangada.embedded.internal.host.HostEnvironment;
+import io.jangada.embedded.internal.host.LifecycleEnvironment;
 import io.jangada.embedded.internal.host.RetryLoop;
 import io.jangada.embedded.internal.membership.MembershipChange;
 import io.jangada.embedded.internal.membership.MembershipChanger;
@@ -25,7 +25,7 @@ import java.util.function.Consumer;
 public record MemberChangeExecutor(
         Replica replica,
         MemberChangeValidator validator,
-        HostEnvironment environment,
+        LifecycleEnvironment environment,
         Duration timeout)
         implements RetryLoop.Policy {
     private static final System.Logger LOG = System.getLogger(MemberChangeExecutor.class.getName());

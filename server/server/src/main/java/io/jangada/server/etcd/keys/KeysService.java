@@ -19,7 +19,7 @@ import io.jangada.kv.KeyTree;
 import io.jangada.kv.KeyTreePage;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Refusal;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Store;
 import io.jangada.kv.auth.Caller;
 import io.jangada.server.etcd.rpc.RequestExecutor;
@@ -103,7 +103,7 @@ public record KeysService(RequestExecutor executor) implements KeysGrpc.AsyncSer
             throw invalid("delimiter must have at most one byte, had " + delimiter.size());
         }
         Key parent = RequestMapper.key(prefix);
-        List<Span> readable = executor.guard().readableParts(caller, Span.prefix(parent));
+        List<KeyRange> readable = executor.guard().readableParts(caller, KeyRange.prefix(parent));
         if (readable.isEmpty()) {
             EtcdError.throwIfRefused(executor.checkAuthenticated(caller));
             throw EtcdError.of(Refusal.PERMISSION_DENIED).exception();
@@ -118,8 +118,8 @@ public record KeysService(RequestExecutor executor) implements KeysGrpc.AsyncSer
         return page;
     }
 
-    private static Span window(ByteString start, ByteString end) {
-        return end.isEmpty() ? Span.from(RequestMapper.key(start)) : RequestMapper.span(start, end);
+    private static KeyRange window(ByteString start, ByteString end) {
+        return end.isEmpty() ? KeyRange.from(RequestMapper.key(start)) : RequestMapper.keyRange(start, end);
     }
 
     private KeyListResponse listResponse(KeyTreePage page) {

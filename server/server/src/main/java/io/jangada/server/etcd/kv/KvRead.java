@@ -187,7 +187,7 @@ final class KvRead {
             return isSingleKey(operation);
         }
         for (Compare compare : txn.compares()) {
-            if (!compare.span().isSingleKey()) {
+            if (!compare.keyRange().isSingleKey()) {
                 return false;
             }
         }
@@ -204,6 +204,6 @@ final class KvRead {
     }
 
     private static boolean isSingleKey(Operation operation) {
-        return operation instanceof Range range && range.span().isSingleKey();
+        return operation instanceof Range range && range.keyRange().isSingleKey();
     }
 }

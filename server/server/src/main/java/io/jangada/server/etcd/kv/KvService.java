@@ -24,7 +24,7 @@ import io.jangada.kv.Command;
 import io.jangada.kv.Compact;
 import io.jangada.kv.Operation;
 import io.jangada.kv.Range;
-import io.jangada.kv.Rules;
+import io.jangada.kv.RequestValidator;
 import io.jangada.kv.Txn;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.rpc.RequestMapper;
@@ -103,7 +103,7 @@ public final class KvService implements KVGrpc.AsyncService {
     /** Converts and validates the request. */
     private static Range parseRange(RangeRequest request) {
         Range range = RequestMapper.range(request);
-        EtcdError.throwIfRefused(Rules.check(range));
+        EtcdError.throwIfRefused(RequestValidator.check(range));
         return range;
     }
 
@@ -115,7 +115,7 @@ public final class KvService implements KVGrpc.AsyncService {
     public void txn(TxnRequest request, StreamObserver<TxnResponse> out) {
         Txn txn = RequestMapper.txn(request);
         if (txn.isReadOnly()) {
-            EtcdError.throwIfRefused(Rules.check(txn, executor.limits()));
+            EtcdError.throwIfRefused(RequestValidator.check(txn, executor.limits()));
             read(RequestMapper.isSerializable(request), txn, out);
         } else {
             write(txn, out);

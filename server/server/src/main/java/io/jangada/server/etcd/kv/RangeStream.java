@@ -14,7 +14,7 @@ import io.jangada.kv.Pin;
 import io.jangada.kv.Range;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Store;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.rpc.ResponseReservation;
@@ -47,7 +47,7 @@ final class RangeStream {
     private final RangeStreamQuota quota;
     private final RangeStreamQuota.Share share;
 
-    private Span remainingSpan;
+    private KeyRange remainingSpan;
     private long remainingLimit;
     private long count;
 
@@ -75,7 +75,7 @@ final class RangeStream {
         this.reservation = new ResponseReservation(call, out, this::startRead);
         this.quota = quota;
         this.share = quota.newShare(() -> call.execute(this::startRead));
-        this.remainingSpan = range.span();
+        this.remainingSpan = range.keyRange();
         this.remainingLimit = range.limit() > 0 ? range.limit() : Long.MAX_VALUE;
         this.revision = range.revision();
         call.whenEnded(share::close);
@@ -145,7 +145,7 @@ final class RangeStream {
             if (next == null) {
                 return last(page.kvs(), count + keysInChunk, false);
             }
-            Span after = new Span(next, remainingSpan.end());
+            KeyRange after = new KeyRange(next, remainingSpan.end());
             if (keysInChunk == remainingLimit) {
                 long others = pin.range(Range.of(after).withCountOnly()).count();
                 return last(page.kvs(), count + keysInChunk + others, true);

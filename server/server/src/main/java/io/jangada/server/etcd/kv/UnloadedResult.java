@@ -4,7 +4,7 @@ import io.jangada.kv.KeyValue;
 import io.jangada.kv.Pin;
 import io.jangada.kv.Range;
 import io.jangada.kv.Result;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Store;
 import io.jangada.kv.Value;
 import io.jangada.server.etcd.state.ResultMemory;
@@ -66,7 +66,7 @@ final class UnloadedResult implements AutoCloseable {
         IdentityHashMap<KeyValue, KeyValue> loaded = new IdentityHashMap<>();
         for (Map.Entry<KeyValue, Pin> entry : pins.entrySet()) {
             KeyValue pair = entry.getKey();
-            List<KeyValue> found = entry.getValue().range(Range.of(Span.of(pair.key()))).kvs();
+            List<KeyValue> found = entry.getValue().range(Range.of(KeyRange.of(pair.key()))).kvs();
             if (found.isEmpty()
                     || found.getFirst().modRevision() != pair.modRevision()
                     || found.getFirst().version() != pair.version()) {

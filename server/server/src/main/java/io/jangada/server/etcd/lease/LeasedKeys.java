@@ -12,7 +12,7 @@ import io.jangada.kv.Key;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Page;
 import io.jangada.kv.Pin;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Store;
 
 import org.jspecify.annotations.Nullable;
@@ -114,7 +114,7 @@ final class LeasedKeys implements AutoCloseable {
             if (nextPage == null) {
                 return null;
             }
-            Page read = pin.page(Span.of(nextPage, end), Long.MAX_VALUE, PAGE_BYTES, true);
+            Page read = pin.page(KeyRange.of(nextPage, end), Long.MAX_VALUE, PAGE_BYTES, true);
             page = read.kvs().iterator();
             nextPage = read.next();
         }

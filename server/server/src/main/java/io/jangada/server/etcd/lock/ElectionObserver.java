@@ -16,7 +16,7 @@ import io.jangada.kv.KeyValue;
 import io.jangada.kv.Range;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Store;
 import io.jangada.kv.StoredEvents;
 import io.jangada.kv.Value;
@@ -50,7 +50,7 @@ final class ElectionObserver implements WatchDispatcher.WatchingCall {
     private final RequestExecutor executor;
     private final WatchDispatcher dispatcher;
     private final ResponseStream<LeaderResponse> out;
-    private final Span span;
+    private final KeyRange keyRange;
     private final CallContext call = CallContext.current();
 
     private Caller caller;
@@ -82,7 +82,7 @@ final class ElectionObserver implements WatchDispatcher.WatchingCall {
         this.executor = executor;
         this.dispatcher = dispatcher;
         this.out = (ResponseStream<LeaderResponse>) client;
-        this.span = LockWaiter.keysUnder(name);
+        this.keyRange = LockWaiter.keysUnder(name);
         this.caller = call.caller();
         out.setOnReadyHandler(() -> call.execute(this::flush));
         out.setOnCancelHandler(() -> call.execute(this::end));
@@ -101,7 +101,7 @@ final class ElectionObserver implements WatchDispatcher.WatchingCall {
 
     /** Returns whether the caller may still observe the election, and ends the call if not. */
     private boolean enforcePermission() {
-        Refusal refusal = executor.guard().checkExistingWatch(caller.name(), span);
+        Refusal refusal = executor.guard().checkExistingWatch(caller.name(), keyRange);
         if (refusal != null) {
             fail(EtcdError.of(refusal));
         }
@@ -114,7 +114,7 @@ final class ElectionObserver implements WatchDispatcher.WatchingCall {
                 .tryStayOpen(
                         OBSERVER_BYTES
                                 + CallMemory.INCLUDED_BYTES
-                                + 4 * HeapCost.ofArray(span.key().size()))) {
+                                + 4 * HeapCost.ofArray(keyRange.key().size()))) {
             fail(OpenCalls.noRoom(call));
             return;
         }
@@ -125,7 +125,7 @@ final class ElectionObserver implements WatchDispatcher.WatchingCall {
     /** Reads the current leader and watches for changes from that revision on. */
     private void readLeader() {
         Caller user = caller;
-        Supplier<Result.RangeResult> read = () -> readLeaderKey(executor, user, span);
+        Supplier<Result.RangeResult> read = () -> readLeaderKey(executor, user, keyRange);
         executor.afterRead(
                 call,
                 this::fail,
@@ -136,7 +136,7 @@ final class ElectionObserver implements WatchDispatcher.WatchingCall {
 
     /** Reads the oldest of the candidates' keys. The caller needs permission to read them all. */
     static Result.RangeResult readLeaderKey(
-            RequestExecutor executor, Caller caller, Span candidates) {
+            RequestExecutor executor, Caller caller, KeyRange candidates) {
         Range.Sort sort = new Range.Sort(Range.Order.ASCENDING, Range.Target.CREATE);
         Range oldest = Range.of(candidates).sort(sort).limit(1);
         Store store = executor.replica().store();
@@ -174,7 +174,7 @@ final class ElectionObserver implements WatchDispatcher.WatchingCall {
         private final Watcher watcher;
 
         private CandidateListener(long from) {
-            this.watcher = new Watcher(span, from, this).withoutPrevious();
+            this.watcher = new Watcher(keyRange, from, this).withoutPrevious();
         }
 
         @Override

@@ -22,7 +22,7 @@ import io.jangada.kv.DeleteRange;
 import io.jangada.kv.Operation;
 import io.jangada.kv.Put;
 import io.jangada.kv.Result;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Txn;
 import io.jangada.kv.Value;
 import io.jangada.kv.auth.Caller;
@@ -88,7 +88,7 @@ public record ElectionService(
         requireLeaderKey(request.hasLeader());
         LeaderKey leader = request.getLeader();
         executor.propose(
-                whileLeader(leader, DeleteRange.of(Span.of(RequestMapper.key(leader.getKey())))),
+                whileLeader(leader, DeleteRange.of(KeyRange.of(RequestMapper.key(leader.getKey())))),
                 out,
                 ResignResponse.getDefaultInstance());
     }
@@ -96,7 +96,7 @@ public record ElectionService(
     private static Txn whileLeader(LeaderKey leader, Operation operation) {
         Compare same =
                 Compare.of(
-                        Span.of(RequestMapper.key(leader.getKey())),
+                        KeyRange.of(RequestMapper.key(leader.getKey())),
                         Compare.Target.CREATE,
                         Compare.Relation.EQUAL,
                         leader.getRev());
@@ -110,7 +110,7 @@ public record ElectionService(
                 false,
                 out,
                 () -> {
-                    Span candidates = LockWaiter.keysUnder(request.getName());
+                    KeyRange candidates = LockWaiter.keysUnder(request.getName());
                     var found = ElectionObserver.readLeaderKey(executor, caller, candidates);
                     if (found.kvs().isEmpty()) {
                         throw unknown("election: no leader");

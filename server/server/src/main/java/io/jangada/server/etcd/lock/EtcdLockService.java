@@ -9,7 +9,7 @@ import io.jangada.api.v3lockpb.UnlockResponse;
 import io.jangada.database.lock.PendingClaims;
 import io.jangada.kv.DeleteRange;
 import io.jangada.kv.Key;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.watch.WatchDispatcher;
 
@@ -36,6 +36,6 @@ public record EtcdLockService(
     @Override
     public void unlock(UnlockRequest request, StreamObserver<UnlockResponse> out) {
         Key key = Key.copyOf(request.getKey().asReadOnlyByteBuffer());
-        executor.propose(DeleteRange.of(Span.of(key)), out, UnlockResponse.getDefaultInstance());
+        executor.propose(DeleteRange.of(KeyRange.of(key)), out, UnlockResponse.getDefaultInstance());
     }
 }

@@ -14,7 +14,7 @@ import io.jangada.kv.Event;
 import io.jangada.kv.Key;
 import io.jangada.kv.LeaseGrant;
 import io.jangada.kv.Result;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Value;
 import io.jangada.kv.Watcher;
 import io.jangada.kv.auth.Caller;
@@ -146,9 +146,9 @@ final class LockWaiter implements WatchDispatcher.WatchingCall {
     }
 
     /** Returns the range of all keys of the lock or election {@code name}. */
-    static Span keysUnder(ByteString name) {
+    static KeyRange keysUnder(ByteString name) {
         ByteString first = name.concat(ByteString.copyFromUtf8("/"));
-        return Span.prefix(Key.copyOf(first.asReadOnlyByteBuffer()));
+        return KeyRange.prefix(Key.copyOf(first.asReadOnlyByteBuffer()));
     }
 
     private void enqueue(long id) {
@@ -254,7 +254,7 @@ final class LockWaiter implements WatchDispatcher.WatchingCall {
                 || executor.guard()
                                 .checkOperation(
                                         new Caller(user, Long.MAX_VALUE),
-                                        DeleteRange.of(Span.of(key)),
+                                        DeleteRange.of(KeyRange.of(key)),
                                         executor.replica().store())
                         == null;
     }
@@ -264,10 +264,10 @@ final class LockWaiter implements WatchDispatcher.WatchingCall {
         Watcher.Listener listener = new ChangeListener();
         watchers =
                 List.of(
-                        new Watcher(Span.of(wait.predecessor()), from, listener)
+                        new Watcher(KeyRange.of(wait.predecessor()), from, listener)
                                 .withoutPuts()
                                 .withoutPrevious(),
-                        new Watcher(Span.of(key), from, listener).withoutPrevious());
+                        new Watcher(KeyRange.of(key), from, listener).withoutPrevious());
         watchers.forEach(dispatcher.watches()::add);
         dispatcher.wake();
     }

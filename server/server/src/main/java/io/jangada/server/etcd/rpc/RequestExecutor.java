@@ -22,13 +22,13 @@ import io.jangada.kv.Limits;
 import io.jangada.kv.Put;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
-import io.jangada.kv.Rules;
+import io.jangada.kv.RequestValidator;
 import io.jangada.kv.Store;
 import io.jangada.kv.StoredPairs;
 import io.jangada.kv.Txn;
 import io.jangada.kv.auth.AuthCommand;
 import io.jangada.kv.auth.Caller;
-import io.jangada.kv.auth.Guard;
+import io.jangada.kv.auth.Authorizer;
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.Reason;
 import io.jangada.node.internal.timing.Phase;
@@ -65,7 +65,7 @@ public final class RequestExecutor {
     private final Map<Executor, WriteBatcher<Proposal>> writeBatchers = new ConcurrentHashMap<>();
     private final ReadIndexBatcher readBatcher;
     private final Limits limits;
-    private final Guard guard;
+    private final Authorizer authorizer;
     private final MemoryBudget budget;
     private final MemoryAccount memory;
     private final StateMemory state;
@@ -74,12 +74,12 @@ public final class RequestExecutor {
 
     /**
      * @param limits the limits that a request is checked against before it is proposed
-     * @param guard checks the caller's permissions before a request is proposed
+     * @param authorizer checks the caller's permissions before a request is proposed
      */
     public RequestExecutor(
             Replica replica,
             Limits limits,
-            Guard guard,
+            Authorizer authorizer,
             MemoryBudget budget,
             MemoryAccount memory,
             StateMemory state) {
@@ -94,7 +94,7 @@ public final class RequestExecutor {
                         System::nanoTime);
         this.readBatcher = new ReadIndexBatcher(replica::readDirect, PENDING_READS_MAX);
         this.limits = limits;
-        this.guard = guard;
+        this.authorizer = authorizer;
         this.budget = budget;
     }
 
@@ -122,8 +122,8 @@ public final class RequestExecutor {
         return readers;
     }
 
-    public Guard guard() {
-        return guard;
+    public Authorizer guard() {
+        return authorizer;
     }
 
     public Limits limits() {
@@ -210,7 +210,7 @@ public final class RequestExecutor {
             listener.onError(standby.refuse(call, request));
             return;
         }
-        Refusal invalid = Rules.check(command, limits);
+        Refusal invalid = RequestValidator.check(command, limits);
         if (invalid != null) {
             listener.onError(EtcdError.of(invalid).exception());
             return;
@@ -219,7 +219,7 @@ public final class RequestExecutor {
         Proposal proposal = new Proposal(this, call, listener);
         if (replica.isFull() && Replica.growsStore(command)) {
             reject(proposal, caller, Refusal.NO_SPACE);
-        } else if (guard.isEnabled()) {
+        } else if (authorizer.isEnabled()) {
             authorizeAndPropose(
                     proposal,
                     caller,
@@ -253,17 +253,17 @@ public final class RequestExecutor {
     private void checkPermissions(
             Proposal proposal, Caller caller, Command command, Consumer<@Nullable Refusal> next) {
 
-        if (!guard.isEnabled()) {
+        if (!authorizer.isEnabled()) {
             next.accept(null);
         } else if (caller.name().isEmpty()) {
             next.accept(Refusal.USER_EMPTY); // Also for a transaction that names no key.
         } else if (!usesLease(command)) {
-            next.accept(guard.check(caller, command, replica.store()));
+            next.accept(authorizer.check(caller, command, replica.store()));
         } else {
             StoreReaders.<@Nullable Refusal>readThen(
                     proposal.call(),
                     readers.executor(),
-                    () -> guard.check(caller, command, replica.store()),
+                    () -> authorizer.check(caller, command, replica.store()),
                     next,
                     proposal::fail);
         }
@@ -319,7 +319,7 @@ public final class RequestExecutor {
 
     /** Returns null if authentication is off or the caller is a user, and otherwise the reason. */
     public @Nullable Refusal checkAuthenticated(Caller caller) {
-        return guard.checkLeaseRead(caller, List.of(), replica.store());
+        return authorizer.checkLeaseRead(caller, List.of(), replica.store());
     }
 
     /** Proposes a change of users or roles. */
@@ -335,7 +335,7 @@ public final class RequestExecutor {
         authorizeAndPropose(
                 proposal,
                 caller,
-                next -> next.accept(guard.checkRoot(caller)),
+                next -> next.accept(authorizer.checkRoot(caller)),
                 () -> proposal.submit(caller, replica.encode(caller, command), demand));
     }
 

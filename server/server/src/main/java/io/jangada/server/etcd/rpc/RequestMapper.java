@@ -13,7 +13,7 @@ import io.jangada.kv.Key;
 import io.jangada.kv.Operation;
 import io.jangada.kv.Put;
 import io.jangada.kv.Range;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Txn;
 import io.jangada.kv.Value;
 import io.jangada.kv.internal.record.ExternalValue;
@@ -38,7 +38,7 @@ public final class RequestMapper {
     }
 
     public static DeleteRange delete(DeleteRangeRequest request) {
-        return new DeleteRange(span(request.getKey(), request.getRangeEnd()), request.getPrevKv());
+        return new DeleteRange(keyRange(request.getKey(), request.getRangeEnd()), request.getPrevKv());
     }
 
     public static Range range(RangeRequest request) {
@@ -53,7 +53,7 @@ public final class RequestMapper {
                         request.getMinCreateRevision(),
                         request.getMaxCreateRevision());
         return new Range(
-                span(request.getKey(), request.getRangeEnd()),
+                keyRange(request.getKey(), request.getRangeEnd()),
                 request.getRevision(),
                 request.getLimit(),
                 sort,
@@ -101,7 +101,7 @@ public final class RequestMapper {
     }
 
     private static Compare compare(io.jangada.api.etcdserverpb.Compare request) {
-        Span span = span(request.getKey(), request.getRangeEnd());
+        KeyRange keyRange = keyRange(request.getKey(), request.getRangeEnd());
         Compare.Relation relation =
                 switch (request.getResult()) {
                     case EQUAL -> Compare.Relation.EQUAL;
@@ -113,18 +113,18 @@ public final class RequestMapper {
         // An operand that belongs to a different target counts as absent, and so as 0.
         return switch (request.getTarget()) {
             case VERSION ->
-                    Compare.of(span, Compare.Target.VERSION, relation, request.getVersion());
+                    Compare.of(keyRange, Compare.Target.VERSION, relation, request.getVersion());
             case CREATE ->
-                    Compare.of(span, Compare.Target.CREATE, relation, request.getCreateRevision());
-            case MOD -> Compare.of(span, Compare.Target.MOD, relation, request.getModRevision());
-            case VALUE -> Compare.of(span, relation, value(request.getValue()));
-            case LEASE -> Compare.of(span, Compare.Target.LEASE, relation, request.getLease());
+                    Compare.of(keyRange, Compare.Target.CREATE, relation, request.getCreateRevision());
+            case MOD -> Compare.of(keyRange, Compare.Target.MOD, relation, request.getModRevision());
+            case VALUE -> Compare.of(keyRange, relation, value(request.getValue()));
+            case LEASE -> Compare.of(keyRange, Compare.Target.LEASE, relation, request.getLease());
             case UNRECOGNIZED -> throw EtcdError.INVALID_COMPARE.exception();
         };
     }
 
-    public static Span span(ByteString key, ByteString end) {
-        return new Span(key(key), key(end));
+    public static KeyRange keyRange(ByteString key, ByteString end) {
+        return new KeyRange(key(key), key(end));
     }
 
     public static Key key(ByteString bytes) {

@@ -6,7 +6,7 @@ import io.jangada.server.etcd.lease.LeaseRenewalBatcher.PeerRpc;
 import io.jangada.server.etcd.state.MemberView.MemberInfo;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.standby.source.StandbyException;
-import io.jangada.transport.internal.connection.Answerer;
+import io.jangada.transport.internal.connection.PeerRpcHandler;
 
 import org.jspecify.annotations.Nullable;
 
@@ -73,7 +73,7 @@ public record SourceProbes(Replica replica, PeerRpc peers) {
     }
 
     /** Returns a handler that responds to this call, and passes on all others. */
-    public Answerer answerBefore(Answerer others) {
+    public PeerRpcHandler answerBefore(PeerRpcHandler others) {
         return (ServerId from, Bytes request, Consumer<@Nullable Bytes> callback) -> {
             if (request.size() > HEADER_BYTES && request.at(0) == TAG) {
                 CompletableFuture<?> _ =

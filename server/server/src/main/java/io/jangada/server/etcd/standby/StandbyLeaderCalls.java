@@ -13,7 +13,7 @@ import io.jangada.standby.follow.SourceFollower;
 import io.jangada.standby.follow.StandbyStatus;
 import io.jangada.standby.source.StandbyException;
 import io.jangada.standby.state.StandbyMachine;
-import io.jangada.transport.internal.connection.Answerer;
+import io.jangada.transport.internal.connection.PeerRpcHandler;
 
 import org.jspecify.annotations.Nullable;
 
@@ -119,7 +119,7 @@ public record StandbyLeaderCalls(Replica replica, PeerRpc peers) {
     }
 
     /** Returns a handler that responds to these requests, and passes on all others. */
-    public Answerer answerBefore(Answerer others) {
+    public PeerRpcHandler answerBefore(PeerRpcHandler others) {
         return (ServerId from, Bytes request, Consumer<@Nullable Bytes> callback) -> {
             if (request.equals(STATUS)
                     || request.equals(CANCEL)

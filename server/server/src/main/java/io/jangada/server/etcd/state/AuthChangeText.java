@@ -2,7 +2,7 @@ package io.jangada.server.etcd.state;
 
 import static io.jangada.frontend.log.UserText.quote;
 
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.auth.AuthCommand;
 
 /** Describes changes of users and roles for the log, without password hashes. */
@@ -27,18 +27,18 @@ final class AuthChangeText {
                     "granted permission %s on %s to role %s"
                             .formatted(
                                     grant.permission().type(),
-                                    keys(grant.permission().span()),
+                                    keys(grant.permission().keyRange()),
                                     quote(grant.role()));
             case AuthCommand.RevokePermission revoke ->
                     "revoked the permission on %s from role %s"
-                            .formatted(keys(revoke.span()), quote(revoke.role()));
+                            .formatted(keys(revoke.keyRange()), quote(revoke.role()));
         };
     }
 
-    private static String keys(Span span) {
-        String key = quote(span.key().buffer());
-        return span.end().buffer().hasRemaining()
-                ? "[" + key + ", " + quote(span.end().buffer()) + ")"
+    private static String keys(KeyRange keyRange) {
+        String key = quote(keyRange.key().buffer());
+        return keyRange.end().buffer().hasRemaining()
+                ? "[" + key + ", " + quote(keyRange.end().buffer()) + ")"
                 : key;
     }
 }

@@ -127,7 +127,7 @@ public final class StateCosts {
     }
 
     private static long ofPermission(Permission permission) {
-        long keyBytes = (long) permission.span().key().size() + permission.span().end().size();
+        long keyBytes = (long) permission.keyRange().key().size() + permission.keyRange().end().size();
         return AUTH_ENTRY_BYTES + AUTH_COPIES * keyBytes;
     }
 

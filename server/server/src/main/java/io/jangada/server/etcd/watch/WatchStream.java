@@ -15,7 +15,7 @@ import io.jangada.frontend.streaming.MessageBatch;
 import io.jangada.kv.Event;
 import io.jangada.kv.Key;
 import io.jangada.kv.Refusal;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Watcher;
 import io.jangada.kv.auth.Caller;
 import io.jangada.server.etcd.activity.ActivitySampler;
@@ -172,7 +172,7 @@ final class WatchStream
         if (now != checkedAuthRevision
                 && subscriptions.values().stream()
                         .anyMatch(each ->
-                                executor.guard().checkExistingWatch(user, each.span()) != null)) {
+                                executor.guard().checkExistingWatch(user, each.keyRange()) != null)) {
             abort(EtcdError.STOPPED.status());
         }
         checkedAuthRevision = now;
@@ -209,13 +209,13 @@ final class WatchStream
 
     private void create(WatchCreateRequest request) {
         long revision = executor.replica().store().revision();
-        Span span = span(request);
+        KeyRange keyRange = keyRange(request);
         long id = request.getWatchId();
         long from = request.getStartRevision() == 0 ? revision + 1 : request.getStartRevision();
-        String refusal = denialReason(span);
+        String refusal = denialReason(keyRange);
         if (refusal != null) {
             // An unauthorized client learns nothing else about its request.
-        } else if (!span.isSingleKey() && !span.isOpen() && span.end().compareTo(span.key()) <= 0) {
+        } else if (!keyRange.isSingleKey() && !keyRange.isOpen() && keyRange.end().compareTo(keyRange.key()) <= 0) {
             refusal = "mvcc: watcher range is empty";
         } else if (request.getStartRevision() < 0) {
             refusal = EtcdError.COMPACTED.text();
@@ -225,7 +225,7 @@ final class WatchStream
                 .unreadable()
                 .isRefused(UnreadableWatches.Id.of(request, from), System.nanoTime())) {
             refusal = UnreadableWatches.REASON;
-        } else if (!watcherMemory.tryAdd(WatchSubscription.heapBytes(span))) {
+        } else if (!watcherMemory.tryAdd(WatchSubscription.heapBytes(keyRange))) {
             call.memory().client().account().reportShortage(MemoryKind.STREAMS);
             refusal = EtcdError.asGoStatusText(OpenCalls.noRoom(call));
         }
@@ -246,7 +246,7 @@ final class WatchStream
             id = nextId++;
         }
         WatchSubscription subscription =
-                new WatchSubscription(this, id, request, limits.receiveBytesMax(), span, from);
+                new WatchSubscription(this, id, request, limits.receiveBytesMax(), keyRange, from);
         subscriptions.put(id, subscription);
         boolean _ = forgetCompacted(id);
         created++;
@@ -266,22 +266,22 @@ final class WatchStream
         }
     }
 
-    /** Returns why this client may not watch {@code span}, or null if it may. */
-    private @Nullable String denialReason(Span span) {
+    /** Returns why this client may not watch {@code keyRange}, or null if it may. */
+    private @Nullable String denialReason(KeyRange keyRange) {
         Caller caller = call.callerOrNull();
         if (caller == null && executor.guard().isEnabled()) {
             return EtcdError.INVALID_TOKEN.asGoStatusText();
         }
         Refusal refusal =
                 executor.guard()
-                        .checkWatch(Objects.requireNonNullElse(caller, Caller.ANONYMOUS), span);
+                        .checkWatch(Objects.requireNonNullElse(caller, Caller.ANONYMOUS), keyRange);
         return refusal == null ? null : EtcdError.of(refusal).asGoStatusText();
     }
 
-    private static Span span(WatchCreateRequest request) {
+    private static KeyRange keyRange(WatchCreateRequest request) {
         ByteString first = request.getKey();
-        Key key = first.isEmpty() ? Span.ALL.key() : Key.copyOf(first.asReadOnlyByteBuffer());
-        return Span.of(key, Key.copyOf(request.getRangeEnd().asReadOnlyByteBuffer()));
+        Key key = first.isEmpty() ? KeyRange.ALL.key() : Key.copyOf(first.asReadOnlyByteBuffer());
+        return KeyRange.of(key, Key.copyOf(request.getRangeEnd().asReadOnlyByteBuffer()));
     }
 
     private void cancel(long id) {
@@ -302,7 +302,7 @@ final class WatchStream
         for (WatchSubscription each : watchers) {
             dispatcher.watches().remove(each.watcher());
             paused.remove(each);
-            bytes += WatchSubscription.heapBytes(each.span());
+            bytes += WatchSubscription.heapBytes(each.keyRange());
         }
         long released = bytes;
         dispatcher.afterRequests(() -> watcherMemory.subtract(released));
@@ -550,7 +550,7 @@ final class WatchStream
 
     @Override
     public void onEventsSent(WatchSubscription watcher, int events, int bytes) {
-        activity.recordEvents(call, user, watcher.span(), events, bytes);
+        activity.recordEvents(call, user, watcher.keyRange(), events, bytes);
     }
 
     @Override

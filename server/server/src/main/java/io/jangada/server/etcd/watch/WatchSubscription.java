@@ -7,7 +7,7 @@ import io.jangada.api.etcdserverpb.WatchCreateRequest.FilterType;
 import io.jangada.api.etcdserverpb.WatchResponse;
 import io.jangada.frontend.memory.HeapCost;
 import io.jangada.kv.Event;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.StoredEvents;
 import io.jangada.kv.Watcher;
 
@@ -27,7 +27,7 @@ final class WatchSubscription implements Watcher.Listener {
     /** The size from which a response is split; {@link Long#MAX_VALUE} for never. */
     private final long messageBytesMax;
 
-    private final Span span;
+    private final KeyRange keyRange;
     private final Watcher watcher;
 
     /** Whether events were sent since the last call of {@link #pollProgressDue}. */
@@ -44,16 +44,16 @@ final class WatchSubscription implements Watcher.Listener {
             long id,
             WatchCreateRequest request,
             int messageBytesMax,
-            Span span,
+            KeyRange keyRange,
             long from) {
         this.stream = stream;
         this.identity = UnreadableWatches.Id.of(request, from);
         this.id = id;
         this.progressNotify = request.getProgressNotify();
         this.messageBytesMax = request.getFragment() ? messageBytesMax : Long.MAX_VALUE;
-        this.span = span;
+        this.keyRange = keyRange;
         this.lastEventRevision = from - 1;
-        this.watcher = narrow(new Watcher(span, from, this), request);
+        this.watcher = narrow(new Watcher(keyRange, from, this), request);
     }
 
     private static Watcher narrow(Watcher all, WatchCreateRequest request) {
@@ -66,11 +66,11 @@ final class WatchSubscription implements Watcher.Listener {
                 : watcher;
     }
 
-    /** The heap that a watcher of {@code span} takes. */
-    static long heapBytes(Span span) {
+    /** The heap that a watcher of {@code keyRange} takes. */
+    static long heapBytes(KeyRange keyRange) {
         return WATCHER_BYTES
-                + HeapCost.ofArray(span.key().size())
-                + HeapCost.ofArray(span.end().size());
+                + HeapCost.ofArray(keyRange.key().size())
+                + HeapCost.ofArray(keyRange.end().size());
     }
 
     void markCancelled() {
@@ -85,8 +85,8 @@ final class WatchSubscription implements Watcher.Listener {
         return id;
     }
 
-    Span span() {
-        return span;
+    KeyRange keyRange() {
+        return keyRange;
     }
 
     Watcher watcher() {

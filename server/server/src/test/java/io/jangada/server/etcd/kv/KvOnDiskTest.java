@@ -22,7 +22,7 @@ import io.jangada.client.Operation;
 import io.jangada.client.Permission;
 import io.jangada.client.Range;
 import io.jangada.frontend.http.EventLoops;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.server.support.GuardedEngine;
 import io.jangada.server.support.MetricsScrape;
 import io.jangada.server.support.RawCalls;
@@ -107,7 +107,7 @@ final class KvOnDiskTest {
             GuardedEngine guard = new GuardedEngine(unguarded);
             EventLoops.connections()
                     .submit(() ->
-                            unguarded.replica().store().range(io.jangada.kv.Range.of(Span.ALL)))
+                            unguarded.replica().store().range(io.jangada.kv.Range.of(KeyRange.ALL)))
                     .await();
             assertThatThrownBy(guard::close).hasMessage("an event loop read from the disk");
         }

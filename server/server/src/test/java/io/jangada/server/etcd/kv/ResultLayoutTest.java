@@ -21,7 +21,7 @@ import io.jangada.kv.Put;
 import io.jangada.kv.Range;
 import io.jangada.kv.Result;
 import io.jangada.kv.ResultBudget;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Store;
 import io.jangada.kv.StoredPairs;
 import io.jangada.kv.Txn;
@@ -49,7 +49,7 @@ final class ResultLayoutTest {
     private static final ResponseHeader HEADER =
             ResponseHeader.newBuilder().setClusterId(-1).setRevision(300).setRaftTerm(2).build();
     private static final long LEASE = -7;
-    private static final Range ALL = Range.of(Span.ALL);
+    private static final Range ALL = Range.of(KeyRange.ALL);
 
     /** Around the steps of a varint, and above a piece. */
     private static final int[] VALUE_BYTES = {0, 1, 105, 127, 128, 16_383, 16_384, 140_000};
@@ -85,7 +85,7 @@ final class ResultLayoutTest {
     void everyKindOfResultIsEncodedAsAWhole() throws Exception {
         Store store = filled();
         Range sorted = ALL.sort(new Range.Sort(Range.Order.DESCENDING, Range.Target.VERSION));
-        Range none = Range.of(Span.of(Key.of("absent")));
+        Range none = Range.of(KeyRange.of(Key.of("absent")));
         for (Range range :
                 List.of(
                         ALL,
@@ -105,7 +105,7 @@ final class ResultLayoutTest {
         Put withPrevious = new Put(Key.of("k41"), Value.EMPTY, 0, true, false, false);
         Txn empty = new Txn(List.of(), List.of(), List.of());
         Txn inner = new Txn(List.of(), List.of(ALL, empty, withPrevious), List.of());
-        DeleteRange some = new DeleteRange(new Span(Key.of("k1"), Key.of("k2")), true);
+        DeleteRange some = new DeleteRange(new KeyRange(Key.of("k1"), Key.of("k2")), true);
         Result.TxnResult txn =
                 (Result.TxnResult)
                         apply(
@@ -126,7 +126,7 @@ final class ResultLayoutTest {
         assertSameEncoding(ResultLayout.of(HEADER, put), ProtobufResponses.put(HEADER, put));
 
         Result.DeleteResult delete =
-                (Result.DeleteResult) apply(store, new DeleteRange(Span.ALL, true));
+                (Result.DeleteResult) apply(store, new DeleteRange(KeyRange.ALL, true));
         assertSameEncoding(
                 ResultLayout.of(HEADER, delete), ProtobufResponses.delete(HEADER, delete));
     }

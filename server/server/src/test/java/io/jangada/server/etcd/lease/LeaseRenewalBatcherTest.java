@@ -64,13 +64,13 @@ final class LeaseRenewalBatcherTest {
             for (long id = 1; id <= 3; id++) {
                 batcher.renew(id, results::add);
             }
-            timer.turn();
+            timer.doWork();
             assertThat(inFlight).hasSize(1);
             inFlight.remove().accept(seconds(10));
-            timer.turn();
+            timer.doWork();
             assertThat(inFlight).hasSize(1);
             inFlight.remove().accept(seconds(20, 30));
-            timer.turn();
+            timer.doWork();
 
             assertThat(results).containsExactly(10L, 20L, 30L);
             assertThat(timer.patience(SECOND)).as("no timeout is left").isEqualTo(SECOND);
@@ -87,7 +87,7 @@ final class LeaseRenewalBatcherTest {
             List<Long> results = new ArrayList<>();
 
             batcher(member.replica(), timer, (_, _, _, _) -> {}).renew(7, results::add);
-            Await.until(() -> !timer.turn() && !results.isEmpty());
+            Await.until(() -> !timer.doWork() && !results.isEmpty());
 
             assertThat(results).containsExactly(600L);
         }
@@ -115,9 +115,9 @@ final class LeaseRenewalBatcherTest {
                 };
         var batcher = batcher(follower, timer, leader);
         batcher.renew(1, _ -> {});
-        timer.turn();
+        timer.doWork();
         now.addAndGet(3 * SECOND);
-        timer.turn();
+        timer.doWork();
         return batcher.leaderSilenceNanos();
     }
 }

@@ -6,7 +6,7 @@ import io.jangada.frontend.memory.MemoryBudget;
 import io.jangada.kv.DeleteRange;
 import io.jangada.kv.Key;
 import io.jangada.kv.Put;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Txn;
 import io.jangada.kv.Value;
 
@@ -24,7 +24,7 @@ final class KeyLengthLimitTest {
                 .asString()
                 .contains("keys above 4 bytes");
         assertThat(KeyLengthLimit.check(MemoryBudget.ofJvm(), nested, 5)).isNull();
-        assertThat(KeyLengthLimit.check(MemoryBudget.ofJvm(), DeleteRange.of(Span.of(key)), 4))
+        assertThat(KeyLengthLimit.check(MemoryBudget.ofJvm(), DeleteRange.of(KeyRange.of(key)), 4))
                 .isNull();
     }
 }

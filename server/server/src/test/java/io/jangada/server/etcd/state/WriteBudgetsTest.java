@@ -10,7 +10,7 @@ import io.jangada.kv.Put;
 import io.jangada.kv.Range;
 import io.jangada.kv.Result;
 import io.jangada.kv.ResultBudget;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Store;
 import io.jangada.kv.StoredPairs;
 import io.jangada.kv.Txn;
@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 final class WriteBudgetsTest {
-    private static final Range ALL = Range.of(Span.ALL);
+    private static final Range ALL = Range.of(KeyRange.ALL);
 
     private static final Range SORTED =
             ALL.sort(new Range.Sort(Range.Order.DESCENDING, Range.Target.MOD));
@@ -74,7 +74,7 @@ final class WriteBudgetsTest {
         Txn txn =
                 new Txn(
                         List.of(),
-                        List.of(ALL, SORTED, new DeleteRange(Span.ALL, true)),
+                        List.of(ALL, SORTED, new DeleteRange(KeyRange.ALL, true)),
                         List.of());
         Result result = store.apply(txn, Long.MAX_VALUE, budget);
 

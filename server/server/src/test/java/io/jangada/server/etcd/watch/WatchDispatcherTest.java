@@ -7,7 +7,7 @@ import io.jangada.kv.Compact;
 import io.jangada.kv.Event;
 import io.jangada.kv.Key;
 import io.jangada.kv.Put;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Store;
 import io.jangada.kv.Value;
 import io.jangada.kv.Watcher;
@@ -60,7 +60,7 @@ final class WatchDispatcherTest {
         try (WatchDispatcher dispatcher =
                 new WatchDispatcher(() -> store, () -> 0, TestHttpServer.newAccount())) {
             dispatcher.onBatchApplied();
-            dispatcher.watches().add(new Watcher(Span.ALL, 2, new IgnoringListener()));
+            dispatcher.watches().add(new Watcher(KeyRange.ALL, 2, new IgnoringListener()));
             awaitWatched(dispatcher);
             WeakReference<Store> old = new WeakReference<>(store);
             store = Store.inMemory();

@@ -22,7 +22,7 @@ import io.jangada.kv.DeleteRange;
 import io.jangada.kv.Event;
 import io.jangada.kv.Key;
 import io.jangada.kv.Put;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Store;
 import io.jangada.kv.StoredEvents;
 import io.jangada.kv.Value;
@@ -96,8 +96,8 @@ final class WatchSenderTest {
                     @Override
                     public void compacted(long compactRevision) {}
                 };
-        watches.add(new Watcher(Span.ALL, store.revision() + 1, listener));
-        store.apply(DeleteRange.of(Span.ALL), Long.MAX_VALUE);
+        watches.add(new Watcher(KeyRange.ALL, store.revision() + 1, listener));
+        store.apply(DeleteRange.of(KeyRange.ALL), Long.MAX_VALUE);
         while (watches.doWork()) {}
         current[0] = Store.inMemory();
         assertThat(watches.doWork()).isFalse();
@@ -356,7 +356,7 @@ final class WatchSenderTest {
         @SuppressWarnings("NullAway") // The sender never reaches the stream through its watcher.
         private static WatchSubscription subscription() {
             return new WatchSubscription(
-                    null, 3, WatchCreateRequest.getDefaultInstance(), 0, Span.ALL, 1);
+                    null, 3, WatchCreateRequest.getDefaultInstance(), 0, KeyRange.ALL, 1);
         }
 
         private void flush() {

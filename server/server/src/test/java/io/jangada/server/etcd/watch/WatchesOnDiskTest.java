@@ -46,7 +46,7 @@ import io.jangada.kv.LeaseGrant;
 import io.jangada.kv.LeaseRevoke;
 import io.jangada.kv.Operation;
 import io.jangada.kv.Put;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Txn;
 import io.jangada.kv.Value;
 import io.jangada.node.Outcome;
@@ -132,7 +132,7 @@ final class WatchesOnDiskTest {
         engine.close();
         MetricsScrape.await(member, "jangada_watch_memory_bytes", 0);
         engine.awaitNoPins();
-        apply(DeleteRange.of(Span.ALL));
+        apply(DeleteRange.of(KeyRange.ALL));
     }
 
     private static CompletableFuture<Outcome<?>> propose(TestMember to, Command command) {
@@ -235,7 +235,7 @@ final class WatchesOnDiskTest {
                         return parts;
                     });
             var first = readers.submit(() -> next(whole));
-            apply(DeleteRange.of(Span.prefix(Key.of("k/"))));
+            apply(DeleteRange.of(KeyRange.prefix(Key.of("k/"))));
             apply(Put.of(Key.of("k/next"), Value.EMPTY));
             apply(Put.of(Key.of("other/a"), Value.EMPTY));
             assertThat(next(other).getEventsCount()).isOne();
@@ -291,7 +291,7 @@ final class WatchesOnDiskTest {
                             new InputStreamReader(
                                     stalled.getInputStream(), StandardCharsets.UTF_8));
             while (!in.readLine().contains("created")) {}
-            apply(DeleteRange.of(Span.prefix(Key.of("k/"))));
+            apply(DeleteRange.of(KeyRange.prefix(Key.of("k/"))));
             Await.until(
                     "the events are being sent",
                     () -> memory.usedBytes(MemoryKind.RESPONSES) > 256 << 10);
@@ -394,7 +394,7 @@ final class WatchesOnDiskTest {
         var leaders = election.observe(LeaderRequest.newBuilder().setName(text("k")).build());
         assertThat(leaders.next().getKv().getValue()).isEqualTo(text("first"));
         fill(40_000, "", 0);
-        apply(DeleteRange.of(Span.prefix(Key.of("k/"))));
+        apply(DeleteRange.of(KeyRange.prefix(Key.of("k/"))));
         var _ = election.campaign(campaign.setValue(text("second")).build());
         assertThat(leaders.next().getKv().getValue()).isEqualTo(text("second"));
     }

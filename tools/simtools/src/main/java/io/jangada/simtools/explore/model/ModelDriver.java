@@ -27,7 +27,7 @@ import io.jangada.raft.internal.HardState;
 import io.jangada.raft.internal.Input;
 import io.jangada.raft.internal.Output;
 import io.jangada.raft.internal.Raft;
-import io.jangada.raft.internal.Start;
+import io.jangada.raft.internal.RecoveredState;
 import io.jangada.raft.internal.Timeouts;
 
 import org.jspecify.annotations.Nullable;
@@ -101,8 +101,8 @@ public final class ModelDriver {
         this.firstSuspectIndex = damaged.isEmpty() ? Long.MAX_VALUE : damaged.getFirst().index();
         int base = disk.snapshot().length;
         Snapshot snapshot = bounds.snapshotAt(disk.log(), base);
-        Start start =
-                new Start(
+        RecoveredState recovered =
+                new RecoveredState(
                         new ServerId(self),
                         snapshot,
                         durableHardState(),
@@ -110,7 +110,7 @@ public final class ModelDriver {
                         PackedEntry.entriesAfter(disk.log(), base),
                         Math.min(firstSuspectIndex, disk.log().length + 1),
                         readToken);
-        protocol = Protocol.start(start, settings());
+        protocol = Protocol.start(recovered, settings());
         step(new ProtocolInput.Started(damaged));
     }
 

@@ -1,9 +1,9 @@
 package io.jangada.sim.internal.wal;
 
-import io.jangada.node.internal.storage.Journal;
+import io.jangada.node.internal.storage.WriteAheadLog;
 import io.jangada.node.internal.storage.Lane;
 import io.jangada.node.internal.storage.Manifest;
-import io.jangada.node.internal.storage.Opening;
+import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.internal.storage.Recovery;
 import io.jangada.node.internal.storage.Snapshots;
 import io.jangada.node.storage.Disk;
@@ -40,30 +40,30 @@ public final class WalHarness {
     private static final int FETCH_BYTES = 700;
 
     public final WalModel model;
-    public final Opening.Recovered recovered;
-    public final Journal journal;
+    public final RecoveryResult.Recovered recovered;
+    public final WriteAheadLog wal;
 
-    /** The time in nanoseconds, as the journal sees it. */
+    /** The time in nanoseconds, as the WAL sees it. */
     public long now;
 
     /** The entries that a read has reported as damaged. */
     public final TreeSet<Long> damaged = new TreeSet<>();
 
-    /** Unless this is set, damage that recovery has not found fails the journal. */
+    /** Unless this is set, damage that recovery has not found fails the WAL. */
     public boolean repairsDamage;
 
     private long writeBase;
     private long writes;
     private int texts;
 
-    private WalHarness(Opening.Recovered recovered, WalModel model) {
+    private WalHarness(RecoveryResult.Recovered recovered, WalModel model) {
         this.recovered = recovered;
-        this.journal = recovered.journal();
+        this.wal = recovered.wal();
         this.model = model;
-        journal.start(new ModelUpdater(), () -> now);
+        wal.start(new ModelUpdater(), () -> now);
     }
 
-    private final class ModelUpdater implements Journal.Listener {
+    private final class ModelUpdater implements WriteAheadLog.Listener {
         @Override
         public void persisted(long write) {
             model.persisted = (int) (writeBase + write);
@@ -78,7 +78,7 @@ public final class WalHarness {
         public boolean damaged(long first, long last, String where) {
             LongStream.rangeClosed(first, last).forEach(damaged::add);
             return repairsDamage
-                    || journal.recoveredDamage().stream().anyMatch(entry -> entry.index() == first);
+                    || wal.recoveredDamage().stream().anyMatch(entry -> entry.index() == first);
         }
 
         @Override
@@ -88,7 +88,7 @@ public final class WalHarness {
         }
     }
 
-    public static Opening open(Disk disk, boolean singleMember) {
+    public static RecoveryResult open(Disk disk, boolean singleMember) {
         return Recovery.open(disk, IDENTITY, singleMember, LIMITS);
     }
 
@@ -106,7 +106,7 @@ public final class WalHarness {
         return reopen(recover(disk, singleMember), model);
     }
 
-    public static WalHarness reopen(Opening.Recovered recovered, WalModel model) {
+    public static WalHarness reopen(RecoveryResult.Recovered recovered, WalModel model) {
         WalHarness life = new WalHarness(recovered, model);
         model.states.add(life.readLog());
         model.persisted = model.states.size() - 1;
@@ -119,10 +119,10 @@ public final class WalHarness {
         return life;
     }
 
-    public static Opening.Recovered recover(Disk disk, boolean singleMember) {
+    public static RecoveryResult.Recovered recover(Disk disk, boolean singleMember) {
         return switch (open(disk, singleMember)) {
-            case Opening.Recovered recovered -> recovered;
-            case Opening.Refused(String reason) -> throw new IllegalStateException(reason);
+            case RecoveryResult.Recovered recovered -> recovered;
+            case RecoveryResult.Refused(String reason) -> throw new IllegalStateException(reason);
         };
     }
 
@@ -143,7 +143,7 @@ public final class WalHarness {
         payloads.forEach(payload -> state.add(new ModelEntry(term, payload.bytes().text())));
         model.states.add(state);
         Sizes sizes = Sizes.of(payloads.stream().mapToInt(Payload::size).toArray());
-        journal.append(++writes, Entries.of(first, term, sizes), payloads, truncates);
+        wal.append(++writes, Entries.of(first, term, sizes), payloads, truncates);
         return this;
     }
 
@@ -155,7 +155,7 @@ public final class WalHarness {
     public WalHarness reset(long index, long term) {
         model.states.add(compactedLog(index, term));
         snapshot(index, term);
-        journal.reset(++writes, index, term);
+        wal.reset(++writes, index, term);
         return this;
     }
 
@@ -173,7 +173,7 @@ public final class WalHarness {
         if (upTo > 0) {
             snapshot(upTo, model.log().get((int) upTo - 1).term());
         }
-        journal.compact(upTo);
+        wal.compact(upTo);
         return this;
     }
 
@@ -183,14 +183,14 @@ public final class WalHarness {
     }
 
     public WalHarness snapshot(long index, long term, Members members) {
-        Snapshots snapshots = journal.snapshots();
+        Snapshots snapshots = wal.snapshots();
         Manifest newest = snapshots.newest();
         if (index > (newest == null ? 0 : newest.index())) {
             snapshots.begin(index, term, Codec.encode(members));
             snapshots.add(Bytes.utf8("image up to " + index));
             Snapshots.Outcome outcome = snapshots.finish();
             while (outcome == Snapshots.Outcome.MORE) {
-                outcome = snapshots.turn();
+                outcome = snapshots.doWork();
             }
         }
         return this;
@@ -200,7 +200,7 @@ public final class WalHarness {
     public WalHarness vote(long term, long candidate) {
         HardState next = new HardState(term, candidate == 0 ? null : new ServerId(candidate));
         model.hardStates.add(next);
-        journal.save(next);
+        wal.save(next);
         return this;
     }
 
@@ -210,7 +210,7 @@ public final class WalHarness {
         while (worked) {
             worked = false;
             for (Lane lane : Lane.values()) {
-                worked |= journal.turn(lane);
+                worked |= wal.doWork(lane);
             }
         }
         boolean complete = model.persisted == model.states.size() - 1;
@@ -225,7 +225,7 @@ public final class WalHarness {
         while (slots.size() < log.last()) {
             long index = slots.size() + 1L;
             int[] fetched = {-1};
-            journal.fetch(
+            wal.fetch(
                     index,
                     log.last(),
                     FETCH_BYTES,
@@ -238,7 +238,7 @@ public final class WalHarness {
                             slots.add(new ModelEntry(term, text));
                         }
                     });
-            journal.turn(Lane.FETCH);
+            wal.doWork(Lane.FETCH);
             if (model.failure != null || fetched[0] < 0) {
                 throw new IllegalStateException("reading " + index + ": " + model.failure);
             }

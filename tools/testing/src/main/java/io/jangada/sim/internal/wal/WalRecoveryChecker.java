@@ -1,6 +1,6 @@
 package io.jangada.sim.internal.wal;
 
-import io.jangada.node.internal.storage.Opening;
+import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.storage.Disk;
 import io.jangada.raft.internal.HardState;
 import io.jangada.sim.internal.wal.WalModel.ModelEntry;
@@ -24,10 +24,10 @@ public final class WalRecoveryChecker {
         boolean suspect = false;
         for (int start = 0; start < 2; start++) {
             switch (WalHarness.open(disk, singleMember)) {
-                case Opening.Refused(String reason) -> {
+                case RecoveryResult.Refused(String reason) -> {
                     return new Finding(false, suspect, "refused: " + reason);
                 }
-                case Opening.Recovered recovered -> {
+                case RecoveryResult.Recovered recovered -> {
                     suspect |= recovered.suspectFrom() <= recovered.log().last();
                     WalModel found = new WalModel();
                     WalHarness.reopen(recovered, found);
@@ -126,7 +126,7 @@ public final class WalRecoveryChecker {
         return true;
     }
 
-    private static @Nullable String checkVote(Opening.Recovered recovered, WalModel model) {
+    private static @Nullable String checkVote(RecoveryResult.Recovered recovered, WalModel model) {
         HardState found = recovered.hardState();
         List<HardState> issued = model.hardStates;
         HardState saved = issued.get(model.saved);
@@ -142,7 +142,7 @@ public final class WalRecoveryChecker {
         return raised ? null : "recovered vote " + found + " after acknowledged " + saved;
     }
 
-    private static long lastTerm(Opening.Recovered found) {
+    private static long lastTerm(RecoveryResult.Recovered found) {
         return found.log().isEmpty() ? found.prevTerm() : found.log().term(found.log().last());
     }
 }

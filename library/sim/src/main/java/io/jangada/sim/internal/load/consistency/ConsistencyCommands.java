@@ -10,7 +10,7 @@ import io.jangada.kv.LeaseGrant;
 import io.jangada.kv.LeaseKeeper;
 import io.jangada.kv.LeaseRevoke;
 import io.jangada.kv.Put;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Txn;
 import io.jangada.kv.Value;
 import io.jangada.kv.auth.AuthCommand;
@@ -88,7 +88,7 @@ final class ConsistencyCommands {
             // The events of this revision are not in key order.
             case TXN ->
                     encode(new Txn(List.of(), List.of(put(key("b/")), put(key("a/"))), List.of()));
-            case DELETE -> encode(DeleteRange.of(span()));
+            case DELETE -> encode(DeleteRange.of(keyRange()));
             case COMPACT -> encode(new Compact(Math.max(1, revision - choice.below(20))));
             case LEASE_GRANT -> encode(new LeaseGrant(lease(), choice.between(1, 60)));
             case LEASE_UPKEEP -> encode(leaseUpkeep());
@@ -126,14 +126,14 @@ final class ConsistencyCommands {
             case 4 -> new AuthCommand.GrantRole(user, role);
             case 5 ->
                     new AuthCommand.GrantPermission(
-                            role, new Permission(span(), Permission.Type.READ));
+                            role, new Permission(keyRange(), Permission.Type.READ));
             case 6 -> new AuthCommand.DeleteRole(role);
             default -> new AuthCommand.DeleteUser(user);
         };
     }
 
-    private Span span() {
-        return choice.happens(0.2) ? Span.prefix(Key.of("b/")) : Span.of(key("a/"));
+    private KeyRange keyRange() {
+        return choice.happens(0.2) ? KeyRange.prefix(Key.of("b/")) : KeyRange.of(key("a/"));
     }
 
     private Key key(String prefix) {

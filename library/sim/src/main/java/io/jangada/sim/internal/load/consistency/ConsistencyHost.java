@@ -85,7 +85,7 @@ final class ConsistencyHost implements CheckHost {
         this.checker =
                 new ConsistencyChecker(
                         process.id(), policy, persistent.savedAlarm, process.clockNanos());
-        this.thread = new SimThread(process, choice, this::turn);
+        this.thread = new SimThread(process, choice, this::doWork);
         alarmCheck.onStarted(policy.atStart());
         alarmCheck.check(process.id(), checker.trust());
         thread.wake();
@@ -178,8 +178,8 @@ final class ConsistencyHost implements CheckHost {
         thread.wake();
     }
 
-    private long turn() {
-        long idleNanos = checker.turn(this, process.clockNanos());
+    private long doWork() {
+        long idleNanos = checker.doWork(this, process.clockNanos());
         if (members().all().size() <= 1) {
             alarmCheck.excuseStartCheck();
         }

@@ -13,7 +13,7 @@ import io.jangada.sim.internal.load.EngineStorage;
 import io.jangada.sim.internal.world.ConfiguredWorld;
 import io.jangada.sim.internal.world.MachineStorage;
 import io.jangada.sim.internal.world.Setup;
-import io.jangada.sim.internal.world.Trouble;
+import io.jangada.sim.internal.world.Fault;
 import io.jangada.sim.world.Answer;
 import io.jangada.sim.world.Cluster;
 
@@ -61,7 +61,7 @@ public final class ConsistencyLoad extends ClientLoad {
     }
 
     /** Returns a run of this workload, whose cluster version the caller must let rise. */
-    public static ConfiguredWorld<Result> world(long seed, Setup setup, List<Trouble> faults) {
+    public static ConfiguredWorld<Result> world(long seed, Setup setup, List<Fault> faults) {
         ConsistencyLoad load = new ConsistencyLoad(seed, setup);
         return new ConfiguredWorld<>(seed, setup, faults, load)
                 .withDurableMachines(load::newStorage)

@@ -1,12 +1,12 @@
 package io.jangada.sim.internal.load.consistency;
 
 import io.jangada.database.DurableDatabase;
-import io.jangada.kv.Image;
+import io.jangada.kv.StoreSnapshot;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Lease;
 import io.jangada.kv.Range;
 import io.jangada.kv.Result;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Store;
 import io.jangada.kv.auth.AuthStore;
 
@@ -33,8 +33,8 @@ record StoreContents(
 
     static StoreContents of(DurableDatabase database) {
         Store store = database.store();
-        Range oldest = Range.of(Span.ALL).at(Math.max(1, store.compactRevision()));
-        try (Image snapshot = store.snapshot()) {
+        Range oldest = Range.of(KeyRange.ALL).at(Math.max(1, store.compactRevision()));
+        try (StoreSnapshot snapshot = store.snapshot()) {
             return new StoreContents(
                     store.revision(),
                     store.compactRevision(),
@@ -47,7 +47,7 @@ record StoreContents(
         }
     }
 
-    private static List<KeyValue> events(Image snapshot) {
+    private static List<KeyValue> events(StoreSnapshot snapshot) {
         List<KeyValue> events = new ArrayList<>();
         for (List<KeyValue> next = snapshot.nextRevision();
                 !next.isEmpty();

@@ -1,7 +1,7 @@
 package io.jangada.sim.internal.load.database;
 
 import io.jangada.kv.Key;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.auth.AuthCommand;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.kv.auth.Permission;
@@ -64,18 +64,18 @@ record AuthGenerator(Choice choice, RequestGenerator requests) {
             case 12, 13, 14, 15 -> {
                 List<Permission> granted = state.permissions().getOrDefault(role, List.of());
                 yield new AuthCommand.RevokePermission(
-                        role, granted.isEmpty() ? prefix() : requests.oneOf(granted).span());
+                        role, granted.isEmpty() ? prefix() : requests.oneOf(granted).keyRange());
             }
             default -> {
-                Span span = choice.happens(0.5) ? prefix() : requests.span();
+                KeyRange keyRange = choice.happens(0.5) ? prefix() : requests.keyRange();
                 Permission.Type type = requests.oneOf(List.of(Permission.Type.values()));
-                yield new AuthCommand.GrantPermission(role, new Permission(span, type));
+                yield new AuthCommand.GrantPermission(role, new Permission(keyRange, type));
             }
         };
     }
 
-    private Span prefix() {
-        return Span.prefix(Key.of(requests.oneOf(RequestGenerator.PREFIXES)));
+    private KeyRange prefix() {
+        return KeyRange.prefix(Key.of(requests.oneOf(RequestGenerator.PREFIXES)));
     }
 
     private String hash() {

@@ -9,12 +9,12 @@ import io.jangada.kv.Range;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
 import io.jangada.kv.ResultBudget;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Store;
 import io.jangada.kv.Txn;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.kv.auth.Caller;
-import io.jangada.kv.auth.Guard;
+import io.jangada.kv.auth.Authorizer;
 import io.jangada.kv.engine.EngineException;
 import io.jangada.node.Image;
 import io.jangada.node.Loader;
@@ -49,7 +49,7 @@ final class CheckedReplica implements EngineDatabase.Checker {
     private final BudgetedApply budgetedApply;
     private final Supplier<Store> store;
     private final Supplier<AuthStore> auth;
-    private final Guard guard;
+    private final Authorizer authorizer;
     private final ReferenceLog log;
     private final ViolationReporter reporter;
     private Predicate<Runnable> tryWithUnreadableValues = command -> false;
@@ -77,7 +77,7 @@ final class CheckedReplica implements EngineDatabase.Checker {
         this.budgetedApply = budgetedApply;
         this.store = store;
         this.auth = auth;
-        this.guard = new Guard(auth);
+        this.authorizer = new Authorizer(auth);
         this.log = log;
         this.reporter = reporter;
     }
@@ -240,7 +240,7 @@ final class CheckedReplica implements EngineDatabase.Checker {
         List<KeyValue> keys = model().store().keysAt(revision);
         // First, because a list of all keys would correct the counted index.
         comparePageCounts(revision, keys);
-        Result found = store().range(Range.of(Span.ALL).at(revision));
+        Result found = store().range(Range.of(KeyRange.ALL).at(revision));
         compare(
                 "the list of keys of revision " + revision,
                 found instanceof Result.RangeResult range ? range.kvs() : found,
@@ -250,7 +250,7 @@ final class CheckedReplica implements EngineDatabase.Checker {
     /** The store counts a list's first page with its index, and the second from the first. */
     private void comparePageCounts(long revision, List<KeyValue> keys) {
         for (int page = 0; page < Math.min(2, keys.size()); page++) {
-            Span rest = page == 0 ? Span.ALL : Span.from(keys.getFirst().key().successor());
+            KeyRange rest = page == 0 ? KeyRange.ALL : KeyRange.from(keys.getFirst().key().successor());
             Result found = store().range(Range.of(rest).at(revision).limit(1));
             compare(
                     "the count of a page of revision " + revision,
@@ -266,7 +266,7 @@ final class CheckedReplica implements EngineDatabase.Checker {
     /** Serves and checks a range or a read-only transaction. */
     void read(Caller caller, Operation operation, ResultLimit limit) {
         ResultBudget budget = limit.newBudget();
-        Result result = guard.checkOperation(caller, operation, store());
+        Result result = authorizer.checkOperation(caller, operation, store());
         if (result == null) {
             result =
                     operation instanceof Txn txn
@@ -286,16 +286,16 @@ final class CheckedReplica implements EngineDatabase.Checker {
 
     /** Checks the decision whether {@code caller} may list the keys of a lease. */
     void readLease(Caller caller, long lease) {
-        Refusal refusal = guard.checkLeaseRead(caller, List.of(lease), store());
+        Refusal refusal = authorizer.checkLeaseRead(caller, List.of(lease), store());
         Refusal expected = model().authorizeLeaseRead(caller, lease);
         reporter.compare("I17", refusal, expected, "the refusal of lease", lease, "for", caller);
     }
 
-    /** Makes and checks the decision whether {@code caller} may watch {@code span}. */
-    boolean authorizeWatch(Caller caller, Span span) {
-        Refusal refusal = guard.checkWatch(caller, span);
-        Refusal expected = model().authorizeWatch(caller, span);
-        reporter.compare("I17", refusal, expected, "the refusal to watch", span, "for", caller);
+    /** Makes and checks the decision whether {@code caller} may watch {@code keyRange}. */
+    boolean authorizeWatch(Caller caller, KeyRange keyRange) {
+        Refusal refusal = authorizer.checkWatch(caller, keyRange);
+        Refusal expected = model().authorizeWatch(caller, keyRange);
+        reporter.compare("I17", refusal, expected, "the refusal to watch", keyRange, "for", caller);
         return refusal == null;
     }
 

@@ -2,7 +2,7 @@ package io.jangada.sim.internal.load.database;
 
 import io.jangada.kv.Event;
 import io.jangada.kv.KeyValue;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Watcher;
 import io.jangada.sim.internal.load.DatabaseCase;
 import io.jangada.sim.internal.load.ViolationReporter;
@@ -28,7 +28,7 @@ final class CheckedWatch implements Watcher.Listener {
 
     private final Supplier<StoreModel> member;
     private final ViolationReporter reporter;
-    private final Span span;
+    private final KeyRange keyRange;
     private final long startRevision;
     private final long compactRevisionAtStart;
     private final BooleanSupplier hasRoom;
@@ -50,16 +50,16 @@ final class CheckedWatch implements Watcher.Listener {
     CheckedWatch(
             Supplier<StoreModel> member,
             ViolationReporter reporter,
-            Span span,
+            KeyRange keyRange,
             long startRevision,
             BooleanSupplier hasRoom) {
         this.member = member;
         this.reporter = reporter;
-        this.span = span;
+        this.keyRange = keyRange;
         this.startRevision = startRevision;
         this.compactRevisionAtStart = member.get().compactRevision();
         this.hasRoom = hasRoom;
-        this.watcher = new Watcher(span, startRevision, this);
+        this.watcher = new Watcher(keyRange, startRevision, this);
         this.nextRevision = startRevision;
         this.resumeRevision = startRevision;
     }
@@ -98,7 +98,7 @@ final class CheckedWatch implements Watcher.Listener {
         } else if (events.getFirst().kv().modRevision() < compactRevisionAtStart) {
             fail("receives an event from below the compaction revision: " + events.getFirst());
         } else {
-            compare(events, model.events(span, nextRevision, last), model.compactRevision());
+            compare(events, model.events(keyRange, nextRevision, last), model.compactRevision());
         }
         if (!hasRoom.getAsBoolean()) {
             paused = true;
@@ -172,7 +172,7 @@ final class CheckedWatch implements Watcher.Listener {
     }
 
     private void checkCompleteThrough(long revision) {
-        List<Event> missing = member.get().events(span, nextRevision, revision);
+        List<Event> missing = member.get().events(keyRange, nextRevision, revision);
         if (!missing.isEmpty()) {
             fail("has not received " + missing.getFirst());
         }
@@ -186,6 +186,6 @@ final class CheckedWatch implements Watcher.Listener {
     @Override
     public String toString() {
         return "the watch of %s (start %d, next %d, compaction revision %d)"
-                .formatted(span, startRevision, nextRevision, member.get().compactRevision());
+                .formatted(keyRange, startRevision, nextRevision, member.get().compactRevision());
     }
 }

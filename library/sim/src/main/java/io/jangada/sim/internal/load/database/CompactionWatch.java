@@ -1,6 +1,6 @@
 package io.jangada.sim.internal.load.database;
 
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Watches;
 import io.jangada.sim.internal.load.ViolationReporter;
 
@@ -27,7 +27,7 @@ final class CompactionWatch {
         watchedRevision = revision;
         CheckedWatch watch =
                 new CheckedWatch(
-                        () -> replica.model().store(), reporter, Span.ALL, revision, () -> true);
+                        () -> replica.model().store(), reporter, KeyRange.ALL, revision, () -> true);
         Watches watches = new Watches(replica::store);
         watches.add(watch.watcher());
         while (watches.doWork()) {}

@@ -13,7 +13,7 @@ import io.jangada.kv.auth.Caller;
 import io.jangada.node.Outcome;
 import io.jangada.node.ReadMode;
 import io.jangada.node.ReadOutcome;
-import io.jangada.node.internal.runtime.Part;
+import io.jangada.node.internal.runtime.Agent;
 import io.jangada.raft.Status;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.load.SimThread;
@@ -44,7 +44,7 @@ final class MemberTimers implements TimerHost {
     private final CheckedReplica replica;
     private final Choice choice;
     private final LeaseTimer leases;
-    private final Part compaction;
+    private final Agent compaction;
     private final SimThread thread;
     private final List<Runnable> stalledProposals = new ArrayList<>();
     private long lastReading;
@@ -60,7 +60,7 @@ final class MemberTimers implements TimerHost {
         this.replica = replica;
         this.choice = choice;
         lastReading = process.clockNanos();
-        thread = new SimThread(process, choice, this::turn);
+        thread = new SimThread(process, choice, this::doWork);
         leases = new LeaseTimer(this, process::clockNanos, choice::bits, thread::wake);
         compaction =
                 retention.isZero()
@@ -79,13 +79,13 @@ final class MemberTimers implements TimerHost {
         return lastReading - before;
     }
 
-    private long turn() {
+    private long doWork() {
         if (!stalledProposals.isEmpty()) {
             return IDLE_MAX_NANOS;
         }
         cluster.now(); // The fastest clock must see each moment at which a timer reads its own.
-        leases.turn();
-        compaction.turn();
+        leases.doWork();
+        compaction.doWork();
         return compaction.patience(leases.patience(IDLE_MAX_NANOS));
     }
 

@@ -14,8 +14,8 @@ import io.jangada.kv.Limits;
 import io.jangada.kv.Operation;
 import io.jangada.kv.Put;
 import io.jangada.kv.Range;
-import io.jangada.kv.Rules;
-import io.jangada.kv.Span;
+import io.jangada.kv.RequestValidator;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Txn;
 import io.jangada.kv.Value;
 import io.jangada.kv.auth.AuthStore;
@@ -101,7 +101,7 @@ final class RequestGenerator {
     /** A small request with the largest result: one put, and every key 127 times. */
     private Txn txnWithLargeResult() {
         List<Operation> operations = new ArrayList<>(List.of(put()));
-        operations.addAll(Collections.nCopies(LIMITS.operationsMax() - 1, Range.of(Span.ALL)));
+        operations.addAll(Collections.nCopies(LIMITS.operationsMax() - 1, Range.of(KeyRange.ALL)));
         return new Txn(List.of(), operations, List.of());
     }
 
@@ -160,13 +160,13 @@ final class RequestGenerator {
     }
 
     /** One key, a prefix, an interval that may be empty, or an open range. */
-    Span span() {
+    KeyRange keyRange() {
         return switch (choice.below(12)) {
-            case 0, 1, 2, 3 -> Span.of(key());
-            case 4, 5, 6, 7 -> Span.prefix(Key.of(choice.happens(0.7) ? prefix : oneOf(PREFIXES)));
-            case 8, 9 -> Span.of(key(), key());
-            case 10 -> Span.from(key());
-            default -> Span.ALL;
+            case 0, 1, 2, 3 -> KeyRange.of(key());
+            case 4, 5, 6, 7 -> KeyRange.prefix(Key.of(choice.happens(0.7) ? prefix : oneOf(PREFIXES)));
+            case 8, 9 -> KeyRange.of(key(), key());
+            case 10 -> KeyRange.from(key());
+            default -> KeyRange.ALL;
         };
     }
 
@@ -188,7 +188,7 @@ final class RequestGenerator {
     }
 
     private DeleteRange delete() {
-        return new DeleteRange(choice.happens(0.4) ? Span.of(key()) : span(), choice.happens(0.6));
+        return new DeleteRange(choice.happens(0.4) ? KeyRange.of(key()) : keyRange(), choice.happens(0.6));
     }
 
     private Range range() {
@@ -197,7 +197,7 @@ final class RequestGenerator {
                         oneOf(List.of(Range.Order.values())),
                         oneOf(List.of(Range.Target.values())));
         return new Range(
-                span(),
+                keyRange(),
                 choice.happens(0.3) ? revision() : 0,
                 choice.happens(0.4) ? choice.between(1, 4) : 0,
                 choice.happens(0.3) ? sort : Range.Sort.BY_KEY,
@@ -211,21 +211,21 @@ final class RequestGenerator {
     }
 
     private Compare compare() {
-        Span span = choice.happens(0.7) ? Span.of(key()) : span();
+        KeyRange keyRange = choice.happens(0.7) ? KeyRange.of(key()) : keyRange();
         Compare.Relation relation = oneOf(List.of(Compare.Relation.values()));
         Compare.Target target = oneOf(List.of(Compare.Target.values()));
         return switch (target) {
-            case VALUE -> Compare.of(span, relation, value());
-            case VERSION, LEASE -> Compare.of(span, target, relation, choice.below(4));
+            case VALUE -> Compare.of(keyRange, relation, value());
+            case VERSION, LEASE -> Compare.of(keyRange, target, relation, choice.below(4));
             case CREATE, MOD ->
-                    Compare.of(span, target, relation, choice.happens(0.3) ? 0 : revision());
+                    Compare.of(keyRange, target, relation, choice.happens(0.3) ? 0 : revision());
         };
     }
 
     /** Draws until the transaction passes the checks that a server makes before it proposes. */
     private Txn validTxn() {
         Txn txn = txn(1);
-        while (Rules.check(txn, LIMITS) != null) {
+        while (RequestValidator.check(txn, LIMITS) != null) {
             txn = txn(1);
         }
         return txn;

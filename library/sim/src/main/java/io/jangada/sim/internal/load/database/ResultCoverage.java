@@ -4,7 +4,7 @@ import io.jangada.kv.LeaseCheckpoint;
 import io.jangada.kv.LeaseRevoke;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Txn;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.sim.internal.load.DatabaseCase;
@@ -28,7 +28,7 @@ final class ResultCoverage {
         }
         StoreModel after = step.next().store();
         int changes =
-                after.events(Span.ALL, before.store().revision() + 1, after.revision()).size();
+                after.events(KeyRange.ALL, before.store().revision() + 1, after.revision()).size();
         if (command instanceof Txn && changes > 1) {
             reporter.count(DatabaseCase.TRANSACTION_CHANGED_SEVERAL_KEYS);
         } else if (command instanceof LeaseRevoke && changes > 0) {

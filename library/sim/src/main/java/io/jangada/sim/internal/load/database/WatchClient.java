@@ -1,7 +1,7 @@
 package io.jangada.sim.internal.load.database;
 
 import io.jangada.kv.Result;
-import io.jangada.kv.Span;
+import io.jangada.kv.KeyRange;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.load.DatabaseCase;
 import io.jangada.sim.world.Answer;
@@ -25,7 +25,7 @@ final class WatchClient {
     private final Cluster<Result> cluster;
     private final Choice choice;
     private final RequestGenerator requests;
-    private Span span = Span.ALL;
+    private KeyRange keyRange = KeyRange.ALL;
     private long revision;
     private int member;
     private @Nullable Stream stream;
@@ -43,7 +43,7 @@ final class WatchClient {
     }
 
     private void chooseNewWatch() {
-        span = choice.happens(0.3) ? Span.ALL : requests.span();
+        keyRange = choice.happens(0.3) ? KeyRange.ALL : requests.keyRange();
         revision = requests.revision();
         member = choice.below(cluster.members());
     }
@@ -88,7 +88,7 @@ final class WatchClient {
     }
 
     private boolean open(CheckedReplica replica) {
-        if (!replica.authorizeWatch(requests.caller(), span)) {
+        if (!replica.authorizeWatch(requests.caller(), keyRange)) {
             return false;
         }
         double slowness = choice.happens(0.3) ? 0.3 : 0;
@@ -96,7 +96,7 @@ final class WatchClient {
                 new CheckedWatch(
                         () -> replica.model().store(),
                         load.reporter,
-                        span,
+                        keyRange,
                         revision,
                         () -> !choice.happens(slowness));
         long closesAt = cluster.now() + choice.spread(300 * MILLISECOND, 30 * SECOND);

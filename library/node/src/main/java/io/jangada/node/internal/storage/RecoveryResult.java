@@ -1,0 +1,63 @@
+package io.jangada.node.internal.storage;
+
+import io.jangada.node.storage.Identity;
+import io.jangada.raft.Entries;
+import io.jangada.raft.ServerId;
+import io.jangada.raft.internal.HardState;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.Map;
+
+/** The result of recovery: an open WAL, or the reason why the member must not start. */
+public sealed interface RecoveryResult {
+    /**
+     * The WAL is open, and all the state described here is durable.
+     *
+     * @param identity the directory's identity, with the new boot epoch
+     * @param log the entries that have not been compacted
+     * @param prevTerm the term of the entry before {@code log}; 0 if that starts at index 1
+     * @param suspectFrom the first damaged entry that may have been acknowledged, as {@link
+     *     io.jangada.raft.internal.RecoveredState} expects it; {@code log.last() + 1} if there is none, and
+     *     {@code log.first() - 1} if the snapshot of the compacted entries is lost
+     * @param snapshot the newest usable snapshot, or null. Its last entry is in {@code log} or
+     *     directly precedes it
+     * @param warnings one line each, for the operator; empty after a clean shutdown
+     */
+    record Recovered(
+            WriteAheadLog wal,
+            Identity identity,
+            HardState hardState,
+            Entries log,
+            long prevTerm,
+            long suspectFrom,
+            @Nullable Manifest snapshot,
+            List<String> warnings)
+            implements RecoveryResult {
+        /**
+         * Whether the snapshot of the compacted entries is lost, so that another member must send
+         * one.
+         */
+        public boolean isLost() {
+            return suspectFrom < log.first();
+        }
+
+        /** The index of the first configuration in {@code log} that has {@code member}, or -1. */
+        public long firstIndexWith(ServerId member) {
+            return log.configurations().entrySet().stream()
+                    .filter(entry -> entry.getValue().all().contains(member))
+                    .mapToLong(Map.Entry::getKey)
+                    .findFirst()
+                    .orElse(-1);
+        }
+    }
+
+    /**
+     * The member must not start. The lock is released. If the cause is corruption or a wrong
+     * identity, the directory is unchanged, except that an interrupted creation was completed.
+     *
+     * @param reason one line, with file, offset and index where they are known
+     */
+    record Refused(String reason) implements RecoveryResult {}
+}

@@ -1,0 +1,527 @@
+package io.jangada.node.internal.storage;
+
+import io.jangada.node.internal.wal.OpenedWal;
+import io.jangada.node.internal.wal.SuspectEntries;
+import io.jangada.node.internal.wal.WalAppender;
+import io.jangada.node.internal.wal.WalContext;
+import io.jangada.node.internal.wal.WalEntryCache;
+import io.jangada.node.internal.wal.WalFetcher;
+import io.jangada.node.internal.wal.WalLanes;
+import io.jangada.node.storage.Disk;
+import io.jangada.node.storage.Limits;
+import io.jangada.node.storage.MachinePosition;
+import io.jangada.node.storage.Payload;
+import io.jangada.node.storage.ScrubPolicy;
+import io.jangada.raft.Entries;
+import io.jangada.raft.internal.Check;
+import io.jangada.raft.internal.HardState;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
+
+/**
+ * A member's write-ahead log (WAL), together with its durable term and vote. It starts no threads:
+ * all background work happens in {@link #doWork}.
+ *
+ * <p>Only the Raft thread may call {@link #append}, {@link #reset}, {@link #compact}, {@link
+ * #save}, {@link #cached} and {@link #fetch}. Each {@link Lane} is driven by one thread. Any thread
+ * may call the methods that report sizes and times.
+ *
+ * <p>The WAL is fail-stop. After the first failed write or fsync, or a read of damage that the
+ * listener does not repair, it calls {@link Listener#failed} once and neither writes nor reports
+ * anything more. It retries only work that a full disk has refused (R15).
+ */
+public final class WriteAheadLog implements AutoCloseable {
+    private final Disk disk;
+    private final Limits limits;
+    private final OpenedWal opened;
+    private final WalEntryCache entryCache;
+    private final SuspectEntries suspects;
+
+    /** The last index of the log, including suspect entries. */
+    private long last;
+
+    /** Appends and resets that may not be durable yet, the oldest first. */
+    private final ArrayDeque<QueuedWrite> queuedWrites = new ArrayDeque<>();
+
+    /** The highest index passed to {@link #compact}. */
+    private long compactedUpTo;
+
+    // Null until start(), since they need the listener.
+    private @Nullable WalLanes lanes;
+    private @Nullable Snapshots snapshots;
+
+    WriteAheadLog(Disk disk, Limits limits, OpenedWal opened, long last, SuspectEntries suspects) {
+        this.disk = disk;
+        this.limits = limits;
+        this.opened = opened;
+        this.entryCache = new WalEntryCache(limits.recentBytesMax(), last);
+        this.suspects = suspects;
+        this.last = last;
+    }
+
+    /** The number of an append or reset, and the lowest index that it changes. */
+    private record QueuedWrite(long write, long firstIndex) {}
+
+    /**
+     * Starts the WAL. Must be called once, before any other method.
+     *
+     * @param nanoTime a monotonic clock in nanoseconds, used only for delays and durations
+     */
+    public void start(Listener listener, LongSupplier nanoTime) {
+        Check.that(lanes == null, "the journal was already started");
+        WalContext wal =
+                new WalContext(disk, limits, opened, listener, nanoTime, new AtomicBoolean());
+        entryCache.setBudget(wal.budget());
+        snapshots = new Snapshots(wal);
+        lanes = new WalLanes(wal);
+        listener.due(Lane.PREPARE);
+    }
+
+    /**
+     * The position of the durable state machine that {@link Recovery} opened, or null if it opened
+     * none. May be called before {@link #start}.
+     */
+    public @Nullable MachinePosition machinePosition() {
+        return opened.machine();
+    }
+
+    /**
+     * Whether the newest snapshot that {@link Recovery} found usable is a checkpoint. May be called
+     * before {@link #start}.
+     */
+    public boolean recoveredFromCheckpoint() {
+        Manifest newest = opened.snapshots().newest();
+        return newest != null && opened.snapshots().filesOf(newest).checkpoint();
+    }
+
+    /** The damaged entries that {@link Recovery} found in the log, in ascending order. */
+    public List<DamagedEntry> recoveredDamage() {
+        return opened.damagedEntries();
+    }
+
+    /**
+     * The manifest of the snapshot that {@link Recovery} found {@linkplain RecoveryResult.Recovered#isLost
+     * lost}, if it is intact and the log continues from it; otherwise null.
+     */
+    public @Nullable Manifest lostSnapshot() {
+        return opened.lostSnapshot();
+    }
+
+    /** The first suspect index, or {@link Long#MAX_VALUE} if there is none. Raft thread only. */
+    public long firstSuspectIndex() {
+        return suspects.first();
+    }
+
+    /**
+     * Ends the suspicion of the entries up to {@code index}, as far as damaged entries are its only
+     * cause. Raft thread only.
+     *
+     * @return the last entry that was suspect and no longer is; 0 if there is none
+     */
+    public long trustUpTo(long index) {
+        return suspects.trustUpTo(index);
+    }
+
+    /** Whether {@link #trustUpTo} would return {@code index}. Raft thread only. */
+    public boolean mayTrustUpTo(long index) {
+        return suspects.mayTrustUpTo(index);
+    }
+
+    /**
+     * Stores intact copies of damaged entries, which {@link #fetch} returns from now on. The log
+     * must hold entries with these indexes and terms. Raft thread only.
+     *
+     * @param durable called on the thread of {@link Lane#PREPARE} once the copies are durable
+     * @return false, having stored nothing, while the previous copies are not durable yet
+     */
+    public boolean repair(Entries entries, List<Payload> payloads, Runnable durable) {
+        Check.that(entries.count() == payloads.size(), "each repaired entry needs one payload");
+        boolean added = opened.repairs().add(entries, payloads, durable);
+        lanes().wal.listener().due(Lane.PREPARE);
+        return added;
+    }
+
+    /** Sets how {@link Lane#PREPARE} scrubs the log, which at first it does not. Any thread. */
+    public void setScrubPolicy(ScrubPolicy policy) {
+        lanes().scrubber.setPolicy(policy);
+    }
+
+    /** The bytes that scrubbing has read. */
+    public long scrubbedBytes() {
+        return lanes().scrubber.bytesRead();
+    }
+
+    /** The passes over the log that scrubbing has completed. */
+    public long scrubPasses() {
+        return lanes().scrubber.passes();
+    }
+
+    private WalLanes lanes() {
+        return started(lanes);
+    }
+
+    private static <T> T started(@Nullable T part) {
+        if (part == null) {
+            throw new IllegalStateException("the journal is not started; call start() first");
+        }
+        return part;
+    }
+
+    /**
+     * Queues entries for writing; {@link Listener#persisted} reports when they are durable. Never
+     * blocks and applies no backpressure: the caller must check {@link #full} before it accepts
+     * more work.
+     *
+     * <p>Entries that repeat the suspect ones, starting at the first of those and with the same
+     * terms, replace them in place. The suspect entries after them are kept.
+     *
+     * @param write the number of this append; starts at 1 and increases with each append or reset
+     * @param payloads one for each entry, each at most {@link #payloadBytesMax} bytes
+     * @param truncates whether the log already contains index {@code entries.first()} and must be
+     *     truncated there first
+     * @throws IllegalStateException if the entries would leave a gap or overwrite compacted ones,
+     *     or another argument is invalid
+     */
+    public void append(long write, Entries entries, List<Payload> payloads, boolean truncates) {
+        if (entries.count() != payloads.size()) {
+            throw new IllegalStateException(
+                    "%d entries need as many payloads, got %d"
+                            .formatted(entries.count(), payloads.size()));
+        }
+        if (entries.first() > last + 1) {
+            throw new IllegalStateException(
+                    "appending at index %d would leave a gap after the last index %d"
+                            .formatted(entries.first(), last));
+        }
+        if (entries.first() <= compactedUpTo) {
+            throw new IllegalStateException(
+                    "cannot append at index %d: the log is compacted up to %d"
+                            .formatted(entries.first(), compactedUpTo));
+        }
+        if (truncates != (entries.first() <= last)) {
+            throw new IllegalStateException(
+                    "truncates must be %b for an append at index %d to a log that ends at %d"
+                            .formatted(!truncates, entries.first(), last));
+        }
+        for (Payload payload : payloads) {
+            if (payload.size() > limits.payloadBytesMax()) {
+                throw new IllegalStateException(
+                        "a payload of %d bytes is too large; payloadBytesMax is %d"
+                                .formatted(payload.size(), limits.payloadBytesMax()));
+            }
+        }
+        WalAppender appender = lanes().appender;
+        trackQueuedWrite(write, entries.first());
+        entryCache.append(write, entries, payloads, appender.persistedWrite());
+        int repaired = suspects.countReplaced(entries);
+        boolean needsTruncation =
+                entries.first() + repaired <= last
+                        && (repaired < entries.count() || entries.isEmpty());
+        if (needsTruncation) {
+            opened.repairs().truncateFrom(entries.first() + repaired);
+        }
+        appender.append(write, entries, new ArrayList<>(payloads), needsTruncation ? repaired : -1);
+        last = truncates && !needsTruncation ? Math.max(last, entries.last()) : entries.last();
+        suspects.onAppended(entries, repaired);
+    }
+
+    /**
+     * Queues a reset: the log becomes empty and continues after {@code index} and {@code term}, for
+     * which a durable snapshot must exist. {@link Listener#persisted} follows as for an append.
+     *
+     * @param write as in {@link #append}
+     */
+    public void reset(long write, long index, long term) {
+        if (index <= compactedUpTo || term <= 0) {
+            throw new IllegalStateException(
+                    "a reset needs an index above %d and a positive term, got index %d and term %d"
+                            .formatted(compactedUpTo, index, term));
+        }
+        trackQueuedWrite(write, index);
+        entryCache.reset(index);
+        suspects.reset(index);
+        opened.repairs().truncateFrom(0);
+        last = index;
+        lanes().appender.reset(write, index, term);
+    }
+
+    private void trackQueuedWrite(long write, long firstIndex) {
+        long persisted = lanes().appender.persistedWrite();
+        while (!queuedWrites.isEmpty() && queuedWrites.getFirst().write() <= persisted) {
+            queuedWrites.removeFirst();
+        }
+        queuedWrites.addLast(new QueuedWrite(write, firstIndex));
+    }
+
+    /**
+     * Allows the WAL to delete the entries up to {@code upTo}. A durable snapshot must cover
+     * them, so that they are never truncated. {@link Lane#PREPARE} deletes whole segments, once all
+     * queued changes at or below {@code upTo} are durable. A segment that also holds later entries
+     * is kept.
+     */
+    public void compact(long upTo) {
+        if (upTo > last) {
+            throw new IllegalStateException(
+                    "cannot compact up to index %d: the log ends at %d".formatted(upTo, last));
+        }
+        compactedUpTo = Math.max(compactedUpTo, upTo);
+        // Later appends are not awaited: on a full disk they wait for the space that this frees.
+        long awaited = 0;
+        for (QueuedWrite queued : queuedWrites) {
+            if (queued.firstIndex() <= compactedUpTo) {
+                awaited = queued.write();
+            }
+        }
+        lanes().compactor.compact(awaited, compactedUpTo);
+    }
+
+    /**
+     * The lowest index for which {@link #compact} deletes as many segments as it does for {@code
+     * upTo}; 0 if it deletes no segment with entries.
+     */
+    public long segmentBoundary(long upTo) {
+        return opened.boundaries().boundaryIndex(upTo);
+    }
+
+    /**
+     * Approximate disk bytes of the durable entries after {@code after} up to {@code upTo},
+     * including headers, identifiers and the padding of each batch. Entries that were written
+     * before the last start count too.
+     */
+    public long bytesBetween(long after, long upTo) {
+        return opened.entryIndex().bytesBetween(after, upTo);
+    }
+
+    /**
+     * The highest index that is at least {@code bytes} of disk before {@code index}, counted as in
+     * {@link #bytesBetween}; 0 if the WAL holds less than that.
+     */
+    public long indexBefore(long index, long bytes) {
+        return opened.entryIndex().indexBefore(index, bytes);
+    }
+
+    /**
+     * Ends the active segment soon, so that {@link #compact} can delete it. Internal to Jangada.
+     */
+    public void requestSeal() {
+        lanes().appender.requestSeal();
+    }
+
+    /** Whether a {@link #requestSeal} has yet to take effect. Internal to Jangada. */
+    public boolean isSealRequested() {
+        return lanes().appender.isSealRequested();
+    }
+
+    /**
+     * Returns the snapshot store in the WAL's directory. It must be used by a single thread.
+     */
+    public Snapshots snapshots() {
+        return started(snapshots);
+    }
+
+    /** The maximum payload size of an entry, in bytes. */
+    public int payloadBytesMax() {
+        return limits.payloadBytesMax();
+    }
+
+    /** The queued bytes above which {@link #full} is true. */
+    public long queueBytesMax() {
+        return limits.queueBytesMax();
+    }
+
+    /**
+     * Whether more than {@link Limits#queueBytesMax} bytes are queued for writing, or more than the
+     * member's share on a host with many groups.
+     */
+    public boolean full() {
+        return lanes().appender.isFull();
+    }
+
+    /** The bytes queued for writing, including a record header for each entry. */
+    public long queuedBytes() {
+        return lanes().appender.queuedBytes();
+    }
+
+    /**
+     * How long the WAL has had entries or a vote to make durable without progress, in
+     * nanoseconds; 0 if it has neither. The time counts from {@link #append}, {@link #reset} or
+     * {@link #save}, or from the last completed write if that is later, for the log and the vote
+     * separately. A wait for free space does not count, because {@link #isDiskFull} reports it.
+     * Never blocks.
+     *
+     * @param now the current time on the clock given to {@link #start}
+     */
+    public long writeInFlightNanos(long now) {
+        return lanes().writeInFlightNanos(now);
+    }
+
+    /** The payload bytes in the entry cache. */
+    public long recentBytes() {
+        return entryCache.bytes();
+    }
+
+    /**
+     * Queues the term and vote for writing; {@link Listener#saved} follows for each call, in order.
+     */
+    public void save(HardState hardState) {
+        lanes().votes.save(hardState);
+    }
+
+    /**
+     * Returns the payloads of the entries {@code first} to {@code last} (inclusive), or null unless
+     * all of them are cached. An entry is cached from {@link #append} until at least the time when
+     * it is durable.
+     */
+    public @Nullable List<Payload> cached(long first, long last) {
+        return entryCache.range(first, last);
+    }
+
+    /**
+     * Lets the cache drop the durable entries up to {@code index} before it is full, because they
+     * are unlikely to be read again. Raft thread only.
+     */
+    public void releaseCached(long index) {
+        entryCache.release(index, lanes().appender.persistedWrite());
+    }
+
+    /**
+     * Reads durable entries from disk asynchronously, from {@code first} to at most {@code last}
+     * (inclusive). Reads at most {@code bytesMax} payload bytes, but at least one entry. Use {@link
+     * #cached} for entries that are not yet durable.
+     *
+     * @param done called on the thread of {@link Lane#FETCH}, unless the WAL fails first
+     * @return false if too many fetches are queued; {@code done} is then never called
+     */
+    public boolean fetch(long first, long last, long bytesMax, Fetched done) {
+        return lanes().fetcher.fetch(new WalFetcher.Request(first, last, bytesMax, done));
+    }
+
+    /**
+     * Does one bounded step of the work of {@code lane}. Returns true if it did something and
+     * should be called again at once, and false if the lane is idle until {@link Listener#due}
+     * names it. Call it after {@link #patience} even so, or about twice a second: an idle WAL
+     * writes a record that proves the fsync of its last batch.
+     */
+    public boolean doWork(Lane lane) {
+        return lanes().doWork(lane);
+    }
+
+    /**
+     * Returns how long {@code lane} may sleep after a turn without work, in nanoseconds and at most
+     * {@code usualNanos}. Call it on the lane's thread.
+     */
+    public long patience(Lane lane, long usualNanos) {
+        return lanes().patience(lane, usualNanos);
+    }
+
+    /** The disk bytes that the log uses, without preallocated space. */
+    public long bytes() {
+        return opened.boundaries().bytes() + lanes().appender.activeBytes();
+    }
+
+    /**
+     * Whether the disk is too full to write, to preallocate the next segment or to compact. The
+     * caller should then reject proposals; appends that are already queued may still fit. {@link
+     * Lane#PREPARE} retries with a backoff of up to 4 s, so drive that lane about once a second
+     * while this is true.
+     */
+    public boolean isDiskFull() {
+        return lanes().isDiskFull();
+    }
+
+    /** Whether a new append would wait for free space, because the log's last room is used up. */
+    public boolean isWaitingForSpace() {
+        return lanes().appender.isWaitingForSpace();
+    }
+
+    /** Whether the disk is full and less than a quarter of the active segment is left. */
+    public boolean isReserveLow() {
+        return isDiskFull() && lanes().appender.isSegmentNearlyFull();
+    }
+
+    /** {@link Disk#usableBytes} as of the last turn of {@link Lane#PREPARE}. */
+    public long usableBytes() {
+        return lanes().preallocator.usableBytes();
+    }
+
+    /** The size of a new segment file in bytes. */
+    public long segmentBytes() {
+        return limits.segmentBytes();
+    }
+
+    /**
+     * The WAL's directory, in which callers may keep files of their own. Closing the WAL
+     * closes it.
+     */
+    public Disk disk() {
+        return disk;
+    }
+
+    /** Closes the files and drops queued writes. No call of {@link #doWork} may be in progress. */
+    @Override
+    public void close() throws IOException {
+        try (disk) {
+            if (lanes != null && lanes.appender.isUnproven()) {
+                opened.identity().writeWatermark(lanes.appender.durableOrdinal());
+            }
+        } catch (Disk.NoSpace ignored) {
+            // The next start recovers as after a crash.
+        }
+    }
+
+    /** Receives the WAL's notifications. Called on the lanes' threads; must not block. */
+    public interface Listener {
+        /** Every append up to number {@code write} is durable. */
+        void persisted(long write);
+
+        /** A batch of the log is durable; its write and fsync took {@code nanos}. */
+        default void fsynced(long nanos) {}
+
+        /**
+         * A read has found the entries {@code first} to {@code last} damaged. The log may have been
+         * truncated or compacted there since.
+         *
+         * @param where the file and the offset
+         * @return true if the listener sees to their {@linkplain WriteAheadLog#repair repair}. Otherwise
+         *     a fetch of them fails the WAL
+         */
+        default boolean damaged(long first, long last, String where) {
+            return false;
+        }
+
+        /** {@code hardState}, or a later one, is durable. */
+        void saved(HardState hardState);
+
+        /**
+         * The WAL has failed, and the member must stop. Called once.
+         *
+         * @param what a one-line description of the failed operation
+         */
+        void failed(String what, Throwable cause);
+
+        /**
+         * {@code lane} has work, so its thread should be woken. May be called on any thread,
+         * including the Raft thread.
+         */
+        default void due(Lane lane) {}
+    }
+
+    /** The callback for {@link WriteAheadLog#fetch}. */
+    @FunctionalInterface
+    public interface Fetched {
+        /**
+         * Delivers the entries, starting at the requested index, with one payload each. Both are
+         * empty if the log no longer holds the first entry, or if it is damaged. The caller must
+         * compare the terms with those in its Raft log, which may have been truncated and
+         * overwritten since the request.
+         */
+        void fetched(Entries entries, List<Payload> payloads);
+    }
+}

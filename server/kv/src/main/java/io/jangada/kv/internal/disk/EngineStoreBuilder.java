@@ -1,0 +1,243 @@
+package io.jangada.kv.internal.disk;
+
+import io.jangada.kv.EventOrder;
+import io.jangada.kv.Histories;
+import io.jangada.kv.Key;
+import io.jangada.kv.KeyValue;
+import io.jangada.kv.Lease;
+import io.jangada.kv.engine.EngineReader;
+import io.jangada.kv.engine.StorageEngine;
+import io.jangada.kv.engine.Table;
+import io.jangada.kv.internal.lease.SortedLeases;
+import io.jangada.kv.internal.mvcc.SizeAccounting;
+import io.jangada.kv.internal.mvcc.StoreHistory;
+import io.jangada.kv.internal.mvcc.StoreState;
+import io.jangada.kv.internal.record.CorruptionLatch;
+import io.jangada.kv.internal.record.RecordCursor;
+import io.jangada.kv.internal.record.RecordInput;
+import io.jangada.kv.internal.record.RecordOutput;
+import io.jangada.kv.internal.record.Records;
+import io.jangada.kv.internal.record.Records.Change;
+import io.jangada.kv.internal.record.Records.Position;
+import io.jangada.kv.internal.record.StoredVersion;
+import io.jangada.kv.internal.record.ValueRecords;
+import io.jangada.kv.internal.record.ValueRecords.Placement;
+import io.jangada.kv.internal.record.VersionRecords;
+import io.jangada.kv.internal.record.WriteBuffer;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongConsumer;
+
+/**
+ * Restores a store into an engine. Versions arrive in key order and get ascending ids, so values
+ * are only appended, and the engine sorts the changes by revision. One pass over the uncompacted
+ * changes then writes the summaries of the revisions. The commit record comes last.
+ */
+public final class EngineStoreBuilder {
+
+    private final StorageEngine engine;
+    private final EngineMemory memory;
+    private final long revision;
+    private final long firstLoggedRevision;
+    private final CorruptionLatch corruption = new CorruptionLatch();
+    private final Records records = new Records(corruption);
+    private final WriteBuffer buffer;
+    private final EngineReader buffered;
+    private final ValueRecords values;
+    private final VersionRecords versionRecords;
+    private final SizeAccounting sizes = new SizeAccounting(SizeAccounting.Totals.ZERO);
+    private @Nullable Key lastKey;
+    private byte[] lastHead = {};
+    private long nextId = 1;
+
+    // The progress of the last pass: first through the event orders, then through the changes.
+    private @Nullable RecordCursor orders;
+    private @Nullable RecordCursor changes;
+    private long nextSummary;
+    private Histories histories = Histories.NONE;
+
+    public EngineStoreBuilder(
+            StorageEngine engine, long cacheBytes, long revision, long compactRevision) {
+        if (!EngineVersionStorage.isEmpty(engine)) {
+            throw new IllegalArgumentException("the engine holds a store already");
+        }
+        this.engine = engine;
+        this.memory = new EngineMemory(cacheBytes);
+        this.revision = revision;
+        this.firstLoggedRevision = Math.max(StoreHistory.FIRST_WRITE_REVISION, compactRevision);
+        this.nextSummary = firstLoggedRevision;
+        this.buffer = new WriteBuffer(engine, memory.writeBufferBytes());
+        this.buffered = buffer.over(engine);
+        this.values = new ValueRecords(buffer, Placement.BY_ID);
+        this.versionRecords = new VersionRecords(buffer, values);
+    }
+
+    public void useFormat2() {
+        values.setPlacement(Placement.BY_KEY);
+    }
+
+    public void setHistories(Histories all) {
+        histories = all;
+        nextSummary = all.ceiling(firstLoggedRevision);
+    }
+
+    public void add(KeyValue version) {
+        StoredVersion replaced =
+                lastKey != null && lastKey.equals(version.key())
+                        ? records.version(version.key(), lastHead)
+                        : null;
+        lastKey = version.key();
+        lastHead = versionRecords.write(replaced, version, nextId++);
+        if (version.modRevision() < firstLoggedRevision) {
+            sizes.add(null, version);
+        }
+        buffer.writeIfFull();
+    }
+
+    /** Parks the order in the engine, as the versions of its revision may not have arrived. */
+    public void add(EventOrder order) {
+        RecordOutput out = new RecordOutput(Long.BYTES + 2 * order.runs().size());
+        out.putLong(order.revision());
+        order.runs().forEach(run -> out.putVarint(run.firstRank()).putVarint(run.length()));
+        buffer.put(Table.METADATA, Records.eventOrderKey(order.revision()), out.toArray());
+        buffer.writeIfFull();
+    }
+
+    private RecordCursor cursor(Table table, byte[] from, byte @Nullable [] to) {
+        return new RecordCursor(buffered, table, from, to, memory.readAheadBytes());
+    }
+
+    /**
+     * Indexes the changes and counts the versions. {@code revisions} receives the revision of each.
+     */
+    public SizeAccounting.Totals index(LongConsumer revisions) {
+        boolean unused = indexSome(revisions, Long.MAX_VALUE);
+        return sizes.totals();
+    }
+
+    /** Does a part of {@link #index} ahead of it, and returns whether more remains. */
+    public boolean indexSome(LongConsumer revisions, long changesMax) {
+        long done = 0;
+        if (orders == null) {
+            orders = cursor(Table.METADATA, Records.EVENT_ORDERS_START, Records.EVENT_ORDERS_END);
+        }
+        while (changes == null && done < changesMax) {
+            RecordCursor.Entry record = orders.poll();
+            if (record == null) {
+                changes = cursor(Table.CHANGES, Position.startOf(firstLoggedRevision).key(), null);
+            } else {
+                EventOrder order = decodeOrder(record.value());
+                rearrange(order);
+                buffer.delete(Table.METADATA, record.key());
+                done += order.size();
+            }
+        }
+        // The compact revision and a jump have no change; the caller rejects any other such
+        // revision.
+        while (changes != null && nextSummary <= revision && done < changesMax) {
+            RecordCursor.Entry first = changes.peek();
+            if (first != null) {
+                revisions.accept(records.position(first.key()).revision());
+            } else if (nextSummary != firstLoggedRevision
+                    && histories.firstChangeFrom(nextSummary) == nextSummary) {
+                return false;
+            }
+            done += summarize(nextSummary, changes);
+            nextSummary = histories.ceiling(nextSummary + 1);
+        }
+        return changes == null || nextSummary <= revision;
+    }
+
+    private EventOrder decodeOrder(byte[] record) {
+        RecordInput in = corruption.input(record, "an event order");
+        long orderRevision = in.getLong();
+        List<EventOrder.Run> runs = new ArrayList<>();
+        while (in.hasRemaining()) {
+            runs.add(new EventOrder.Run(in.getSize(), in.getSize()));
+        }
+        return new EventOrder(orderRevision, runs);
+    }
+
+    /**
+     * Copies the changes of a revision into the order of their events. The originals stay, because
+     * a version is looked up by its id.
+     */
+    private void rearrange(EventOrder order) {
+        Position firstCopy = new Position(order.revision(), Records.FIRST_COPY_SLOT);
+        RecordCursor byKey =
+                cursor(Table.CHANGES, Position.startOf(order.revision()).key(), firstCopy.key());
+        long events = 0;
+        long lastPosition = -1;
+        boolean swapped = false;
+        for (EventOrders.PlacedRun run : EventOrders.inKeyOrder(order.runs())) {
+            for (long position = run.position();
+                    position < run.position() + run.length();
+                    position++) {
+                RecordCursor.Entry record = byKey.poll();
+                if (record == null) {
+                    break;
+                }
+                Change change = records.change(records.position(record.key()), record.value());
+                StoredVersion replaced = change.replaced();
+                swapped |=
+                        replaced != null
+                                && replaced.modRevision() == order.revision()
+                                && position < lastPosition;
+                Position copy = new Position(order.revision(), firstCopy.slot() + position);
+                buffer.put(Table.CHANGES, copy.key(), record.value());
+                buffer.writeIfFull();
+                lastPosition = position;
+                events++;
+            }
+        }
+        while (byKey.poll() != null) {
+            events++;
+        }
+        EventOrders.requireEvents(order, events);
+        if (swapped) {
+            throw EventOrders.swapsVersions(order);
+        }
+    }
+
+    /** Counts the changes of one revision, which are next in {@code changes}. */
+    private long summarize(long current, RecordCursor changes) {
+        long count = 0;
+        boolean reordered = false;
+        for (RecordCursor.Entry record = changes.peek(); record != null; record = changes.peek()) {
+            Position position = records.position(record.key());
+            if (position.revision() != current) {
+                break;
+            }
+            changes.poll();
+            reordered |= position.isCopy();
+            if (!position.isCopy()) {
+                Change change = records.change(position, record.value());
+                sizes.add(change.replaced(), change.version());
+                count++;
+            }
+        }
+        buffer.put(
+                Table.CHANGES,
+                Position.startOf(current).key(),
+                Records.encode(new Records.Summary(count, sizes.endRevision(), reordered)));
+        buffer.writeIfFull();
+        return count;
+    }
+
+    public OpenedStorage open(StoreState state, SortedLeases leases) {
+        for (Lease lease : leases) {
+            buffer.put(Table.METADATA, Records.leaseKey(lease.id()), Records.encode(lease));
+            buffer.writeIfFull();
+        }
+        if (histories.current() != null) {
+            buffer.put(Table.METADATA, Records.HISTORIES_KEY, histories.encode());
+        }
+        EngineVersionStorage.initialize(
+                buffer, new Records.Commit(state, nextId, values.placement() == Placement.BY_KEY));
+        buffer.write();
+        return EngineVersionStorage.open(engine, memory.cacheBytes(), true);
+    }
+}
