@@ -1,4 +1,5 @@
 package io.jangada.node;
+import io.jangada.node.internal.wal.WalListener;
 
 import io.jangada.node.boot.LogPosition;
 import io.jangada.node.internal.apply.NodeState;
@@ -132,7 +133,7 @@ public final class Seed {
     }
 
     /** Writes the first snapshot. It uses only the snapshot files of the storage, not its log. */
-    private static final class InitialSnapshotWriter implements WriteAheadLog.Listener {
+    private static final class InitialSnapshotWriter implements WalListener {
         private final Snapshots files;
         private String failure = "writing the snapshot failed";
 

@@ -1,17 +1,19 @@
 package io.jangada.transport;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 import io.jangada.node.internal.boot.Readmissions;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Malformed;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
-import io.jangada.transport.internal.codec.PeerProtocol;
 
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.Collections;
-import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -30,6 +32,11 @@ public record Addresses(SortedMap<ServerId, List<String>> urls) {
 
     /** The maximum length of one URL, in bytes of UTF-8. */
     public static final int URL_BYTES_MAX = 1024;
+
+    /** Every hello and configuration of a host's groups repeats the same few URLs. */
+    private static final Map<String, Address> PARSED_URLS = new ConcurrentHashMap<>();
+
+    private static final int PARSED_URLS_MAX = 128;
 
     /** No addresses. */
     public static final Addresses NONE = new Addresses(new TreeMap<>());
@@ -127,8 +134,29 @@ public record Addresses(SortedMap<ServerId, List<String>> urls) {
     public SortedMap<ServerId, List<Address>> sockets() {
         TreeMap<ServerId, List<Address>> sockets = new TreeMap<>();
         urls.forEach(
-                (member, memberUrls) -> sockets.put(member, PeerProtocol.parseUrls(memberUrls)));
+                (member, memberUrls) -> sockets.put(member, parseUrls(memberUrls)));
         sockets.values().removeIf(List::isEmpty);
         return sockets;
+    }
+
+    /** Parses URLs, skipping invalid ones. */
+    public static List<Address> parseUrls(List<String> memberUrls) {
+        List<Address> addresses = new ArrayList<>(memberUrls.size());
+        for (String url : memberUrls) {
+            Address address = parseUrl(url);
+            if (address != null) {
+                addresses.add(address);
+            }
+        }
+        return List.copyOf(addresses);
+    }
+
+    private static @Nullable Address parseUrl(String url) {
+        if (PARSED_URLS.size() >= PARSED_URLS_MAX) {
+            PARSED_URLS.clear();
+        }
+        return url.length() > URL_BYTES_MAX
+                ? Address.of(url)
+                : PARSED_URLS.computeIfAbsent(url, Address::of);
     }
 }

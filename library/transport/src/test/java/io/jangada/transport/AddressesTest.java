@@ -7,7 +7,6 @@ import io.jangada.raft.Bytes;
 import io.jangada.raft.Malformed;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
-import io.jangada.transport.internal.codec.PeerProtocol;
 
 import org.junit.jupiter.api.Test;
 
@@ -50,7 +49,7 @@ class AddressesTest {
     @Test
     void parsingSkipsInvalidUrls() {
         assertThat(
-                        PeerProtocol.parseUrls(
+                        Addresses.parseUrls(
                                 List.of(
                                         "http://h:7",
                                         "http://[::1]:8",

@@ -1,4 +1,5 @@
 package io.jangada.transport;
+import io.jangada.transport.internal.codec.FrameBatch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -244,7 +245,7 @@ class InvalidPeerTrafficTest {
 
     @Test
     void oversizedMessageEndsStream() {
-        byte[] large = new byte[PeerProtocol.messageBytesMax(TestTransport.LIMITS) + 1];
+        byte[] large = new byte[FrameBatch.messageBytesMax(TestTransport.LIMITS) + 1];
         Status end = closingStatus(PeerProtocol.FRAMES, hello(), large);
         // The stream is cut off before the message is parsed.
         assertThat(end.getCode()).isEqualTo(Status.Code.CANCELLED);

@@ -15,11 +15,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DatabaseMirror {
     private final DurableDatabase owner;
+    private final Database database;
     private final CopyContext context;
     private @Nullable EngineRestorer copy;
 
-    DatabaseMirror(DurableDatabase owner, CopyContext context) {
+    DatabaseMirror(DurableDatabase owner, Database database, CopyContext context) {
         this.owner = owner;
+        this.database = database;
         this.context = context;
     }
 
@@ -65,6 +67,6 @@ public final class DatabaseMirror {
     }
 
     public void replaceAuth(AuthStore.State state) {
-        context.database().replace(owner.store(), new AuthStore(state));
+        database.replace(owner.store(), new AuthStore(state));
     }
 }

@@ -110,14 +110,14 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
         this.migrator = new StoreMigrator(stepBytes);
         CopyContext copies =
                 new CopyContext(
-                        database,
+                        database::store,
                         database::forwardCommandsTo,
                         directory,
                         cacheBytes,
                         usableBytes,
                         stepBytes);
         this.salvager = new StoreSalvager(copies);
-        this.mirror = new DatabaseMirror(this, copies);
+        this.mirror = new DatabaseMirror(this, database, copies);
     }
 
     /**

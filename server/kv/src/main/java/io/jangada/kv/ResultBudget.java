@@ -20,7 +20,7 @@ import java.util.function.LongPredicate;
 public final class ResultBudget {
 
     /** How many times more pairs {@link #sortInPasses} allows than {@link #limitSortedKeys}. */
-    public static final int SORT_IN_PASSES_FACTOR = 16;
+    public static final int SORT_IN_PASSES_FACTOR = ResultMeter.SORT_IN_PASSES_FACTOR;
 
     final ResultMeter meter;
 

@@ -63,7 +63,7 @@ public final class StoredPairs extends AbstractList<KeyValue> implements AutoClo
      * except of its size, then reads it as {@link #get} does, until the result is released.
      */
     public static boolean isStored(KeyValue previous) {
-        return previous.value().stored() != null;
+        return previous.value().external() instanceof StoredValue;
     }
 
     /**
@@ -83,8 +83,7 @@ public final class StoredPairs extends AbstractList<KeyValue> implements AutoClo
     }
 
     private static void releaseValue(@Nullable KeyValue previous) {
-        StoredValue stored = previous == null ? null : previous.value().stored();
-        if (stored != null) {
+        if (previous != null && previous.value().external() instanceof StoredValue stored) {
             stored.pin().close();
         }
     }

@@ -1,7 +1,6 @@
 package io.jangada.kv;
 
 import io.jangada.kv.internal.record.ExternalValue;
-import io.jangada.kv.internal.record.StoredValue;
 
 import org.jspecify.annotations.Nullable;
 
@@ -51,8 +50,8 @@ public final class Value implements Comparable<Value> {
     }
 
     /** Null if the bytes are on the heap. */
-    @Nullable StoredValue stored() {
-        return content instanceof StoredValue stored ? stored : null;
+    public @Nullable ExternalValue external() {
+        return content instanceof ExternalValue external ? external : null;
     }
 
     /** The bytes themselves, which the caller must not modify. */

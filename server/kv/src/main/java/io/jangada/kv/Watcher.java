@@ -63,7 +63,7 @@ public final class Watcher {
     }
 
     private Watcher(EventFilter filter, long from, Listener listener) {
-        subscription = new Subscription(filter, from, listener, StoredEvents::new);
+        subscription = new Subscription(filter, from, listener);
     }
 
     /**

@@ -1,9 +1,9 @@
 package io.jangada.simtools;
+import io.jangada.sim.internal.cluster.SimWorld;
 
 import com.google.gson.annotations.SerializedName;
 
 import io.jangada.sim.internal.load.database.DatabaseLoad;
-import io.jangada.sim.internal.world.ConfiguredWorld;
 import io.jangada.sim.internal.world.HostCase;
 import io.jangada.sim.world.Distinct;
 import io.jangada.sim.world.World;
@@ -122,7 +122,7 @@ final class SeedStatistics {
 
     /** Returns the number of runs whose linearizability check reached no verdict. */
     int undecided() {
-        return seeds.getOrDefault(ConfiguredWorld.UNDECIDED, 0);
+        return seeds.getOrDefault(SimWorld.UNDECIDED, 0);
     }
 
     /** Returns the coverage probes that no run reached. */

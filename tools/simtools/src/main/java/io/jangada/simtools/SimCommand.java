@@ -1,4 +1,5 @@
 package io.jangada.simtools;
+import io.jangada.sim.internal.cluster.SimWorld;
 
 import static io.jangada.simtools.Main.print;
 
@@ -398,7 +399,7 @@ final class SimCommand implements Callable<Integer> {
                                 run.leaders(),
                                 run.acknowledged(),
                                 run.trace()));
-        if (run.coverage().of(ConfiguredWorld.UNDECIDED) > 0) {
+        if (run.coverage().of(SimWorld.UNDECIDED) > 0) {
             return Main.fail(
                     "no invariant was violated, but the linearizability check of the client history"
                             + " was undecided");

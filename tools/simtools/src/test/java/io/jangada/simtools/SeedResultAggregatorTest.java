@@ -1,4 +1,5 @@
 package io.jangada.simtools;
+import io.jangada.sim.internal.load.KeyValueLoad;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -37,7 +38,7 @@ final class SeedResultAggregatorTest {
     static void run() {
         for (long seed = 3; seed < 9; seed++) {
             Scene scene = SceneGenerator.scene(Family.CRASH, seed, SHORT);
-            done.add(new SimCommand.SeedResult(scene, List.of(scene.world().run()), 1_000 * seed));
+            done.add(new SimCommand.SeedResult(scene, List.of(KeyValueLoad.world(scene).run()), 1_000 * seed));
         }
     }
 

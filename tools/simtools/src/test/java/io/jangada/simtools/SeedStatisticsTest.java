@@ -1,9 +1,9 @@
 package io.jangada.simtools;
+import io.jangada.sim.internal.cluster.SimWorld;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.sim.internal.seed.SeedRunner;
-import io.jangada.sim.internal.world.ConfiguredWorld;
 import io.jangada.sim.seed.Family;
 import io.jangada.sim.world.Coverage;
 import io.jangada.sim.world.World;
@@ -65,7 +65,7 @@ final class SeedStatisticsTest {
         for (int seed = 0; seed < runs; seed++) {
             Coverage coverage = new Coverage();
             if (seed < count) {
-                coverage.count(ConfiguredWorld.UNDECIDED);
+                coverage.count(SimWorld.UNDECIDED);
             }
             statistics.add(new World.Run(seed, null, 1, 1, 1, 1, 1, 1, coverage), 1);
         }

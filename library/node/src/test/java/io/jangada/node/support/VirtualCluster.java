@@ -1,4 +1,5 @@
 package io.jangada.node.support;
+import io.jangada.node.internal.observe.Instruments;
 
 import io.jangada.node.Config;
 import io.jangada.node.Frame;
@@ -123,7 +124,7 @@ public final class VirtualCluster {
                             new SeededRandomSource(),
                             new CollectingStop(fatal, removed),
                             new Member.Wakes(driver::wake, () -> {}, () -> {}, _ -> {}),
-                            Member.Instruments.NONE,
+                            Instruments.NONE,
                             versions.getOrDefault(id, VersionSupport.DEFAULT),
                             budgets.get(id));
             if (guarded) {

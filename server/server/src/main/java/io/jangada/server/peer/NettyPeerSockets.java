@@ -1,11 +1,11 @@
 package io.jangada.server.peer;
+import io.jangada.transport.internal.codec.FrameBatch;
 
 import io.jangada.frontend.http.EventLoops;
 import io.jangada.frontend.tls.SslHandlerFactory;
 import io.jangada.transport.Address;
 import io.jangada.transport.PeerTls;
 import io.jangada.transport.TransportSettings;
-import io.jangada.transport.internal.codec.PeerProtocol;
 import io.jangada.transport.internal.socket.GrpcSockets;
 import io.jangada.transport.internal.socket.HostResolver;
 import io.jangada.transport.internal.socket.PeerConnection;
@@ -69,7 +69,7 @@ public final class NettyPeerSockets implements TransportSockets {
                         settings,
                         new PeerServerHandler.Service(
                                 handlers,
-                                PeerProtocol.messageBytesMax(settings.limits()),
+                                FrameBatch.messageBytesMax(settings.limits()),
                                 raftLoop()),
                         loops,
                         Objects.requireNonNull(endpoints, "these sockets can only call peers"));
@@ -84,7 +84,7 @@ public final class NettyPeerSockets implements TransportSockets {
                 address,
                 settings.tls(),
                 settings.limits().connectTimeout(),
-                PeerProtocol.messageBytesMax(settings.limits()),
+                FrameBatch.messageBytesMax(settings.limits()),
                 loop);
     }
 

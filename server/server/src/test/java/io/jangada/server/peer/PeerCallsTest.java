@@ -55,7 +55,7 @@ final class PeerCallsTest {
     private static final String BINARY = "jangada-value-bin";
     private static final String TEXT = "jangada-text";
     private static final int MESSAGE_BYTES_MAX =
-            PeerProtocol.messageBytesMax(TransportLimits.DEFAULT);
+            FrameBatch.messageBytesMax(TransportLimits.DEFAULT);
 
     enum Ends {
         OWN_TO_OWN,

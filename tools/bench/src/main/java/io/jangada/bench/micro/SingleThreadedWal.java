@@ -1,4 +1,5 @@
 package io.jangada.bench.micro;
+import io.jangada.node.internal.wal.WalListener;
 
 import io.jangada.node.internal.storage.WriteAheadLog;
 import io.jangada.node.internal.storage.Lane;
@@ -20,7 +21,7 @@ import java.util.List;
  * Runs a new write-ahead log with all of its I/O on the calling thread. A real member preallocates
  * segments on a separate thread; here, zeroing them is part of the measurement.
  */
-final class SingleThreadedWal implements AutoCloseable, WriteAheadLog.Listener {
+final class SingleThreadedWal implements AutoCloseable, WalListener {
     private final WriteAheadLog wal;
     private long write;
     private long durable;

@@ -1,4 +1,5 @@
 package io.jangada.playground.file;
+import io.jangada.sim.internal.world.ConfiguredWorld;
 
 import static io.jangada.playground.file.StepFile.STEP;
 
@@ -37,7 +38,7 @@ final class StepFilesTest {
     private static final Scene SCENE = SceneGenerator.scene(Family.of("crash"), 1, 10_000_000_000L);
     private static final Violation VIOLATION = new Violation("L1", "the cluster did not heal");
     private static final FailureTrace TRACE =
-            FailureTraceRecorder.ofWorld("Seed 1", SCENE.world(), SCENE.setup().core(), VIOLATION);
+            FailureTraceRecorder.ofWorld("Seed 1", new ConfiguredWorld<>(SCENE.seed(), SCENE.setup(), SCENE.troubles(), new NoClients()), SCENE.setup().core(), VIOLATION);
 
     /** Any encoded message. */
     private static final String MESSAGE =

@@ -1,4 +1,5 @@
 package io.jangada.simtools.kubernetes;
+import io.jangada.node.internal.observe.Instruments;
 
 import io.jangada.backup.archive.ChangeRecorder;
 import io.jangada.backup.archive.ChangeSpool;
@@ -111,7 +112,7 @@ final class SimPodMember implements PodMember {
                                 () -> wake(1),
                                 () -> wake(2),
                                 lane -> wake(3 + LANES.indexOf(lane))),
-                        Member.Instruments.NONE,
+                        Instruments.NONE,
                         VersionSupport.of("simulated", ClusterVersion.LATEST),
                         null);
         this.backup = new SimPodBackup(release, this, member, spool, wallClock);

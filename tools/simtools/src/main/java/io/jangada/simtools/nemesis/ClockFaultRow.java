@@ -1,10 +1,10 @@
 package io.jangada.simtools.nemesis;
+import io.jangada.sim.internal.cluster.SimWorld;
 
 import static io.jangada.simtools.nemesis.FaultScenarioRun.SECOND;
 import static io.jangada.simtools.nemesis.FaultScenarioRun.SETTLED;
 
 import io.jangada.sim.internal.chance.KeyedRandom;
-import io.jangada.sim.internal.world.ConfiguredWorld;
 import io.jangada.sim.internal.world.Setup;
 import io.jangada.sim.internal.world.Fault;
 import io.jangada.simtools.storage.RowTally;
@@ -50,11 +50,11 @@ public final class ClockFaultRow extends SeededRow {
         for (int cut = 0; cut < PARTITIONS; cut++) {
             long at = SETTLED + cut * INTERVAL_NANOS + choice.between(0, SECOND);
             for (int member = 1; member <= members; member++) {
-                double rate = lease ? ConfiguredWorld.LEASE_RATE_MAX : choice.logUniform(0.5, 2);
+                double rate = lease ? SimWorld.LEASE_RATE_MAX : choice.logUniform(0.5, 2);
                 faults.add(new Fault.Drift(at, member, rate));
             }
             if (lease) {
-                faults.add(new Fault.Drift(at, 0, ConfiguredWorld.LEASE_RATE_MIN));
+                faults.add(new Fault.Drift(at, 0, SimWorld.LEASE_RATE_MIN));
             } else {
                 faults.add(new Fault.Leap(at, choice.below(members + 1), drawJump(choice)));
             }

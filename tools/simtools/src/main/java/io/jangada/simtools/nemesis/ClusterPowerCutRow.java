@@ -1,4 +1,5 @@
 package io.jangada.simtools.nemesis;
+import io.jangada.sim.internal.seed.LoadSize;
 
 import io.jangada.sim.internal.chance.KeyedRandom;
 import io.jangada.sim.internal.load.KeyValueLoad;
@@ -43,8 +44,8 @@ public final class ClusterPowerCutRow extends SeededRow {
             long moment = KeyedRandom.of(seed, "power", cut).between(0, 7 * SECOND / 10);
             cuts.add(new Fault.PowerCut((6 * cut + 1) * SECOND + moment, all, SECOND / 10));
         }
-        KeyValueLoad.Size busy = new KeyValueLoad.Size(8, 8, SECOND / 20, 256);
-        World.Run run = new Scene(seed, withSlowDisks(calm.setup()), busy, cuts).world().run();
+        LoadSize busy = new LoadSize(8, 8, SECOND / 20, 256);
+        World.Run run = KeyValueLoad.world(new Scene(seed, withSlowDisks(calm.setup()), busy, cuts)).run();
         tally.count("cuts of power", CUTS);
         tally.count("units pending at cuts", run.coverage().of("power cut units pending"));
         FaultScenarioRun.record(tally, "seed " + seed, run, Stream.of(HAS_LEADER_AGAIN));

@@ -1,4 +1,5 @@
 package io.jangada.simtools.nemesis;
+import io.jangada.sim.internal.seed.LoadSize;
 
 import io.jangada.sim.internal.disk.SimDisk;
 import io.jangada.sim.internal.load.KeyValueLoad;
@@ -56,9 +57,9 @@ public final class DiskErrorRow extends ScoreboardRow {
      */
     private boolean run(SimDisk.Kind kind, long number, RowTally tally) {
         Scene calm = SceneGenerator.scene(Family.CALM, SEED, seconds * SECOND);
-        KeyValueLoad.Size busy = new KeyValueLoad.Size(3, 4, SECOND / 20, 256);
+        LoadSize busy = new LoadSize(3, 4, SECOND / 20, 256);
         List<Fault> faults = List.of(new Fault.NthFault(0, 1, kind, number));
-        World.Run run = new Scene(SEED, calm.setup().withMembers(3), busy, faults).world().run();
+        World.Run run = KeyValueLoad.world(new Scene(SEED, calm.setup().withMembers(3), busy, faults)).run();
         if (run.coverage().of("disk fails at a number") == 0) {
             return false;
         }

@@ -1,4 +1,5 @@
 package io.jangada.simtools.nemesis;
+import io.jangada.sim.internal.seed.LoadSize;
 
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.storage.Limits;
@@ -45,7 +46,7 @@ record FaultScenarioRun(World.Run run, LeaderTimeline leaders, List<ClientOperat
     /** The latencies of a healthy disk and network. */
     static final Setup.Pace PACE = new Setup.Pace(1_000, 40_000, MS / 2, 2 * MS, MS / 10, MS, true);
 
-    static final KeyValueLoad.Size BUSY = new KeyValueLoad.Size(8, 8, SECOND / 20, 256);
+    static final LoadSize BUSY = new LoadSize(8, 8, SECOND / 20, 256);
 
     static Setup setup(int members, Settings core, Setup.Pace pace, long length) {
         return new Setup(
@@ -80,7 +81,7 @@ record FaultScenarioRun(World.Run run, LeaderTimeline leaders, List<ClientOperat
     }
 
     static FaultScenarioRun of(
-            long seed, Setup setup, KeyValueLoad.Size load, List<Fault> faults) {
+            long seed, Setup setup, LoadSize load, List<Fault> faults) {
         return of(seed, setup, faults, new KeyValueLoad(load), features -> {});
     }
 

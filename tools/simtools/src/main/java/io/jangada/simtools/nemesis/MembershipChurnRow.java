@@ -1,4 +1,5 @@
 package io.jangada.simtools.nemesis;
+import io.jangada.sim.internal.load.KeyValueLoad;
 
 import io.jangada.sim.internal.chance.KeyedRandom;
 import io.jangada.sim.internal.seed.Scene;
@@ -62,7 +63,7 @@ public final class MembershipChurnRow extends SeededRow {
             at += choice.between(3 * election, 6 * election);
         }
         faults.sort(Comparator.comparingLong(Fault::at));
-        World.Run run = new Scene(seed, setup.lasting(at), drawn.load(), faults).world().run();
+        World.Run run = KeyValueLoad.world(new Scene(seed, setup.lasting(at), drawn.load(), faults)).run();
         tally.count("runs");
         tally.count(LEADERS, run.leaders());
         FaultScenarioRun.record(tally, "seed " + seed, run, Stream.of(DONE, CRASHES, "healed"));

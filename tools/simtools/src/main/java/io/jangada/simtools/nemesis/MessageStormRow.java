@@ -1,9 +1,9 @@
 package io.jangada.simtools.nemesis;
+import io.jangada.sim.internal.seed.LoadSize;
 
 import static io.jangada.simtools.nemesis.FaultScenarioRun.MS;
 import static io.jangada.simtools.nemesis.FaultScenarioRun.SECOND;
 
-import io.jangada.sim.internal.load.KeyValueLoad;
 import io.jangada.sim.internal.world.Setup;
 import io.jangada.sim.internal.world.Fault;
 import io.jangada.simtools.storage.RowTally;
@@ -54,7 +54,7 @@ public final class MessageStormRow extends SeededRow {
 
     private static void run(long seed, long minutes, RowTally tally) {
         long end = SECOND + minutes * MINUTE;
-        KeyValueLoad.Size lightLoad = new KeyValueLoad.Size(2, 4, SECOND, 256);
+        LoadSize lightLoad = new LoadSize(2, 4, SECOND, 256);
         FaultScenarioRun result =
                 FaultScenarioRun.of(seed, setup(seed, end), lightLoad, List.of(storm(end)));
         tally.count(RUNS);

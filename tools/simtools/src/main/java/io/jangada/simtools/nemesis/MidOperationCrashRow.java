@@ -1,4 +1,5 @@
 package io.jangada.simtools.nemesis;
+import io.jangada.sim.internal.seed.LoadSize;
 
 import static io.jangada.simtools.nemesis.FaultScenarioRun.MS;
 import static io.jangada.simtools.nemesis.FaultScenarioRun.SECOND;
@@ -7,7 +8,6 @@ import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.storage.Limits;
 import io.jangada.raft.Settings;
 import io.jangada.sim.internal.chance.KeyedRandom;
-import io.jangada.sim.internal.load.KeyValueLoad;
 import io.jangada.sim.internal.world.Setup;
 import io.jangada.sim.internal.world.Setups;
 import io.jangada.sim.internal.world.Fault;
@@ -42,7 +42,7 @@ public final class MidOperationCrashRow extends SeededRow {
     private static final SnapshotPolicy SNAPSHOTS =
             new SnapshotPolicy(1 << 20, 25, 60 * SECOND, 0, 0, 1 << 20, ELECTION);
 
-    private static final KeyValueLoad.Size LOAD = new KeyValueLoad.Size(5, 8, SECOND / 20, 1 << 10);
+    private static final LoadSize LOAD = new LoadSize(5, 8, SECOND / 20, 1 << 10);
 
     /**
      * Creates the row with {@code seeds} runs, each of which aims at least six crashes at every

@@ -1,4 +1,5 @@
 package io.jangada.simtools.nemesis;
+import io.jangada.sim.internal.seed.LoadSize;
 
 import static io.jangada.simtools.nemesis.FaultScenarioRun.SECOND;
 
@@ -46,8 +47,8 @@ public final class RollingUpgradeRow extends SeededRow {
     private static void run(long seed, RowTally tally) {
         Setup setup = Setups.withSnapshots(MessageStormRow.setup(seed, LENGTH_NANOS), SNAPSHOTS);
         List<Fault> faults = List.of(MessageStormRow.storm(LENGTH_NANOS));
-        KeyValueLoad.Size load = new KeyValueLoad.Size(3, 4, SECOND / 2, 256);
-        World.Run run = new Scene(seed, setup, load, faults).world().withRollingUpgrade().run();
+        LoadSize load = new LoadSize(3, 4, SECOND / 2, 256);
+        World.Run run = KeyValueLoad.world(new Scene(seed, setup, load, faults)).withRollingUpgrade().run();
         tally.count(RUNS);
         if (run.violation() != null) {
             tally.recordViolation("seed %d: %s".formatted(seed, run.violation()));

@@ -1,9 +1,9 @@
 package io.jangada.simtools.nemesis;
+import io.jangada.sim.internal.seed.LoadSize;
 
 import static io.jangada.simtools.nemesis.FaultScenarioRun.SECOND;
 
 import io.jangada.node.SnapshotPolicy;
-import io.jangada.sim.internal.load.KeyValueLoad;
 import io.jangada.sim.internal.load.SessionLoad;
 import io.jangada.sim.internal.seed.Scene;
 import io.jangada.sim.internal.seed.SceneGenerator;
@@ -88,7 +88,7 @@ public final class SessionRetryRow extends ScoreboardRow {
         for (long at = 3 * SECOND; at < setup.troubled(); at += 7 * SECOND) {
             faults.add(new Fault.Crash(at, 0, 5 * SECOND));
         }
-        KeyValueLoad.Size size = new KeyValueLoad.Size(2, 4, SECOND / 10, 256);
+        LoadSize size = new LoadSize(2, 4, SECOND / 10, 256);
         ConfiguredWorld<?> world = SessionLoad.world(1, setup, faults, size, flood);
         record("flood of " + flood, world.run(), tally);
     }

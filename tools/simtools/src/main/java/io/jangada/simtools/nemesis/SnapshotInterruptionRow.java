@@ -1,4 +1,5 @@
 package io.jangada.simtools.nemesis;
+import io.jangada.sim.internal.seed.LoadSize;
 
 import static io.jangada.simtools.nemesis.FaultScenarioRun.SECOND;
 
@@ -39,8 +40,8 @@ public final class SnapshotInterruptionRow extends ScoreboardRow {
     private static final SnapshotPolicy SNAPSHOTS =
             new SnapshotPolicy(64 << 20, 400, 600 * SECOND, 0, 0, 64 << 20, SECOND / 5);
 
-    private static final KeyValueLoad.Size LOAD =
-            new KeyValueLoad.Size(8, 48, SECOND / 20, 4 << 10);
+    private static final LoadSize LOAD =
+            new LoadSize(8, 48, SECOND / 20, 4 << 10);
 
     private final long seed;
     private final int step;

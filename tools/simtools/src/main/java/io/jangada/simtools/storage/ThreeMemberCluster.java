@@ -1,4 +1,5 @@
 package io.jangada.simtools.storage;
+import io.jangada.sim.internal.seed.LoadSize;
 
 import io.jangada.kv.Key;
 import io.jangada.kv.Result;
@@ -59,7 +60,7 @@ final class ThreeMemberCluster implements Extension {
                     64 << 20,
                     Duration.ofMillis(150).toNanos());
 
-    private static final KeyValueLoad.Size NO_CLIENTS = new KeyValueLoad.Size(0, 1, 1, 1);
+    private static final LoadSize NO_CLIENTS = new LoadSize(0, 1, 1, 1);
     private static final long MILLISECOND = 1_000_000;
 
     /**

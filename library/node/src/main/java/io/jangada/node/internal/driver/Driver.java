@@ -1,4 +1,5 @@
 package io.jangada.node.internal.driver;
+import io.jangada.node.internal.observe.Instruments;
 
 import io.jangada.node.Config;
 import io.jangada.node.DurableStateMachine.Position;
@@ -13,7 +14,6 @@ import io.jangada.node.internal.context.KnownLeader;
 import io.jangada.node.internal.context.MemberContext;
 import io.jangada.node.internal.context.ProtocolRunner;
 import io.jangada.node.internal.leadership.LeadershipCoordinator;
-import io.jangada.node.internal.member.Member;
 import io.jangada.node.internal.membership.MembershipChanges;
 import io.jangada.node.internal.membership.MembershipCoordinator;
 import io.jangada.node.internal.membership.VersionTracker;
@@ -113,7 +113,7 @@ public final class Driver<R> implements Agent, ProtocolRunner {
             RecoveryResult.Recovered storage,
             CommitHint hintFile,
             RandomSource random,
-            Member.Instruments instruments,
+            Instruments instruments,
             LatencyReporter latencies,
             List<RequestQueue<?>> applyRequests) {
         Config config = member.config();

@@ -1,8 +1,8 @@
 package io.jangada.node.internal.driver;
+import io.jangada.node.internal.wal.WalListener;
 
 import io.jangada.node.internal.budget.MemberBudget;
 import io.jangada.node.internal.queue.DriverInbox;
-import io.jangada.node.internal.storage.WriteAheadLog;
 import io.jangada.node.internal.storage.Lane;
 import io.jangada.raft.internal.HardState;
 
@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 /** Forwards the WAL's callbacks to the driver's inbox. */
 public record WalEvents(
         DriverInbox inbox, LatencyReporter latencies, Consumer<Lane> wakeDisk, MemberBudget budget)
-        implements WriteAheadLog.Listener, MemberBudget.Carrier {
+        implements WalListener, MemberBudget.Carrier {
     @Override
     public void persisted(long write) {
         inbox.report(new DriverInbox.EntriesPersisted(write));

@@ -1,4 +1,5 @@
 package io.jangada.node.internal.member;
+import io.jangada.node.internal.observe.Instruments;
 
 import io.jangada.node.ChangeOutcome;
 import io.jangada.node.CloseSessionOutcome;
@@ -43,7 +44,6 @@ import io.jangada.node.internal.driver.LatencyReporter;
 import io.jangada.node.internal.driver.ReadinessRules;
 import io.jangada.node.internal.driver.StartupGate;
 import io.jangada.node.internal.observe.QueueDepths;
-import io.jangada.node.internal.observe.Observer;
 import io.jangada.node.internal.observe.SessionObserver;
 import io.jangada.node.internal.progress.FollowerTracker;
 import io.jangada.node.internal.queue.DriverInbox;
@@ -78,7 +78,6 @@ import io.jangada.raft.ServerId;
 import io.jangada.raft.Standing;
 import io.jangada.raft.Status;
 import io.jangada.raft.internal.PeerStatus;
-import io.jangada.raft.internal.Probes;
 
 import org.jspecify.annotations.Nullable;
 
@@ -112,11 +111,6 @@ public final class Member<R> {
         public static final Wakes NONE = new Wakes(() -> {}, () -> {}, () -> {}, ignored -> {});
     }
 
-    /** Hooks that observe a member without affecting it: coverage counters and a step observer. */
-    public record Instruments(Probes probes, Observer observer) {
-        /** No instrumentation. */
-        public static final Instruments NONE = new Instruments(Probes.NONE, Observer.NONE);
-    }
 
     /** A larger command is split if the cluster version allows it, even if it fits an entry. */
     private static final int UNSPLIT_BYTES_MAX = 4 << 20;

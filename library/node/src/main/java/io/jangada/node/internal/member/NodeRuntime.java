@@ -1,4 +1,5 @@
 package io.jangada.node.internal.member;
+import io.jangada.node.internal.observe.Instruments;
 
 import io.jangada.node.ChangeOutcome;
 import io.jangada.node.CloseSessionOutcome;
@@ -165,7 +166,7 @@ public final class NodeRuntime<R> extends Node<R> {
                         scheduler.newRandomSource(),
                         stop,
                         new Member.Wakes(driver, apply, snapshot, wakeDisk),
-                        new Member.Instruments(Probes.NONE, events),
+                        new Instruments(Probes.NONE, events),
                         versions,
                         scheduler.budget());
         this.commands = new CommandValidator(commandCodec, member);

@@ -1,4 +1,6 @@
 package io.jangada.node.internal.storage;
+import io.jangada.node.internal.wal.WalListener;
+import io.jangada.node.internal.wal.FetchCallback;
 
 import io.jangada.node.internal.wal.OpenedWal;
 import io.jangada.node.internal.wal.SuspectEntries;
@@ -34,7 +36,7 @@ import java.util.function.LongSupplier;
  * may call the methods that report sizes and times.
  *
  * <p>The WAL is fail-stop. After the first failed write or fsync, or a read of damage that the
- * listener does not repair, it calls {@link Listener#failed} once and neither writes nor reports
+ * listener does not repair, it calls {@link WalListener#failed} once and neither writes nor reports
  * anything more. It retries only work that a full disk has refused (R15).
  */
 public final class WriteAheadLog implements AutoCloseable {
@@ -74,7 +76,7 @@ public final class WriteAheadLog implements AutoCloseable {
      *
      * @param nanoTime a monotonic clock in nanoseconds, used only for delays and durations
      */
-    public void start(Listener listener, LongSupplier nanoTime) {
+    public void start(WalListener listener, LongSupplier nanoTime) {
         Check.that(lanes == null, "the journal was already started");
         WalContext wal =
                 new WalContext(disk, limits, opened, listener, nanoTime, new AtomicBoolean());
@@ -175,7 +177,7 @@ public final class WriteAheadLog implements AutoCloseable {
     }
 
     /**
-     * Queues entries for writing; {@link Listener#persisted} reports when they are durable. Never
+     * Queues entries for writing; {@link WalListener#persisted} reports when they are durable. Never
      * blocks and applies no backpressure: the caller must check {@link #full} before it accepts
      * more work.
      *
@@ -234,7 +236,7 @@ public final class WriteAheadLog implements AutoCloseable {
 
     /**
      * Queues a reset: the log becomes empty and continues after {@code index} and {@code term}, for
-     * which a durable snapshot must exist. {@link Listener#persisted} follows as for an append.
+     * which a durable snapshot must exist. {@link WalListener#persisted} follows as for an append.
      *
      * @param write as in {@link #append}
      */
@@ -368,7 +370,7 @@ public final class WriteAheadLog implements AutoCloseable {
     }
 
     /**
-     * Queues the term and vote for writing; {@link Listener#saved} follows for each call, in order.
+     * Queues the term and vote for writing; {@link WalListener#saved} follows for each call, in order.
      */
     public void save(HardState hardState) {
         lanes().votes.save(hardState);
@@ -399,13 +401,13 @@ public final class WriteAheadLog implements AutoCloseable {
      * @param done called on the thread of {@link Lane#FETCH}, unless the WAL fails first
      * @return false if too many fetches are queued; {@code done} is then never called
      */
-    public boolean fetch(long first, long last, long bytesMax, Fetched done) {
+    public boolean fetch(long first, long last, long bytesMax, FetchCallback done) {
         return lanes().fetcher.fetch(new WalFetcher.Request(first, last, bytesMax, done));
     }
 
     /**
      * Does one bounded step of the work of {@code lane}. Returns true if it did something and
-     * should be called again at once, and false if the lane is idle until {@link Listener#due}
+     * should be called again at once, and false if the lane is idle until {@link WalListener#due}
      * names it. Call it after {@link #patience} even so, or about twice a second: an idle WAL
      * writes a record that proves the fsync of its last batch.
      */
@@ -476,52 +478,5 @@ public final class WriteAheadLog implements AutoCloseable {
         }
     }
 
-    /** Receives the WAL's notifications. Called on the lanes' threads; must not block. */
-    public interface Listener {
-        /** Every append up to number {@code write} is durable. */
-        void persisted(long write);
 
-        /** A batch of the log is durable; its write and fsync took {@code nanos}. */
-        default void fsynced(long nanos) {}
-
-        /**
-         * A read has found the entries {@code first} to {@code last} damaged. The log may have been
-         * truncated or compacted there since.
-         *
-         * @param where the file and the offset
-         * @return true if the listener sees to their {@linkplain WriteAheadLog#repair repair}. Otherwise
-         *     a fetch of them fails the WAL
-         */
-        default boolean damaged(long first, long last, String where) {
-            return false;
-        }
-
-        /** {@code hardState}, or a later one, is durable. */
-        void saved(HardState hardState);
-
-        /**
-         * The WAL has failed, and the member must stop. Called once.
-         *
-         * @param what a one-line description of the failed operation
-         */
-        void failed(String what, Throwable cause);
-
-        /**
-         * {@code lane} has work, so its thread should be woken. May be called on any thread,
-         * including the Raft thread.
-         */
-        default void due(Lane lane) {}
-    }
-
-    /** The callback for {@link WriteAheadLog#fetch}. */
-    @FunctionalInterface
-    public interface Fetched {
-        /**
-         * Delivers the entries, starting at the requested index, with one payload each. Both are
-         * empty if the log no longer holds the first entry, or if it is damaged. The caller must
-         * compare the terms with those in its Raft log, which may have been truncated and
-         * overwritten since the request.
-         */
-        void fetched(Entries entries, List<Payload> payloads);
-    }
 }

@@ -1,6 +1,5 @@
 package io.jangada.node.internal.wal;
 
-import io.jangada.node.internal.storage.WriteAheadLog;
 import io.jangada.raft.Entries;
 
 /**
@@ -31,7 +30,7 @@ public final class SuspectEntries {
         return index >= first() && index <= remaining.last() && index < resendFrom;
     }
 
-    /** See {@link WriteAheadLog#trustUpTo}. */
+    /** See {@code WriteAheadLog.trustUpTo}. */
     public long trustUpTo(long index) {
         long trusted = Math.min(Math.min(index, resendFrom - 1), remaining.last());
         if (trusted < first()) {

@@ -2,7 +2,6 @@ package io.jangada.node.internal.wal;
 
 import io.jangada.node.internal.budget.MemberBudget;
 import io.jangada.node.internal.disk.StorageId;
-import io.jangada.node.internal.storage.WriteAheadLog;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Limits;
 
@@ -18,7 +17,7 @@ public record WalContext(
         Disk disk,
         Limits limits,
         OpenedWal opened,
-        WriteAheadLog.Listener listener,
+        WalListener listener,
         LongSupplier nanoTime,
         AtomicBoolean failed) {
     public StorageId storageId() {

@@ -2,7 +2,6 @@ package io.jangada.node.internal.wal;
 
 import io.jangada.node.internal.disk.FileLayout;
 import io.jangada.node.internal.disk.FileWindow;
-import io.jangada.node.internal.storage.WriteAheadLog;
 import io.jangada.node.internal.storage.Lane;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Payload;
@@ -52,12 +51,12 @@ public final class WalFetcher {
         final long first;
         final long last;
         final long bytesMax;
-        final WriteAheadLog.Fetched done;
+        final FetchCallback done;
         private final List<Payload> payloads = new ArrayList<>();
         private final List<Long> terms = new ArrayList<>();
         private long bytes;
 
-        public Request(long first, long last, long bytesMax, WriteAheadLog.Fetched done) {
+        public Request(long first, long last, long bytesMax, FetchCallback done) {
             this.first = first;
             this.last = last;
             this.bytesMax = bytesMax;

@@ -1,7 +1,6 @@
 package io.jangada.node.internal.wal;
 
 import io.jangada.node.internal.disk.FileLayout;
-import io.jangada.node.internal.storage.WriteAheadLog;
 
 import org.jspecify.annotations.Nullable;
 
@@ -142,7 +141,7 @@ public final class WalSegmentBoundaries {
                         voteSequence);
     }
 
-    /** See {@link WriteAheadLog#segmentBoundary}. */
+    /** See {@code WriteAheadLog.segmentBoundary}. */
     public synchronized long boundaryIndex(long upTo) {
         Boundary boundary = lastUpTo(upTo);
         return boundary == null ? 0 : boundary.compactableAt;

@@ -1,9 +1,10 @@
 package io.jangada.node.internal.storage;
+import io.jangada.node.internal.wal.WalListener;
 
 import io.jangada.raft.internal.HardState;
 
 /** A WAL listener that ignores everything except a failure, which fails the test. */
-public final class QuietListener implements WriteAheadLog.Listener {
+public final class QuietListener implements WalListener {
     @Override
     public void persisted(long write) {}
 

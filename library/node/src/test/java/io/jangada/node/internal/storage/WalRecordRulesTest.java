@@ -1,4 +1,5 @@
 package io.jangada.node.internal.storage;
+import io.jangada.node.internal.wal.WalListener;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -501,7 +502,7 @@ final class WalRecordRulesTest {
         assertThat(wal.patience(Lane.PREPARE, Long.MAX_VALUE)).isGreaterThan(60_000_000_000L);
     }
 
-    private static final class HostedListener implements WriteAheadLog.Listener, MemberBudget.Carrier {
+    private static final class HostedListener implements WalListener, MemberBudget.Carrier {
         private final MemberBudget budget = new MemberBudget(new HostBudget(1 << 22, 1, 1));
 
         @Override

@@ -5,7 +5,6 @@ import io.jangada.node.internal.member.Member;
 import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.storage.Identity;
 import io.jangada.raft.Members;
-import io.jangada.sim.internal.world.ConfiguredWorld;
 import io.jangada.sim.internal.world.Features;
 import io.jangada.sim.world.World;
 
@@ -16,7 +15,7 @@ import java.io.IOException;
  * a check. {@link Features} lists those of a run, and {@link World} calls them in that order.
  *
  * <p>An extension draws from its own {@link SimWorld#choice stream}, reports to {@link
- * SimWorld#oracle}, and adds a liveness condition with {@link ConfiguredWorld#withHealingGoal}.
+ * SimWorld#oracle}, and adds a liveness condition with {@code ConfiguredWorld.withHealingGoal}.
  */
 public interface Extension {
     /** Called once, after the first start of all hosts. */

@@ -1,4 +1,5 @@
 package io.jangada.sim.internal.cluster;
+import io.jangada.node.internal.observe.Instruments;
 
 import io.jangada.node.Config;
 import io.jangada.node.DurableStateMachine;
@@ -381,7 +382,7 @@ public final class SimHost<R> {
                         () -> wake(APPLIER),
                         () -> wake(SNAPSHOT),
                         lane -> wake(FIRST_LANE + LANES.indexOf(lane)));
-        Member.Instruments instruments = WitnessObserver.instruments(world, this);
+        Instruments instruments = WitnessObserver.instruments(world, this);
         return new Member<>(
                 config,
                 storage,

@@ -14,7 +14,6 @@ import io.jangada.raft.internal.Output;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.check.Violation;
 import io.jangada.sim.internal.check.InvariantOracle;
-import io.jangada.sim.internal.world.ConfiguredWorld;
 import io.jangada.sim.internal.world.HealingGoal;
 import io.jangada.sim.internal.world.Setup;
 import io.jangada.sim.internal.world.Fault;
@@ -31,6 +30,15 @@ import java.util.stream.IntStream;
 
 /** The hosts, network and checks of one run of a {@link World}. */
 public final class SimWorld<R> extends SimRun {
+    /** The slowest clock rate at which lease reads are safe. */
+    public static final double LEASE_RATE_MIN = 0.95;
+
+    /** The fastest clock rate at which lease reads are safe. */
+    public static final double LEASE_RATE_MAX = 1.05;
+
+    /** The coverage counter of a run whose history check reached no verdict. */
+    public static final String UNDECIDED = "history undecided";
+
     /** The longest allowed time from a disk failure until the member stops. */
     private static final long STOP_DEADLINE_NANOS = 100_000_000;
 
@@ -105,8 +113,8 @@ public final class SimWorld<R> extends SimRun {
         return switch (fault) {
             case Fault.Leap ignored -> false;
             case Fault.Drift(var at, var member, double rate) ->
-                    rate >= ConfiguredWorld.LEASE_RATE_MIN
-                            && rate <= ConfiguredWorld.LEASE_RATE_MAX;
+                    rate >= LEASE_RATE_MIN
+                            && rate <= LEASE_RATE_MAX;
             default -> true;
         };
     }
@@ -153,7 +161,7 @@ public final class SimWorld<R> extends SimRun {
                 oracle.report("I16", sentence);
             }
             if (workload.isUndecided()) {
-                coverage.count(ConfiguredWorld.UNDECIDED);
+                coverage.count(UNDECIDED);
             }
         }
         return new World.Run(

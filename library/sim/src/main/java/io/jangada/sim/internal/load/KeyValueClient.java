@@ -1,4 +1,5 @@
 package io.jangada.sim.internal.load;
+import io.jangada.sim.internal.seed.LoadSize;
 
 import io.jangada.client.internal.retry.Decision;
 import io.jangada.client.internal.retry.Endpoints;
@@ -35,7 +36,7 @@ final class KeyValueClient {
 
     private final KeyValueLoad load;
     private final Cluster<Result> cluster;
-    private final KeyValueLoad.Size size;
+    private final LoadSize size;
     private final int number;
     private final Choice choice;
     private final Endpoints endpoints;
@@ -55,7 +56,7 @@ final class KeyValueClient {
     KeyValueClient(
             KeyValueLoad load,
             Cluster<Result> cluster,
-            KeyValueLoad.Size size,
+            LoadSize size,
             int number,
             boolean usesSession) {
         this.load = load;

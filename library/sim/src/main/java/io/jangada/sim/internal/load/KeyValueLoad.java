@@ -1,4 +1,7 @@
 package io.jangada.sim.internal.load;
+import io.jangada.sim.internal.seed.Scene;
+import io.jangada.sim.internal.seed.LoadSize;
+import io.jangada.sim.internal.world.ConfiguredWorld;
 
 import io.jangada.database.Database;
 import io.jangada.kv.Result;
@@ -30,22 +33,13 @@ import java.util.TreeMap;
  * recorded history is checked for linearizability at the end. One object serves one run.
  */
 public class KeyValueLoad extends ClientLoad implements StoreWorkload<Result> {
-    /**
-     * The size of a workload.
-     *
-     * @param clients the number of concurrent clients
-     * @param keys the number of keys that they share
-     * @param pause the mean time between two requests of a client, in nanoseconds
-     * @param valueBytes the upper bound of a value's padding, in bytes
-     */
-    public record Size(int clients, int keys, long pause, int valueBytes) {}
 
     /**
      * The step limit of the linearizability search, beyond which the history counts as undecided.
      */
     private static final long STEPS_MAX = 5_000_000;
 
-    private final Size size;
+    private final LoadSize size;
     private final long stepsMax;
     private final List<KeyValueClient> clients = new ArrayList<>();
     private final List<ClientOperation> operations = new ArrayList<>();
@@ -54,16 +48,26 @@ public class KeyValueLoad extends ClientLoad implements StoreWorkload<Result> {
     private boolean undecided;
 
     /** Creates the workload for one run. */
-    public KeyValueLoad(Size size) {
+    public KeyValueLoad(LoadSize size) {
         this(size, STEPS_MAX);
     }
 
     /**
      * @param stepsMax the step limit of the linearizability search
      */
-    KeyValueLoad(Size size, long stepsMax) {
+    KeyValueLoad(LoadSize size, long stepsMax) {
         this.size = size;
         this.stepsMax = stepsMax;
+    }
+
+    /** Returns a simulation of {@code scene} with this workload, not yet run. */
+    public static ConfiguredWorld<Result> world(Scene scene) {
+        return world(scene, new KeyValueLoad(scene.load()));
+    }
+
+    /** Like {@link #world(Scene)}, with clients that the caller can inspect after the run. */
+    public static ConfiguredWorld<Result> world(Scene scene, KeyValueLoad clients) {
+        return new ConfiguredWorld<>(scene.seed(), scene.setup(), scene.troubles(), clients);
     }
 
     @Override

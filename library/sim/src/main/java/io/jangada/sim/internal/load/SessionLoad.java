@@ -1,4 +1,5 @@
 package io.jangada.sim.internal.load;
+import io.jangada.sim.internal.seed.LoadSize;
 
 import io.jangada.database.Database;
 import io.jangada.kv.Result;
@@ -48,7 +49,7 @@ public final class SessionLoad extends ClientLoad implements StoreWorkload<Resul
 
     private static final long COMPACTION_INTERVAL_NANOS = 1_000_000_000;
 
-    private final KeyValueLoad.Size size;
+    private final LoadSize size;
     private final Flood flood;
     private final int entryBytesMax;
     private final WriteLedger ledger = new WriteLedger(reporter);
@@ -56,7 +57,7 @@ public final class SessionLoad extends ClientLoad implements StoreWorkload<Resul
     private @Nullable SessionLifetimeCheck lifetimes;
     private long revision;
 
-    private SessionLoad(KeyValueLoad.Size size, Flood flood, Setup setup) {
+    private SessionLoad(LoadSize size, Flood flood, Setup setup) {
         this.size = size;
         this.flood = flood;
         this.entryBytesMax = setup.limits().payloadBytesMax();
@@ -68,7 +69,7 @@ public final class SessionLoad extends ClientLoad implements StoreWorkload<Resul
      * @param size of which the number of clients and their pause are used
      */
     public static ConfiguredWorld<Result> world(
-            long seed, Setup setup, List<Fault> faults, KeyValueLoad.Size size, Flood flood) {
+            long seed, Setup setup, List<Fault> faults, LoadSize size, Flood flood) {
         ConfiguredWorld<Result> world =
                 new SessionLoad(size, flood, setup).world(seed, setup, faults);
         if (seed % 2 != 0) {
@@ -79,7 +80,7 @@ public final class SessionLoad extends ClientLoad implements StoreWorkload<Resul
 
     /** Like {@link #world}, with a {@link ModelMachine} in place of the database. */
     public static ConfiguredWorld<Result> durableModelWorld(
-            long seed, Setup setup, List<Fault> faults, KeyValueLoad.Size size) {
+            long seed, Setup setup, List<Fault> faults, LoadSize size) {
         SessionLoad load = new SessionLoad(size, Flood.NONE, setup);
         return load.world(seed, setup, faults)
                 .withDurableMachines(host ->
@@ -92,7 +93,7 @@ public final class SessionLoad extends ClientLoad implements StoreWorkload<Resul
 
     /** Like {@link #world}, with the database on a storage engine. */
     public static ConfiguredWorld<Result> durableDatabaseWorld(
-            long seed, Setup setup, List<Fault> faults, KeyValueLoad.Size size) {
+            long seed, Setup setup, List<Fault> faults, LoadSize size) {
         SessionLoad load = new SessionLoad(size, Flood.NONE, setup);
         return load.world(seed, setup, faults).withDurableMachines(load::onEngine);
     }

@@ -33,7 +33,7 @@ public record RunPlan(WorkloadKind workload, @Nullable Variant variant) {
 
     /** Like {@link #world(Scene)}, with key-value clients that the caller can inspect. */
     public ConfiguredWorld<Result> world(Scene scene, KeyValueLoad clients) {
-        return configure(adapt(scene).world(clients));
+        return configure(KeyValueLoad.world(adapt(scene), clients));
     }
 
     private Scene adapt(Scene scene) {

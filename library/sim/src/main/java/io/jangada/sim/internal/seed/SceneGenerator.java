@@ -1,11 +1,11 @@
 package io.jangada.sim.internal.seed;
+import io.jangada.sim.internal.cluster.SimWorld;
 
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.storage.Limits;
 import io.jangada.raft.Settings;
 import io.jangada.sim.internal.chance.KeyedRandom;
 import io.jangada.sim.internal.disk.SimDisk;
-import io.jangada.sim.internal.load.KeyValueLoad;
 import io.jangada.sim.internal.world.ConfiguredWorld;
 import io.jangada.sim.internal.world.Setup;
 import io.jangada.sim.internal.world.Fault;
@@ -79,7 +79,7 @@ public final class SceneGenerator {
     public static Scene scene(Family named, long seed, long length) {
         SceneGenerator draw = new SceneGenerator(FamilyFaults.resolve(named, seed), seed, length);
         Setup setup = draw.setup();
-        KeyValueLoad.Size load = draw.load();
+        LoadSize load = draw.load();
         draw.drawFaults();
         Scene drawn = new Scene(seed, setup, load, draw.faults);
         return GrowingClusterScene.isSceneOf(draw.family, seed, length)
@@ -248,14 +248,14 @@ public final class SceneGenerator {
                 setup.pace());
     }
 
-    private KeyValueLoad.Size load() {
+    private LoadSize load() {
         // A single member has no peer traffic, so its clients send more often.
         long pause = choice.between(60, 300) * MS / (members == 1 ? 4 : 1);
         int clients = 2 + choice.below(5);
         if (family == Family.SUCCESSION || family == Family.LEASE || family == Family.OUTDATED) {
             clients *= 3;
         }
-        return new KeyValueLoad.Size(
+        return new LoadSize(
                 clients, 1 + choice.below(8), pause, drawLowLimit() ? 8 << 10 : 256);
     }
 
@@ -422,9 +422,9 @@ public final class SceneGenerator {
             return;
         }
         for (int member = 1; member <= members; member++) {
-            faults.add(new Fault.Drift(at, member, ConfiguredWorld.LEASE_RATE_MAX));
+            faults.add(new Fault.Drift(at, member, SimWorld.LEASE_RATE_MAX));
         }
-        faults.add(new Fault.Drift(at, 0, ConfiguredWorld.LEASE_RATE_MIN));
+        faults.add(new Fault.Drift(at, 0, SimWorld.LEASE_RATE_MIN));
         boolean transfers = choice.happens(0.5);
         if (transfers) {
             faults.add(new Fault.Transfer(at, 1 + choice.below(members)));

@@ -1,8 +1,8 @@
 package io.jangada.sim.internal.seed;
+import io.jangada.sim.internal.cluster.SimWorld;
 
 import io.jangada.raft.Settings;
 import io.jangada.sim.chance.Choice;
-import io.jangada.sim.internal.world.ConfiguredWorld;
 import io.jangada.sim.internal.world.Setup;
 import io.jangada.sim.internal.world.Fault;
 
@@ -233,7 +233,7 @@ final class ScriptedFaults {
      */
     List<Fault> leaseExpiryRace() {
         for (int member = 1; member <= members; member++) {
-            faults.add(new Fault.Drift(1, member, ConfiguredWorld.LEASE_RATE_MAX));
+            faults.add(new Fault.Drift(1, member, SimWorld.LEASE_RATE_MAX));
         }
         long at = 4 * election;
         while (at < length - 8 * election) {
@@ -241,7 +241,7 @@ final class ScriptedFaults {
             int other = 1 + leader % voters;
             faults.add(new Fault.Transfer(at, leader));
             at += election / 2;
-            faults.add(new Fault.Drift(at, leader, ConfiguredWorld.LEASE_RATE_MIN));
+            faults.add(new Fault.Drift(at, leader, SimWorld.LEASE_RATE_MIN));
             List<Fault.Link> both =
                     List.of(new Fault.Link(leader, other), new Fault.Link(other, leader));
             faults.add(new Fault.Cut(at, 5 * election, both, "impatient"));
@@ -250,7 +250,7 @@ final class ScriptedFaults {
             faults.add(PartitionShape.ISOLATE.around(leader, members, at, 2 * election));
             addLeaseReads(leader, at + election * 9 / 10, at + election * 11 / 10, heartbeat / 20);
             at += 2 * election;
-            faults.add(new Fault.Drift(at, leader, ConfiguredWorld.LEASE_RATE_MAX));
+            faults.add(new Fault.Drift(at, leader, SimWorld.LEASE_RATE_MAX));
             at += choice.between(election, 2 * election);
         }
         return faults;

@@ -62,7 +62,7 @@ public enum WorkloadKind {
         Setup chunked = Setups.withSmallChunks(scene.setup());
         ConfiguredWorld<Result> world =
                 switch (this) {
-                    case KEY_VALUE, ROLLING_UPGRADE, DISK_ROLLBACK, REPAIR -> scene.world();
+                    case KEY_VALUE, ROLLING_UPGRADE, DISK_ROLLBACK, REPAIR -> KeyValueLoad.world(scene);
                     case DATABASE ->
                             new ConfiguredWorld<>(
                                     seed, scene.setup(), faults, new DatabaseLoad(scene.load()));
@@ -101,9 +101,9 @@ public enum WorkloadKind {
     }
 
     /** One client of each kind. They retry so often that more would only make the run slow. */
-    private static KeyValueLoad.Size sessionClients(Scene scene) {
-        KeyValueLoad.Size size = scene.load();
-        return new KeyValueLoad.Size(
+    private static LoadSize sessionClients(Scene scene) {
+        LoadSize size = scene.load();
+        return new LoadSize(
                 Math.min(2, size.clients()), size.keys(), 2 * size.pause(), size.valueBytes());
     }
 

@@ -19,14 +19,6 @@ import java.util.function.Function;
  */
 public final class ConfiguredWorld<R> implements World<R> {
 
-    /** The slowest clock rate at which lease reads are safe. */
-    public static final double LEASE_RATE_MIN = 0.95;
-
-    /** The fastest clock rate at which lease reads are safe. */
-    public static final double LEASE_RATE_MAX = 1.05;
-
-    /** The coverage counter of a run whose history check reached no verdict. */
-    public static final String UNDECIDED = "history undecided";
 
     private final SimWorld<R> world;
     private final Features<R> features;

@@ -1,11 +1,11 @@
 package io.jangada.sim.internal.load;
+import io.jangada.sim.internal.cluster.SimWorld;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.sim.internal.history.Wgl;
 import io.jangada.sim.internal.seed.Scene;
 import io.jangada.sim.internal.seed.SceneGenerator;
-import io.jangada.sim.internal.world.ConfiguredWorld;
 import io.jangada.sim.seed.Family;
 import io.jangada.sim.world.World;
 
@@ -19,16 +19,16 @@ final class KeyValueLoadTest {
     @Test
     void clientHistoryIsLinearizable() {
         KeyValueLoad clients = new KeyValueLoad(SCENE.load());
-        World.Run run = SCENE.world(clients).run();
+        World.Run run = KeyValueLoad.world(SCENE, clients).run();
         assertThat(run.violation()).isNull();
-        assertThat(run.coverage().of(ConfiguredWorld.UNDECIDED)).isZero();
+        assertThat(run.coverage().of(SimWorld.UNDECIDED)).isZero();
         assertThat(clients.search()).isInstanceOf(Wgl.Verdict.Linearizable.class);
     }
 
     @Test
     void countsUndecidedSearch() {
-        World.Run run = SCENE.world(new KeyValueLoad(SCENE.load(), 1)).run();
+        World.Run run = KeyValueLoad.world(SCENE, new KeyValueLoad(SCENE.load(), 1)).run();
         assertThat(run.violation()).isNull();
-        assertThat(run.coverage().of(ConfiguredWorld.UNDECIDED)).isOne();
+        assertThat(run.coverage().of(SimWorld.UNDECIDED)).isOne();
     }
 }

@@ -1,4 +1,5 @@
 package io.jangada.sim.internal.seed;
+import io.jangada.sim.internal.load.KeyValueLoad;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -48,7 +49,7 @@ final class DefaultMixTest {
 
     @Test
     void oneRunHasEveryShippedFeature() {
-        assertThat(run(scene().world()).counts())
+        assertThat(run(KeyValueLoad.world(scene())).counts())
                 .containsKeys(
                         EARLY,
                         SHORTCUT,

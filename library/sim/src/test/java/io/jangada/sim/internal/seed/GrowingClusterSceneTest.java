@@ -1,4 +1,5 @@
 package io.jangada.sim.internal.seed;
+import io.jangada.sim.internal.load.KeyValueLoad;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -18,7 +19,7 @@ final class GrowingClusterSceneTest {
     @ValueSource(longs = {5, 12})
     void onlyRemovedMemberStopsAndDoesSoAtEachStart(long seed) {
         ConfiguredWorld<?> world =
-                SceneGenerator.scene(Family.MEMBERS, seed, SeedRunner.FAULT_PHASE_NANOS).world();
+                KeyValueLoad.world(SceneGenerator.scene(Family.MEMBERS, seed, SeedRunner.FAULT_PHASE_NANOS));
         Features.of(world).keepInMemory(); // A member with an engine starts without its snapshots.
         World.Run run = world.run();
 

@@ -1,4 +1,5 @@
 package io.jangada.sim.internal.seed;
+import io.jangada.sim.internal.load.KeyValueLoad;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -48,7 +49,7 @@ final class ScriptedFaultsTest {
     void leaderChurnElectsManyLeaders() {
         long leaders = 0;
         for (long seed = 1; seed <= 2; seed++) {
-            World.Run run = scene(Family.SUCCESSION, seed).world().run();
+            World.Run run = KeyValueLoad.world(scene(Family.SUCCESSION, seed)).run();
             assertThat(run.violation()).as("seed %d", seed).isNull();
             leaders += run.leaders();
         }

@@ -1,4 +1,5 @@
 package io.jangada.transport.internal.codec;
+import io.jangada.transport.TransportLimits;
 
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.ServerId;
@@ -42,5 +43,10 @@ public record FrameBatch(ServerId from, List<EncodedFrame> frames, int size)
             sink.reserve(PeerProtocol.PAYLOAD_HEADER_BYTES).put((byte) payload.kind().code());
             sink.put(payload.bytes());
         }
+    }
+
+    /** The size in bytes of the largest gRPC message. */
+    public static int messageBytesMax(TransportLimits limits) {
+        return PeerProtocol.BATCH_HEADER_BYTES + Math.max(limits.frameBytesMax(), limits.batchBytesMax());
     }
 }

@@ -1,18 +1,10 @@
 package io.jangada.transport.internal.codec;
 
-import io.jangada.transport.Address;
-import io.jangada.transport.Addresses;
-import io.jangada.transport.TransportLimits;
 
-import org.jspecify.annotations.Nullable;
 
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The constants and methods of the peer protocol. {@code transport/DESIGN.md} describes the wire
+ * The constants and method names of the peer protocol. {@code transport/DESIGN.md} describes the wire
  * format.
  */
 public final class PeerProtocol {
@@ -26,10 +18,10 @@ public final class PeerProtocol {
     public static final int BATCH_HEADER_BYTES = 1 + 8;
 
     /** The size of a frame header: the frame length, the group and the message length. */
-    static final int FRAME_HEADER_BYTES = 4 + 8 + 4;
+    public static final int FRAME_HEADER_BYTES = 4 + 8 + 4;
 
     /** The size of a payload header: its kind. The message holds the payload's size. */
-    static final int PAYLOAD_HEADER_BYTES = 1;
+    public static final int PAYLOAD_HEADER_BYTES = 1;
 
     private static final String SERVICE = "jangada.peer.Peer";
 
@@ -46,42 +38,14 @@ public final class PeerProtocol {
     /** Like {@link #MEMBERS}, but only for a member that has run before. */
     public static final String FORMER_MEMBER = SERVICE + "/FormerMember";
 
-    /** An RPC outside the Raft protocol, sent on the {@link ConnectionType#CONTROL} connection. */
+    /** An RPC outside the Raft protocol, sent on the control connection. */
     public static final String ASK = SERVICE + "/Ask";
 
     /** The most bytes of UTF-8 in the initial cluster, which is sent in a header. */
     public static final int INITIAL_CLUSTER_BYTES_MAX = 16 << 10;
 
-    /** Every hello and configuration of a host's groups repeats the same few URLs. */
-    private static final Map<String, Address> PARSED_URLS = new ConcurrentHashMap<>();
-
-    private static final int PARSED_URLS_MAX = 128;
 
     private PeerProtocol() {}
 
-    /** The size in bytes of the largest gRPC message. */
-    public static int messageBytesMax(TransportLimits limits) {
-        return BATCH_HEADER_BYTES + Math.max(limits.frameBytesMax(), limits.batchBytesMax());
-    }
 
-    /** Parses URLs, skipping invalid ones. */
-    public static List<Address> parseUrls(List<String> memberUrls) {
-        List<Address> addresses = new ArrayList<>(memberUrls.size());
-        for (String url : memberUrls) {
-            Address address = parseUrl(url);
-            if (address != null) {
-                addresses.add(address);
-            }
-        }
-        return List.copyOf(addresses);
-    }
-
-    private static @Nullable Address parseUrl(String url) {
-        if (PARSED_URLS.size() >= PARSED_URLS_MAX) {
-            PARSED_URLS.clear();
-        }
-        return url.length() > Addresses.URL_BYTES_MAX
-                ? Address.of(url)
-                : PARSED_URLS.computeIfAbsent(url, Address::of);
-    }
 }

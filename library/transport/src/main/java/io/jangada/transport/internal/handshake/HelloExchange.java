@@ -1,4 +1,5 @@
 package io.jangada.transport.internal.handshake;
+import io.jangada.transport.Addresses;
 
 import io.jangada.node.Transport.Receiver;
 import io.jangada.node.internal.handshake.Handshake;
@@ -17,7 +18,6 @@ import io.jangada.transport.TransportSettings;
 import io.jangada.transport.internal.codec.ConnectionType;
 import io.jangada.transport.internal.codec.Headers;
 import io.jangada.transport.internal.codec.PeerMessages;
-import io.jangada.transport.internal.codec.PeerProtocol;
 
 import org.jspecify.annotations.Nullable;
 
@@ -143,7 +143,7 @@ public final class HelloExchange {
 
     /** Whether the request comes from the address of a member that has run in this cluster. */
     public boolean isFormerMember(PeerMessages.FormerMemberRequest request) {
-        Set<Address> addresses = Set.copyOf(PeerProtocol.parseUrls(request.peerUrls()));
+        Set<Address> addresses = Set.copyOf(Addresses.parseUrls(request.peerUrls()));
         return request.token().equals(clusterToken)
                 && !handshake.hasEmptyLog()
                 && peers.configuredIds().stream()
@@ -178,7 +178,7 @@ public final class HelloExchange {
             return refuse(malformed.what());
         }
         ServerId from = header.hello().from();
-        List<Address> advertised = PeerProtocol.parseUrls(header.peerUrls());
+        List<Address> advertised = Addresses.parseUrls(header.peerUrls());
         HelloRefusal misdirected =
                 handshake.checkAddressee(
                         header.hello(),
@@ -208,7 +208,7 @@ public final class HelloExchange {
         }
         List<String> urls =
                 header.peerUrls().stream()
-                        .filter(url -> coversAny(certificate, PeerProtocol.parseUrls(List.of(url))))
+                        .filter(url -> coversAny(certificate, Addresses.parseUrls(List.of(url))))
                         .toList();
         return urls.isEmpty() ? refuseUnknown(from) : new Provisional(header, urls, configured);
     }
@@ -237,7 +237,7 @@ public final class HelloExchange {
         if (!peers.isMember(from)) {
             return coversAny(certificate, advertised);
         }
-        List<Address> taken = new ArrayList<>(PeerProtocol.parseUrls(peers.ownUrls()));
+        List<Address> taken = new ArrayList<>(Addresses.parseUrls(peers.ownUrls()));
         peers.configuredIds().stream()
                 .filter(other -> !other.equals(from))
                 .forEach(other -> taken.addAll(peers.configuredAddresses(other)));

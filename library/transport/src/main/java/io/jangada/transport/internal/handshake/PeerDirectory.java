@@ -7,7 +7,6 @@ import io.jangada.raft.ServerId;
 import io.jangada.transport.Address;
 import io.jangada.transport.Addresses;
 import io.jangada.transport.TransportSettings;
-import io.jangada.transport.internal.codec.PeerProtocol;
 
 import org.jspecify.annotations.Nullable;
 
@@ -210,7 +209,7 @@ public final class PeerDirectory {
 
     /** Records the URLs that a verified member advertises. */
     synchronized void recordVerified(ServerId member, List<String> urls) {
-        AdvertisedAddresses next = new AdvertisedAddresses(PeerProtocol.parseUrls(urls), true);
+        AdvertisedAddresses next = new AdvertisedAddresses(Addresses.parseUrls(urls), true);
         if (isMember(member) && !next.equals(advertised.put(member, next))) {
             publishView(view.members, view.ownUrls, view.peers);
         }
@@ -223,7 +222,7 @@ public final class PeerDirectory {
      */
     public synchronized boolean recordUnverified(
             ServerId peer, List<String> urls, long memberAtIndexPlusOne) {
-        List<Address> addresses = PeerProtocol.parseUrls(urls);
+        List<Address> addresses = Addresses.parseUrls(urls);
         if (addresses.isEmpty() || peer.equals(settings.self())) {
             return false;
         }
@@ -274,7 +273,7 @@ public final class PeerDirectory {
     /** The hosts of the configured members, this one included. */
     public List<String> memberHosts() {
         View current = view;
-        List<Address> all = new ArrayList<>(PeerProtocol.parseUrls(current.ownUrls));
+        List<Address> all = new ArrayList<>(Addresses.parseUrls(current.ownUrls));
         current.peers.values().forEach(all::addAll);
         return all.stream().map(Address::host).toList();
     }

@@ -1,4 +1,5 @@
 package io.jangada.transport.internal.mux;
+import io.jangada.transport.internal.codec.FrameBatch;
 
 import io.grpc.Metadata;
 import io.grpc.Status;
@@ -6,7 +7,6 @@ import io.jangada.node.internal.advice.LogText;
 import io.jangada.raft.ServerId;
 import io.jangada.transport.TransportSettings;
 import io.jangada.transport.internal.codec.ConnectionType;
-import io.jangada.transport.internal.codec.PeerProtocol;
 import io.jangada.transport.internal.handshake.RateLimitedLog;
 import io.jangada.transport.internal.socket.QueueBudget;
 import io.jangada.transport.internal.socket.ShadedPeerSockets;
@@ -68,7 +68,7 @@ final class LinkContext {
     /** The size of the largest message of a call. */
     int bodyBytesMax() {
         return Math.max(
-                PeerProtocol.messageBytesMax(settings.limits()), SharedSockets.REQUEST_BYTES_MAX);
+                FrameBatch.messageBytesMax(settings.limits()), SharedSockets.REQUEST_BYTES_MAX);
     }
 
     /** A message counts for its queue, its link and the host. */

@@ -1,4 +1,5 @@
 package io.jangada.transport.internal.socket;
+import io.jangada.transport.internal.codec.FrameBatch;
 
 import io.grpc.CompressorRegistry;
 import io.grpc.DecompressorRegistry;
@@ -36,7 +37,7 @@ public final class GrpcSockets {
             TransportSettings settings, Address address, ScheduledExecutorService loop) {
         return new GrpcConnection(
                 peerChannelBuilder(settings, address, loop).build(),
-                PeerProtocol.messageBytesMax(settings.limits()));
+                FrameBatch.messageBytesMax(settings.limits()));
     }
 
     static PeerConnection connectToSeed(
@@ -72,7 +73,7 @@ public final class GrpcSockets {
     public static ServerBuilder<?> serverBuilder(
             TransportSettings settings, ShadedPeerSockets sockets) {
         return harden(ChunkCounter.install(sockets.newServerBuilder(settings)))
-                .maxInboundMessageSize(PeerProtocol.messageBytesMax(settings.limits()));
+                .maxInboundMessageSize(FrameBatch.messageBytesMax(settings.limits()));
     }
 
     /** Adds the limits and timeouts that the peer port and the client port share. */

@@ -1,6 +1,6 @@
 package io.jangada.database.internal.engine;
+import java.util.function.Supplier;
 
-import io.jangada.database.Database;
 import io.jangada.kv.Store;
 import io.jangada.kv.engine.EngineDirectory;
 
@@ -16,14 +16,14 @@ import java.util.function.LongSupplier;
  * @param stepBytes the work of one step
  */
 public record CopyContext(
-        Database database,
+        Supplier<Store> currentStore,
         Consumer<@Nullable StoreCopy> forwardCommands,
         EngineDirectory directory,
         long cacheBytes,
         LongSupplier usableBytes,
         int stepBytes) {
     public Store store() {
-        return database.store();
+        return currentStore.get();
     }
 
     public boolean hasRoomFor(long bytes) {

@@ -16,10 +16,13 @@ import java.util.function.Supplier;
 
 /** Counts a result while it is built, against the limits that {@link ResultBudget} describes. */
 public final class ResultMeter {
+    /** How many times more pairs a sort in passes may have than a sort in memory. */
+    public static final int SORT_IN_PASSES_FACTOR = 16;
+
     /** A pass of a sort selects this fraction of the pairs that may be sorted at once. */
     private static final int PAGES_PER_SORT = 4;
 
-    private static final int PASSES_MAX = ResultBudget.SORT_IN_PASSES_FACTOR * PAGES_PER_SORT;
+    private static final int PASSES_MAX = SORT_IN_PASSES_FACTOR * PAGES_PER_SORT;
 
     /** A range that uses the index may pass a block of deleted keys for each live one. */
     private static final int HEADS_PER_INDEXED_KEY = 128;

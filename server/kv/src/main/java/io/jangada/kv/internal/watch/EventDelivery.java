@@ -42,7 +42,7 @@ interface EventDelivery {
     }
 
     private static boolean offer(Subscription watcher, EventSequence sequence, long revision) {
-        StoredEvents events = watcher.wrapper.apply(sequence);
+        StoredEvents events = new StoredEvents(sequence);
         boolean accepted = false;
         try {
             accepted = watcher.listener.largeEvents(events, revision);

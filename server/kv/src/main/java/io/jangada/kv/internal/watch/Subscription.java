@@ -1,12 +1,10 @@
 package io.jangada.kv.internal.watch;
 
-import io.jangada.kv.StoredEvents;
 import io.jangada.kv.Watcher;
 import io.jangada.kv.internal.mvcc.StoreHistory;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.function.Function;
 
 /** What the dispatching thread knows of one watcher. */
 public final class Subscription {
@@ -23,8 +21,6 @@ public final class Subscription {
     public final EventFilter filter;
     public final Watcher.Listener listener;
 
-    /** Wraps large events for the listener. */
-    final Function<EventSequence, StoredEvents> wrapper;
 
     /**
      * The first revision not yet delivered; not updated while synced. Owned by the dispatching
@@ -40,9 +36,7 @@ public final class Subscription {
     public Subscription(
             EventFilter filter,
             long from,
-            Watcher.Listener listener,
-            Function<EventSequence, StoredEvents> wrapper) {
-        this.wrapper = wrapper;
+            Watcher.Listener listener) {
         this.filter = filter;
         this.nextRevision = from;
         this.listener = listener;

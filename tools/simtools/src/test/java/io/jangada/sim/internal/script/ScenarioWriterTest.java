@@ -1,4 +1,5 @@
 package io.jangada.sim.internal.script;
+import io.jangada.sim.internal.load.KeyValueLoad;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -102,7 +103,7 @@ final class ScenarioWriterTest {
     void everyMessageOfShippedMembersIsMatchedWithItsSender() {
         Scene scene = SceneGenerator.scene(Family.CALM, 1, 2_000_000_000L);
         ScriptRecorder recorder = new ScriptRecorder(scene.setup().members(), scene.setup().core());
-        assertThat(scene.world().withWitness(recorder).run().violation()).isNull();
+        assertThat(KeyValueLoad.world(scene).withWitness(recorder).run().violation()).isNull();
         assertThat(recorder.executedSteps())
                 .filteredOn(each -> each.step() instanceof ScriptStep.Deliver)
                 .isNotEmpty()

@@ -1,4 +1,5 @@
 package io.jangada.sim.internal.wal;
+import io.jangada.node.internal.wal.WalListener;
 
 import io.jangada.node.internal.storage.WriteAheadLog;
 import io.jangada.node.internal.storage.Lane;
@@ -63,7 +64,7 @@ public final class WalHarness {
         wal.start(new ModelUpdater(), () -> now);
     }
 
-    private final class ModelUpdater implements WriteAheadLog.Listener {
+    private final class ModelUpdater implements WalListener {
         @Override
         public void persisted(long write) {
             model.persisted = (int) (writeBase + write);

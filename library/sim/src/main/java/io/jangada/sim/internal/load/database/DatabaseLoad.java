@@ -1,4 +1,5 @@
 package io.jangada.sim.internal.load.database;
+import io.jangada.sim.internal.seed.LoadSize;
 
 import io.jangada.database.Database;
 import io.jangada.kv.Result;
@@ -7,7 +8,6 @@ import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.load.ClientLoad;
 import io.jangada.sim.internal.load.DatabaseCase;
 import io.jangada.sim.internal.load.EngineStorage;
-import io.jangada.sim.internal.load.KeyValueLoad;
 import io.jangada.sim.internal.world.HealingGoal;
 import io.jangada.sim.internal.world.HostProcess;
 import io.jangada.sim.internal.world.MachineStorage;
@@ -29,7 +29,7 @@ import java.util.List;
 public final class DatabaseLoad extends ClientLoad implements StoreWorkload<Result> {
     private static final int LEASE_HOLDERS = 3;
 
-    final KeyValueLoad.Size size;
+    final LoadSize size;
     final ReferenceLog log = new ReferenceLog(reporter);
     private final List<DatabaseClient> clients = new ArrayList<>();
     private @Nullable CompactionSweepCheck sweepCheck;
@@ -40,7 +40,7 @@ public final class DatabaseLoad extends ClientLoad implements StoreWorkload<Resu
      * @param size each client comes with one watch client, and an administrator joins them. The
      *     number of keys applies to each of three prefixes.
      */
-    public DatabaseLoad(KeyValueLoad.Size size) {
+    public DatabaseLoad(LoadSize size) {
         this.size = size;
     }
 

@@ -1,4 +1,5 @@
 package io.jangada.sim.internal.load.database;
+import io.jangada.sim.internal.seed.LoadSize;
 
 import io.jangada.kv.Command;
 import io.jangada.kv.Compact;
@@ -21,7 +22,6 @@ import io.jangada.kv.Value;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.kv.auth.Caller;
 import io.jangada.sim.chance.Choice;
-import io.jangada.sim.internal.load.KeyValueLoad;
 import io.jangada.sim.internal.model.StoreModel;
 
 import java.util.ArrayList;
@@ -47,12 +47,12 @@ final class RequestGenerator {
 
     private final Choice choice;
     private final ReferenceLog log;
-    private final KeyValueLoad.Size size;
+    private final LoadSize size;
 
     /** Most keys of one request share this prefix, so that one permission can cover them. */
     private String prefix = PREFIXES.getFirst();
 
-    RequestGenerator(Choice choice, ReferenceLog log, KeyValueLoad.Size size) {
+    RequestGenerator(Choice choice, ReferenceLog log, LoadSize size) {
         this.choice = choice;
         this.log = log;
         this.size = size;
