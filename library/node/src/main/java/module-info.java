@@ -25,6 +25,9 @@ module io.jangada.node {
             io.jangada.transport;
     exports io.jangada.node.internal.handshake to
             io.jangada.transport;
+    exports io.jangada.node.internal.lineage to
+            io.jangada.embedded,
+            io.jangada.transport;
     exports io.jangada.node.internal.log to
             io.jangada.embedded,
             io.jangada.transport;
@@ -44,9 +47,10 @@ module io.jangada.node {
             io.jangada.transport;
     exports io.jangada.node.internal.sharedlog to
             io.jangada.embedded;
+    exports io.jangada.node.internal.snapshotfile to
+            io.jangada.embedded;
     exports io.jangada.node.internal.storage to
-            io.jangada.embedded,
-            io.jangada.transport;
+            io.jangada.embedded;
     exports io.jangada.node.internal.thread to
             io.jangada.embedded;
     exports io.jangada.node.internal.timer to

@@ -5,6 +5,10 @@ module io.jangada.raft {
 
     exports io.jangada.raft;
     exports io.jangada.raft.internal to
+            io.jangada.embedded,
+            io.jangada.node,
+            io.jangada.transport;
+    exports io.jangada.raft.internal.check to
             io.jangada.database,
             io.jangada.embedded,
             io.jangada.node,

@@ -15,6 +15,10 @@ module io.jangada.kv {
             io.jangada.rocksdb;
     exports io.jangada.kv.internal.lease to
             io.jangada.database;
+    exports io.jangada.kv.internal.record to
+            io.jangada.database;
     exports io.jangada.kv.internal.salvage to
+            io.jangada.database;
+    exports io.jangada.kv.store to
             io.jangada.database;
 }

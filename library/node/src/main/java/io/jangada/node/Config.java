@@ -3,7 +3,7 @@ package io.jangada.node;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Settings;
-import io.jangada.raft.internal.Check;
+import io.jangada.raft.internal.check.Check;
 
 import java.util.function.ToIntFunction;
 

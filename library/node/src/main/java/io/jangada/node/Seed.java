@@ -5,7 +5,7 @@ import io.jangada.node.boot.LogPosition;
 import io.jangada.node.internal.apply.NodeState;
 import io.jangada.node.internal.apply.SnapshotEnvelope;
 import io.jangada.node.internal.storage.WriteAheadLog;
-import io.jangada.node.internal.storage.Manifest;
+import io.jangada.node.internal.snapshotfile.Manifest;
 import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.internal.storage.Recovery;
 import io.jangada.node.internal.storage.Snapshots;

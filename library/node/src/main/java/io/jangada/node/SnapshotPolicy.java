@@ -1,6 +1,6 @@
 package io.jangada.node;
 
-import io.jangada.raft.internal.Check;
+import io.jangada.raft.internal.check.Check;
 
 /**
  * Configures when a member takes a snapshot of its state machine, and how much log it keeps

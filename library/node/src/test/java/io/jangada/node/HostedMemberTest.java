@@ -6,7 +6,7 @@ import io.jangada.node.internal.budget.HostBudget;
 import io.jangada.node.internal.budget.MemberBudget;
 import io.jangada.node.internal.budget.TimerLoad;
 import io.jangada.node.internal.member.Member;
-import io.jangada.node.internal.storage.Lane;
+import io.jangada.node.internal.wal.Lane;
 import io.jangada.node.storage.Limits;
 import io.jangada.node.storage.ScrubPolicy;
 import io.jangada.node.support.VirtualCluster;

@@ -1,6 +1,6 @@
 package io.jangada.raft;
 
-import io.jangada.raft.internal.Check;
+import io.jangada.raft.internal.check.Check;
 import io.jangada.raft.internal.Codec;
 
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.jangada.raft;
 
-import io.jangada.raft.internal.Check;
+import io.jangada.raft.internal.check.Check;
 
 /**
  * The identity of a server, independent of its address. Ids are ordered as unsigned numbers only to

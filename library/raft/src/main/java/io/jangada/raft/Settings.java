@@ -1,6 +1,6 @@
 package io.jangada.raft;
 
-import io.jangada.raft.internal.Check;
+import io.jangada.raft.internal.check.Check;
 
 /**
  * The timeouts and limits of the Raft core. All values must be positive; the constructor throws

@@ -1,7 +1,7 @@
 package io.jangada.transport;
 
-import io.jangada.raft.internal.Check;
-import io.jangada.transport.internal.codec.PeerProtocol;
+import io.jangada.raft.internal.check.Check;
+import io.jangada.transport.internal.protocol.PeerProtocol;
 
 import java.time.Duration;
 

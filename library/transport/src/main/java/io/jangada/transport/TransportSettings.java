@@ -2,8 +2,8 @@ package io.jangada.transport;
 
 import io.jangada.node.storage.Identity;
 import io.jangada.raft.ServerId;
-import io.jangada.raft.internal.Check;
-import io.jangada.transport.internal.codec.PeerProtocol;
+import io.jangada.raft.internal.check.Check;
+import io.jangada.transport.internal.protocol.PeerProtocol;
 
 import org.jspecify.annotations.Nullable;
 

@@ -7,7 +7,7 @@ import io.jangada.raft.Malformed;
 import io.jangada.raft.ServerId;
 import io.jangada.transport.internal.codec.ConnectionType;
 import io.jangada.transport.internal.codec.FrameReader;
-import io.jangada.transport.internal.codec.PeerProtocol;
+import io.jangada.transport.internal.protocol.PeerProtocol;
 import io.jangada.transport.internal.handshake.HelloExchange;
 import io.jangada.transport.internal.socket.InboundStream;
 import io.jangada.transport.internal.socket.ShadedPeerSockets;

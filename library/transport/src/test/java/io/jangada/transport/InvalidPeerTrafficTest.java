@@ -20,7 +20,7 @@ import io.jangada.testing.FreePorts;
 import io.jangada.transport.internal.codec.ConnectionType;
 import io.jangada.transport.internal.codec.FrameReaderTest;
 import io.jangada.transport.internal.codec.Headers;
-import io.jangada.transport.internal.codec.PeerProtocol;
+import io.jangada.transport.internal.protocol.PeerProtocol;
 import io.jangada.transport.internal.codec.StreamMessage;
 import io.jangada.transport.internal.socket.GrpcFormat;
 import io.jangada.transport.internal.socket.GrpcLogThrottle;

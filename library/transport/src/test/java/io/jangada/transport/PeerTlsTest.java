@@ -19,7 +19,7 @@ import io.jangada.tls.Trust;
 import io.jangada.tls.internal.Authority;
 import io.jangada.transport.internal.codec.ConnectionType;
 import io.jangada.transport.internal.codec.Headers;
-import io.jangada.transport.internal.codec.PeerProtocol;
+import io.jangada.transport.internal.protocol.PeerProtocol;
 import io.jangada.transport.internal.codec.StreamMessage;
 import io.jangada.transport.internal.connection.OutboundConnection;
 import io.jangada.transport.internal.handshake.HelloExchange;

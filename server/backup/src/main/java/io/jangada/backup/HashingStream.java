@@ -2,7 +2,7 @@ package io.jangada.backup;
 
 import io.jangada.embedded.internal.backup.Sha256;
 import io.jangada.raft.Bytes;
-import io.jangada.raft.internal.Check;
+import io.jangada.raft.internal.check.Check;
 
 import org.jspecify.annotations.Nullable;
 

@@ -5,7 +5,7 @@ import io.jangada.embedded.internal.backup.BackupWriter;
 import io.jangada.embedded.internal.backup.NodeBackupDecoder;
 import io.jangada.node.ClusterVersion;
 import io.jangada.node.Image;
-import io.jangada.raft.internal.Check;
+import io.jangada.raft.internal.check.Check;
 
 import org.jspecify.annotations.Nullable;
 

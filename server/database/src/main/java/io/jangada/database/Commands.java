@@ -1,5 +1,7 @@
 package io.jangada.database;
 
+import io.jangada.database.internal.codec.MalformedCommand;
+
 import io.jangada.database.internal.codec.AuthCodec;
 import io.jangada.database.internal.codec.CommandSizes;
 import io.jangada.database.internal.codec.DecodedCommand;

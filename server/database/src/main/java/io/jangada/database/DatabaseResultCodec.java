@@ -4,7 +4,7 @@ import io.jangada.database.internal.codec.ResultFormat;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
-import io.jangada.kv.StoredPairs;
+import io.jangada.kv.internal.record.StoredPairs;
 import io.jangada.node.session.ResultCodec;
 import io.jangada.node.session.SessionLimits;
 import io.jangada.raft.Bytes;
@@ -21,7 +21,7 @@ import java.util.List;
  */
 public final class DatabaseResultCodec implements ResultCodec<Result> {
     /**
-     * The most key-value pairs in a cached result. A {@link io.jangada.kv.ResultBudget} must allow
+     * The most key-value pairs in a cached result. A {@link io.jangada.kv.store.ResultBudget} must allow
      * a session's command this many on every member, so that all members cache the same results.
      */
     public static final int PAIRS_MAX = 512;

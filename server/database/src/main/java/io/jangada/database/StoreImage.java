@@ -1,6 +1,6 @@
 package io.jangada.database;
 
-import io.jangada.kv.StoreSnapshot;
+import io.jangada.kv.store.StoreSnapshot;
 
 import io.jangada.database.internal.snapshot.StoreSnapshotHeader;
 import io.jangada.database.internal.snapshot.StoreSnapshotWriter;

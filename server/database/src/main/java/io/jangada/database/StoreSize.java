@@ -23,7 +23,7 @@ public final class StoreSize {
         quotaBytes += QUOTA_OVERHEAD_BYTES * count;
     }
 
-    /** The {@link io.jangada.kv.Store#bytes} of the store. */
+    /** The {@link io.jangada.kv.store.Store#bytes} of the store. */
     public long quotaBytes() {
         return quotaBytes;
     }

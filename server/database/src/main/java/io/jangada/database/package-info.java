@@ -10,4 +10,6 @@
 @NullMarked
 package io.jangada.database;
 
+import io.jangada.database.internal.codec.MalformedCommand;
+
 import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,7 @@
 package io.jangada.database;
 
+import io.jangada.database.internal.codec.MalformedCommand;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

@@ -12,7 +12,7 @@ import io.jangada.kv.Range;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
 import io.jangada.kv.KeyRange;
-import io.jangada.kv.Store;
+import io.jangada.kv.store.Store;
 import io.jangada.kv.Value;
 import io.jangada.node.Image;
 import io.jangada.node.Loader;

@@ -1,7 +1,8 @@
 package io.jangada.kv;
 
+
 /**
- * An operation that changes a {@link Store}. Every member applies the same commands in the same
+ * An operation that changes a {@code Store}. Every member applies the same commands in the same
  * order.
  */
 public sealed interface Command

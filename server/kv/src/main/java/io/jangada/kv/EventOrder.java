@@ -1,7 +1,6 @@
 package io.jangada.kv;
 
-import io.jangada.kv.internal.disk.EventOrders;
-import io.jangada.kv.internal.disk.EventOrders.PlacedRun;
+import io.jangada.kv.EventOrders.PlacedRun;
 
 import org.jspecify.annotations.Nullable;
 

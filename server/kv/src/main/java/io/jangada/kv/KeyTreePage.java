@@ -1,5 +1,6 @@
 package io.jangada.kv;
 
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
@@ -7,7 +8,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
- * One page of a {@link KeyTree}. It has at most 1,000 entries, and ends with the one at which their
+ * One page of a {@code KeyTree}. It has at most 1,000 entries, and ends with the one at which their
  * names reach 64 KiB.
  */
 public final class KeyTreePage {
@@ -15,8 +16,8 @@ public final class KeyTreePage {
     private static final int NAME_BYTES_MAX = 64 << 10;
 
     /**
-     * A key or a folder. Only {@link KeyTree#usage} gives sizes, which count as in {@link
-     * Store#bytes}.
+     * A key or a folder. Only {@code KeyTree.usage} gives sizes, which count as in {@code
+     * Store.bytes}.
      */
     public static final class Entry {
         private final Key name;
@@ -56,7 +57,7 @@ public final class KeyTreePage {
             return historyBytes;
         }
 
-        /** A key that {@link KeyTree#list} found, without its value; otherwise null. */
+        /** A key that {@code KeyTree.list} found, without its value; otherwise null. */
         public @Nullable KeyValue pair() {
             return pair;
         }

@@ -1,6 +1,5 @@
 package io.jangada.kv;
 
-import io.jangada.kv.internal.mvcc.KeyVersion;
 
 /**
  * One version of a key.

@@ -1,10 +1,11 @@
 package io.jangada.kv;
 
+
 /**
  * The limits that one member applies to the commands it proposes. They may differ between members:
  * a limit that decides a command's outcome is stored in the command.
  *
- * @param quotaBytes the {@link Store#bytes} at which writes are rejected; positive
+ * @param quotaBytes the {@code Store.bytes} at which writes are rejected; positive
  * @param operationsMax the maximum number of compares, or of operations in one branch, of a
  *     transaction; positive
  */

@@ -1,6 +1,5 @@
 package io.jangada.kv;
 
-import io.jangada.kv.internal.command.TxnWriteSet;
 
 import org.jspecify.annotations.Nullable;
 

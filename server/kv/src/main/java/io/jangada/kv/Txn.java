@@ -1,5 +1,6 @@
 package io.jangada.kv;
 
+
 import java.util.List;
 
 /**
@@ -16,7 +17,7 @@ public record Txn(List<Compare> compares, List<Operation> success, List<Operatio
     }
 
     /**
-     * Whether both branches only read, so that {@link Store#txn} can execute it without a log
+     * Whether both branches only read, so that {@code Store.txn} can execute it without a log
      * entry. A nested transaction always counts as a write.
      */
     public boolean isReadOnly() {

@@ -1,6 +1,6 @@
 package io.jangada.kv;
 
-import io.jangada.kv.internal.record.ExternalValue;
+
 
 import org.jspecify.annotations.Nullable;
 
@@ -10,7 +10,7 @@ import java.util.Arrays;
 
 /**
  * An immutable value, possibly empty, ordered lexicographically by unsigned bytes. It is on the
- * heap, unless a caller has asked for {@linkplain ResultBudget#streamAbove a streamed result}.
+ * heap, unless a caller has asked for a streamed result.
  */
 public final class Value implements Comparable<Value> {
 

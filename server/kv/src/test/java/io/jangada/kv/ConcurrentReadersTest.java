@@ -1,5 +1,8 @@
 package io.jangada.kv;
 
+import io.jangada.kv.store.Pin;
+import io.jangada.kv.store.Store;
+
 import static io.jangada.kv.StoreFixtures.QUOTA;
 import static io.jangada.kv.StoreFixtures.txn;
 

@@ -1,5 +1,9 @@
 package io.jangada.kv;
 
+import io.jangada.kv.store.Store;
+import io.jangada.kv.watch.Watcher;
+import io.jangada.kv.watch.Watches;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.kv.engine.MemoryEngineDirectory;

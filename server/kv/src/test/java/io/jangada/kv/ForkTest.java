@@ -1,5 +1,11 @@
 package io.jangada.kv;
 
+import io.jangada.kv.store.Store;
+import io.jangada.kv.store.StoreBuilder;
+import io.jangada.kv.store.StoreSnapshot;
+import io.jangada.kv.watch.Watcher;
+import io.jangada.kv.watch.Watches;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

@@ -1,5 +1,8 @@
 package io.jangada.kv;
 
+import io.jangada.kv.store.KeyTree;
+import io.jangada.kv.store.Store;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.util.Objects.requireNonNull;

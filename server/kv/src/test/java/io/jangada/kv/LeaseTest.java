@@ -1,5 +1,7 @@
 package io.jangada.kv;
 
+import io.jangada.kv.store.Store;
+
 import static io.jangada.kv.StoreFixtures.apply;
 import static io.jangada.kv.StoreFixtures.delete;
 import static io.jangada.kv.StoreFixtures.pairs;

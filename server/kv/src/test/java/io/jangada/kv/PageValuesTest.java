@@ -1,5 +1,9 @@
 package io.jangada.kv;
 
+import io.jangada.kv.internal.record.StoredPairs;
+import io.jangada.kv.store.ResultBudget;
+import io.jangada.kv.store.Store;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.kv.engine.WriteBatch;

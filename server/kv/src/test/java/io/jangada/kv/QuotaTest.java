@@ -1,5 +1,8 @@
 package io.jangada.kv;
 
+import io.jangada.kv.store.Pin;
+import io.jangada.kv.store.Store;
+
 import static io.jangada.kv.StoreFixtures.apply;
 import static io.jangada.kv.StoreFixtures.collectAllGarbage;
 import static io.jangada.kv.StoreFixtures.delete;

@@ -7,7 +7,6 @@ import io.jangada.kv.Result.Done;
 import io.jangada.kv.Result.PutResult;
 import io.jangada.kv.Result.RangeResult;
 import io.jangada.kv.Result.TxnResult;
-import io.jangada.kv.internal.mvcc.KeyVersion;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,5 +1,8 @@
 package io.jangada.kv;
 
+import io.jangada.kv.store.ResultBudget;
+import io.jangada.kv.store.Store;
+
 import static io.jangada.kv.StoreFixtures.QUOTA;
 import static io.jangada.kv.StoreFixtures.put;
 import static io.jangada.kv.StoreFixtures.puts;

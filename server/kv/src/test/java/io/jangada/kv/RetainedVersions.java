@@ -1,5 +1,7 @@
 package io.jangada.kv;
 
+import io.jangada.kv.store.Store;
+
 import io.jangada.kv.engine.Table;
 import io.jangada.kv.engine.WriteBatch;
 import io.jangada.kv.internal.mvcc.KeyVersions;

@@ -1,5 +1,8 @@
 package io.jangada.kv;
 
+import io.jangada.kv.store.Store;
+import io.jangada.kv.store.StoreBuilder;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

@@ -1,5 +1,7 @@
 package io.jangada.kv;
 
+import io.jangada.kv.store.Store;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.kv.auth.Permission;

@@ -1,5 +1,10 @@
 package io.jangada.kv;
 
+import io.jangada.kv.internal.record.StoredPairs;
+import io.jangada.kv.store.Store;
+import io.jangada.kv.store.StoreBuilder;
+import io.jangada.kv.store.StoreSnapshot;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.kv.Compare.Relation;

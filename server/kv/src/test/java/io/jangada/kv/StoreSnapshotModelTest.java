@@ -1,5 +1,9 @@
 package io.jangada.kv;
 
+import io.jangada.kv.store.Store;
+import io.jangada.kv.store.StoreBuilder;
+import io.jangada.kv.store.StoreSnapshot;
+
 import static io.jangada.kv.StoreFixtures.collectAllGarbage;
 
 import static org.assertj.core.api.Assertions.assertThat;

@@ -1,5 +1,9 @@
 package io.jangada.kv;
 
+import io.jangada.kv.internal.record.StoredPairs;
+import io.jangada.kv.store.ResultBudget;
+import io.jangada.kv.store.Store;
+
 import static io.jangada.kv.StoreFixtures.QUOTA;
 import static io.jangada.kv.StoreFixtures.apply;
 import static io.jangada.kv.StoreFixtures.collectAllGarbage;

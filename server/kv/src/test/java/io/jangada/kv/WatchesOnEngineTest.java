@@ -1,5 +1,11 @@
 package io.jangada.kv;
 
+import io.jangada.kv.store.Store;
+import io.jangada.kv.store.StoreBuilder;
+import io.jangada.kv.watch.StoredEvents;
+import io.jangada.kv.watch.Watcher;
+import io.jangada.kv.watch.Watches;
+
 import static io.jangada.kv.StoreFixtures.apply;
 import static io.jangada.kv.StoreFixtures.collectAllGarbage;
 import static io.jangada.kv.StoreFixtures.put;
@@ -21,7 +27,7 @@ import io.jangada.kv.engine.MemoryEngineDirectory;
 import io.jangada.kv.engine.StorageEngine;
 import io.jangada.kv.engine.Table;
 import io.jangada.kv.engine.WriteBatch;
-import io.jangada.kv.internal.watch.EventCollector;
+import io.jangada.kv.watch.EventCollector;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -1,5 +1,11 @@
 package io.jangada.kv;
 
+import io.jangada.kv.store.Store;
+import io.jangada.kv.store.StoreBuilder;
+import io.jangada.kv.store.StoreSnapshot;
+import io.jangada.kv.watch.Watcher;
+import io.jangada.kv.watch.Watches;
+
 import static io.jangada.kv.StoreFixtures.collectAllGarbage;
 import static io.jangada.kv.StoreFixtures.delete;
 import static io.jangada.kv.StoreFixtures.put;

@@ -1,5 +1,9 @@
 package io.jangada.kv;
 
+import io.jangada.kv.store.Store;
+import io.jangada.kv.watch.Watcher;
+import io.jangada.kv.watch.Watches;
+
 import static io.jangada.kv.StoreFixtures.apply;
 import static io.jangada.kv.StoreFixtures.applyTxn;
 import static io.jangada.kv.StoreFixtures.number;

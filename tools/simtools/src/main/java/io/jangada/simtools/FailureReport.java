@@ -15,7 +15,7 @@ import io.jangada.sim.internal.seed.SceneShrinker;
 import io.jangada.sim.internal.seed.SeedRunner;
 import io.jangada.sim.internal.seed.SeedSelection;
 import io.jangada.sim.internal.seed.WorkloadKind;
-import io.jangada.sim.internal.world.ConfiguredWorld;
+import io.jangada.sim.internal.run.ConfiguredWorld;
 import io.jangada.sim.internal.world.Fault;
 import io.jangada.sim.world.World;
 

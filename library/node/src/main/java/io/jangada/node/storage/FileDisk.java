@@ -6,7 +6,7 @@ import io.jangada.node.internal.disk.DirectoryLocks;
 import io.jangada.node.internal.disk.DiskErrors;
 import io.jangada.node.internal.disk.FilePermissions;
 import io.jangada.node.internal.disk.UninterruptibleFile;
-import io.jangada.node.internal.storage.DurableText;
+import io.jangada.node.internal.disk.DurableText;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package io.jangada.node.storage;
 
 import io.jangada.raft.ServerId;
-import io.jangada.raft.internal.Check;
+import io.jangada.raft.internal.check.Check;
 
 /**
  * Identifies the cluster and the member that a directory belongs to.

@@ -1,7 +1,7 @@
 package io.jangada.node.storage;
 
 import io.jangada.node.internal.storage.WriteAheadLog;
-import io.jangada.raft.internal.Check;
+import io.jangada.raft.internal.check.Check;
 
 /**
  * Size limits of the write-ahead log, in bytes except for {@code fetchesMax}. The constructors

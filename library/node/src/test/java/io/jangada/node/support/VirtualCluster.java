@@ -14,7 +14,7 @@ import io.jangada.node.internal.budget.HostBudget;
 import io.jangada.node.internal.member.Member;
 import io.jangada.node.internal.runtime.RandomSource;
 import io.jangada.node.internal.runtime.Clock;
-import io.jangada.node.internal.storage.Lane;
+import io.jangada.node.internal.wal.Lane;
 import io.jangada.node.internal.storage.NewCluster;
 import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.internal.storage.Recovery;

@@ -1,5 +1,7 @@
 package io.jangada.raft.internal;
 
+import io.jangada.raft.internal.check.Check;
+
 import io.jangada.raft.Entries;
 import io.jangada.raft.Message;
 import io.jangada.raft.ServerId;

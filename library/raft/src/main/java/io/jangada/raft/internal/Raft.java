@@ -1,5 +1,7 @@
 package io.jangada.raft.internal;
 
+import io.jangada.raft.internal.check.Check;
+
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Malformed;
 import io.jangada.raft.Members;

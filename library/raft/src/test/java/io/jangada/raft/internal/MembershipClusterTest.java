@@ -1,5 +1,7 @@
 package io.jangada.raft.internal;
 
+import io.jangada.raft.internal.check.Check;
+
 import static io.jangada.raft.internal.TestServer.S1;
 import static io.jangada.raft.internal.TestServer.S2;
 import static io.jangada.raft.internal.TestServer.S3;

@@ -1,5 +1,7 @@
 package io.jangada.raft.internal;
 
+import io.jangada.raft.internal.check.Check;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.raft.Members;

@@ -4,7 +4,7 @@ import io.jangada.node.DurableStateMachine;
 import io.jangada.node.Loader;
 import io.jangada.node.internal.timer.TimerApplier;
 import io.jangada.raft.Bytes;
-import io.jangada.sim.internal.world.MachineStorage;
+import io.jangada.sim.internal.cluster.MachineStorage;
 import io.jangada.sim.testkit.Storage.Remains;
 
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package io.jangada.sim.testkit;
 
 import io.jangada.sim.check.Violation;
-import io.jangada.sim.internal.world.ConfiguredWorld;
+import io.jangada.sim.internal.run.ConfiguredWorld;
 import io.jangada.sim.world.Coverage;
 import io.jangada.sim.world.World;
 

@@ -1,6 +1,6 @@
 package io.jangada.backup.archive;
 
-import io.jangada.node.internal.storage.DurableText;
+import io.jangada.node.internal.disk.DurableText;
 
 import org.jspecify.annotations.Nullable;
 

@@ -3,7 +3,7 @@ package io.jangada.backup.archive;
 import io.jangada.backup.BackupFile;
 import io.jangada.database.DurableDatabase;
 import io.jangada.database.ForkRequest;
-import io.jangada.database.MalformedCommand;
+import io.jangada.database.internal.codec.MalformedCommand;
 import io.jangada.database.StoreImage;
 import io.jangada.node.DurableStateMachine.Position;
 import io.jangada.node.Image;

@@ -24,7 +24,7 @@ import java.util.zip.CRC32C;
  * snapshot. It holds the key and the file offset of each version, but no value, and spills them to
  * temporary files.
  *
- * <p>It applies the rules of {@link io.jangada.kv.StoreBuilder}, so that an error has an offset and
+ * <p>It applies the rules of {@link io.jangada.kv.store.StoreBuilder}, so that an error has an offset and
  * comes before anything is written.
  */
 final class EtcdKeyIndex implements AutoCloseable {

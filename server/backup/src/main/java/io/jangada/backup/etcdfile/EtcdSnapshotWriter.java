@@ -15,7 +15,7 @@ import io.jangada.backup.bbolt.BboltFormat;
 import io.jangada.backup.bbolt.BboltWriter;
 import io.jangada.backup.bbolt.BboltWriter.Bucket;
 import io.jangada.backup.bbolt.BboltWriter.Entry;
-import io.jangada.kv.StoreSnapshot;
+import io.jangada.kv.store.StoreSnapshot;
 import io.jangada.kv.Lease;
 import io.jangada.kv.auth.AuthStore;
 

@@ -5,7 +5,7 @@ import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.WireFormat;
 
 import io.jangada.backup.bbolt.BboltWriter.Entry;
-import io.jangada.kv.StoreSnapshot;
+import io.jangada.kv.store.StoreSnapshot;
 import io.jangada.kv.Key;
 import io.jangada.kv.KeyValue;
 

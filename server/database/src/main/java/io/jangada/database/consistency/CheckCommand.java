@@ -1,6 +1,6 @@
 package io.jangada.database.consistency;
 
-import io.jangada.database.MalformedCommand;
+import io.jangada.database.internal.codec.MalformedCommand;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
 

@@ -10,7 +10,7 @@ import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.host.DataDirectory;
 import io.jangada.embedded.internal.offline.Diagnosis;
 import io.jangada.embedded.internal.offline.VerifiedDirectory;
-import io.jangada.kv.Store;
+import io.jangada.kv.store.Store;
 import io.jangada.node.internal.storage.ReadOnlyDisk;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Finding;

@@ -1,7 +1,7 @@
 package io.jangada.server.cli;
 
 import io.jangada.kv.Histories;
-import io.jangada.kv.Store;
+import io.jangada.kv.store.Store;
 import io.jangada.server.datadir.DirectoryCopy;
 
 import java.util.List;

@@ -3,7 +3,7 @@ package io.jangada.server.cli;
 import io.jangada.embedded.internal.host.DataDirectory;
 import io.jangada.embedded.internal.offline.Diagnosis;
 import io.jangada.embedded.internal.offline.Diagnosis.Cause;
-import io.jangada.node.internal.storage.BootFile;
+import io.jangada.node.internal.lineage.BootFile;
 import io.jangada.node.storage.Finding;
 
 import org.jspecify.annotations.Nullable;

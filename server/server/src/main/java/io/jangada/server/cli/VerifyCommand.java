@@ -10,7 +10,7 @@ import io.jangada.embedded.internal.offline.VerifiedDirectory;
 import io.jangada.kv.Histories;
 import io.jangada.kv.History;
 import io.jangada.node.internal.storage.Inspection;
-import io.jangada.node.internal.storage.Manifest;
+import io.jangada.node.internal.snapshotfile.Manifest;
 import io.jangada.node.storage.Finding;
 import io.jangada.node.storage.Identity;
 import io.jangada.raft.Entries;

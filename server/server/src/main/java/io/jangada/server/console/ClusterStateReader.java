@@ -7,7 +7,7 @@ import io.jangada.api.etcdserverpb.KVGrpc;
 import io.jangada.frontend.call.CallContext;
 import io.jangada.frontend.memory.MemoryAccount;
 import io.jangada.frontend.memory.MemoryKind;
-import io.jangada.kv.Store;
+import io.jangada.kv.store.Store;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.node.VersionSupport;
 import io.jangada.raft.Members;

@@ -2,7 +2,7 @@ package io.jangada.server.datadir;
 
 import io.jangada.api.internal.ByteSize;
 import io.jangada.embedded.internal.host.DataDirectory;
-import io.jangada.node.internal.storage.DurableText;
+import io.jangada.node.internal.disk.DurableText;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.FileDisk;
 import io.jangada.server.config.StartupException;

@@ -1,7 +1,7 @@
 package io.jangada.server.datadir;
 
 import io.jangada.embedded.internal.host.DataDirectory;
-import io.jangada.node.internal.storage.DurableText;
+import io.jangada.node.internal.disk.DurableText;
 import io.jangada.node.storage.FileDisk;
 
 import org.jspecify.annotations.Nullable;

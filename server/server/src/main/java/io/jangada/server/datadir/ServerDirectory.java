@@ -3,7 +3,7 @@ package io.jangada.server.datadir;
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.host.DataDirectory;
 import io.jangada.node.internal.boot.BootGuard;
-import io.jangada.node.internal.storage.BootFile;
+import io.jangada.node.internal.lineage.BootFile;
 import io.jangada.node.internal.storage.ReadOnlyDisk;
 import io.jangada.node.internal.storage.Recovery;
 import io.jangada.node.storage.Disk;

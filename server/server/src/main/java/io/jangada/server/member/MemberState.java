@@ -13,7 +13,7 @@ import io.jangada.kv.Result;
 import io.jangada.kv.auth.Authorizer;
 import io.jangada.node.internal.member.NodeRuntime;
 import io.jangada.node.internal.runtime.Clock;
-import io.jangada.node.internal.storage.Manifest;
+import io.jangada.node.internal.snapshotfile.Manifest;
 import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;

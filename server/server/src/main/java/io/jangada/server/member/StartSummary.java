@@ -3,7 +3,7 @@ package io.jangada.server.member;
 import com.google.gson.JsonPrimitive;
 
 import io.jangada.frontend.memory.MemoryBudget;
-import io.jangada.node.internal.storage.Manifest;
+import io.jangada.node.internal.snapshotfile.Manifest;
 import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.server.config.MemberUrl;
 import io.jangada.server.config.ServerConfig;

@@ -5,7 +5,7 @@ import io.jangada.frontend.http.EventLoops;
 import io.jangada.raft.Bytes;
 import io.jangada.transport.Address;
 import io.jangada.transport.internal.codec.Headers;
-import io.jangada.transport.internal.codec.PeerProtocol;
+import io.jangada.transport.internal.protocol.PeerProtocol;
 import io.jangada.transport.internal.socket.GrpcSockets;
 import io.jangada.transport.internal.socket.HostResolver;
 import io.jangada.transport.internal.socket.OutboundStream;

@@ -8,7 +8,7 @@ import com.google.common.io.RecursiveDeleteOption;
 
 import io.jangada.client.Client;
 import io.jangada.kv.History;
-import io.jangada.kv.Store;
+import io.jangada.kv.store.Store;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.FileDisk;
 import io.jangada.server.config.StartupException;

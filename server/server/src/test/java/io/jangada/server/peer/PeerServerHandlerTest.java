@@ -7,7 +7,7 @@ import io.jangada.raft.ServerId;
 import io.jangada.transport.Address;
 import io.jangada.transport.TransportLimits;
 import io.jangada.transport.TransportSettings;
-import io.jangada.transport.internal.codec.PeerProtocol;
+import io.jangada.transport.internal.protocol.PeerProtocol;
 import io.jangada.transport.internal.socket.ChunkCounter;
 import io.jangada.transport.internal.socket.StreamHandler;
 import io.jangada.transport.internal.socket.StreamListener;

@@ -16,7 +16,7 @@ import io.jangada.testing.FreePorts;
 import io.jangada.transport.Address;
 import io.jangada.transport.TransportLimits;
 import io.jangada.transport.TransportSettings;
-import io.jangada.transport.internal.codec.PeerProtocol;
+import io.jangada.transport.internal.protocol.PeerProtocol;
 import io.jangada.transport.internal.codec.StreamMessage;
 import io.jangada.transport.internal.socket.GrpcFormat;
 import io.jangada.transport.internal.socket.InboundStream;

@@ -8,7 +8,7 @@ import io.jangada.kv.Histories;
 import io.jangada.kv.History;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
-import io.jangada.kv.Store;
+import io.jangada.kv.store.Store;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.raft.Bytes;
 import io.jangada.standby.state.StandbyMachine;

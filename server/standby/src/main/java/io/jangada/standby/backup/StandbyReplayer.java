@@ -7,7 +7,7 @@ import io.jangada.database.internal.engine.MirrorRecords;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Lease;
 import io.jangada.kv.Result;
-import io.jangada.kv.ResultBudget;
+import io.jangada.kv.store.ResultBudget;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.kv.internal.command.RevisionImporter;
 import io.jangada.node.Loader;

@@ -4,7 +4,7 @@ import io.jangada.database.internal.snapshot.StoreSnapshotHeader;
 import io.jangada.database.internal.snapshot.StoreSnapshotReader;
 import io.jangada.kv.Histories;
 import io.jangada.kv.KeyValue;
-import io.jangada.kv.Store;
+import io.jangada.kv.store.Store;
 import io.jangada.raft.Bytes;
 import io.jangada.standby.source.StandbyException;
 import io.jangada.standby.state.KeyText;

@@ -2,7 +2,7 @@ package io.jangada.standby.follow;
 
 import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
-import io.jangada.kv.Store;
+import io.jangada.kv.store.Store;
 import io.jangada.node.Outcome;
 import io.jangada.node.Reason;
 import io.jangada.raft.Bytes;

@@ -1,6 +1,6 @@
 package io.jangada.standby.state;
 
-import io.jangada.database.MalformedCommand;
+import io.jangada.database.internal.codec.MalformedCommand;
 import io.jangada.database.internal.codec.FieldDecoder;
 import io.jangada.database.internal.codec.FieldEncoder;
 import io.jangada.kv.Key;

@@ -1,7 +1,7 @@
 package io.jangada.standby.state;
 
 import io.jangada.database.ForkRequest;
-import io.jangada.database.MalformedCommand;
+import io.jangada.database.internal.codec.MalformedCommand;
 import io.jangada.database.internal.codec.AuthCodec;
 import io.jangada.database.internal.codec.FieldDecoder;
 import io.jangada.database.internal.codec.FieldEncoder;

@@ -8,7 +8,7 @@ import io.jangada.api.etcdserverpb.WatchRequest;
 import io.jangada.api.etcdserverpb.WatchResponse;
 import io.jangada.api.mvccpb.Event;
 import io.jangada.api.mvccpb.KeyValue;
-import io.jangada.raft.internal.Check;
+import io.jangada.raft.internal.check.Check;
 
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,5 +1,5 @@
 package io.jangada.playground.file;
-import io.jangada.sim.internal.world.ConfiguredWorld;
+import io.jangada.sim.internal.run.ConfiguredWorld;
 
 import static io.jangada.playground.file.StepFile.STEP;
 

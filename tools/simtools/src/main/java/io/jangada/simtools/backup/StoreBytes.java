@@ -3,7 +3,7 @@ package io.jangada.simtools.backup;
 import io.jangada.database.Database;
 import io.jangada.database.StoreImage;
 import io.jangada.embedded.internal.backup.Sha256;
-import io.jangada.kv.Store;
+import io.jangada.kv.store.Store;
 import io.jangada.node.Loader;
 import io.jangada.raft.Bytes;
 

@@ -8,7 +8,7 @@ import io.jangada.node.internal.budget.HostBudget;
 import io.jangada.node.internal.runtime.RandomSource;
 import io.jangada.node.internal.thread.AgentRunner;
 import io.jangada.node.internal.thread.AgentScheduler;
-import io.jangada.raft.internal.Check;
+import io.jangada.raft.internal.check.Check;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.chance.MemberRandomSource;
 

@@ -4,7 +4,7 @@ import io.grpc.Status;
 import io.jangada.embedded.internal.admin.RemoteAccess;
 import io.jangada.embedded.internal.group.HostPlatform;
 import io.jangada.raft.Bytes;
-import io.jangada.raft.internal.Check;
+import io.jangada.raft.internal.check.Check;
 import io.jangada.transport.Address;
 import io.jangada.transport.PeerTls;
 import io.jangada.transport.TransportSettings;

@@ -4,7 +4,7 @@ import io.grpc.Status;
 import io.jangada.raft.Bytes;
 import io.jangada.transport.Address;
 import io.jangada.transport.internal.codec.Headers;
-import io.jangada.transport.internal.codec.PeerProtocol;
+import io.jangada.transport.internal.protocol.PeerProtocol;
 import io.jangada.transport.internal.codec.StreamMessage;
 import io.jangada.transport.internal.socket.ChunkCounter;
 import io.jangada.transport.internal.socket.InboundStream;

@@ -23,7 +23,7 @@ import io.jangada.node.internal.disk.FileLayout;
 import io.jangada.node.internal.handshake.MembershipView;
 import io.jangada.node.internal.member.Member;
 import io.jangada.node.internal.runtime.Agent;
-import io.jangada.node.internal.storage.Lane;
+import io.jangada.node.internal.wal.Lane;
 import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.raft.Malformed;
 import io.jangada.raft.Members;

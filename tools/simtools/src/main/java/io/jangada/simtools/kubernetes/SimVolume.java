@@ -11,7 +11,7 @@ import io.jangada.kv.Key;
 import io.jangada.kv.Range;
 import io.jangada.kv.Result;
 import io.jangada.kv.KeyRange;
-import io.jangada.kv.Store;
+import io.jangada.kv.store.Store;
 import io.jangada.kv.engine.MemoryEngineDirectory;
 import io.jangada.node.ClusterVersion;
 import io.jangada.node.Image;

@@ -3,7 +3,7 @@ package io.jangada.simtools.locks;
 import io.jangada.database.Database;
 import io.jangada.database.lock.PendingClaims;
 import io.jangada.kv.Result;
-import io.jangada.kv.ResultBudget;
+import io.jangada.kv.store.ResultBudget;
 import io.jangada.node.Image;
 import io.jangada.node.Loader;
 import io.jangada.node.StateMachine;

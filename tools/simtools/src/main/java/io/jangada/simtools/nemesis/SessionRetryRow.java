@@ -9,7 +9,7 @@ import io.jangada.sim.internal.seed.Scene;
 import io.jangada.sim.internal.seed.SceneGenerator;
 import io.jangada.sim.internal.seed.SeedRunner;
 import io.jangada.sim.internal.seed.WorkloadKind;
-import io.jangada.sim.internal.world.ConfiguredWorld;
+import io.jangada.sim.internal.run.ConfiguredWorld;
 import io.jangada.sim.internal.world.SessionCase;
 import io.jangada.sim.internal.world.Setup;
 import io.jangada.sim.internal.world.Setups;

@@ -6,7 +6,7 @@ import io.jangada.kv.Result;
 import io.jangada.sim.internal.history.ClientOperation;
 import io.jangada.sim.internal.history.Response;
 import io.jangada.sim.internal.load.KeyValueLoad;
-import io.jangada.sim.internal.world.Features;
+import io.jangada.sim.internal.run.Features;
 import io.jangada.sim.internal.world.Setup;
 import io.jangada.sim.internal.world.Fault;
 import io.jangada.sim.world.Cluster;

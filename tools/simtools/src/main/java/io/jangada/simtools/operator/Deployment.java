@@ -6,7 +6,7 @@ import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.cluster.SimHost;
 import io.jangada.sim.internal.cluster.SimWorld;
 import io.jangada.sim.internal.extension.DurableMachines;
-import io.jangada.sim.internal.world.MachineStorage;
+import io.jangada.sim.internal.cluster.MachineStorage;
 import io.jangada.sim.world.Cluster;
 import io.jangada.sim.world.Workload;
 

@@ -8,8 +8,8 @@ import io.jangada.node.DurableStateMachine;
 import io.jangada.sim.internal.cluster.SeparateClusters;
 import io.jangada.sim.internal.cluster.SimHost;
 import io.jangada.sim.internal.load.EngineDatabase;
-import io.jangada.sim.internal.world.HostProcess;
-import io.jangada.sim.internal.world.MachineStorage;
+import io.jangada.sim.internal.cluster.HostProcess;
+import io.jangada.sim.internal.cluster.MachineStorage;
 
 import org.jspecify.annotations.Nullable;
 

@@ -2,9 +2,9 @@ package io.jangada.simtools.operator;
 
 import io.jangada.kv.Event;
 import io.jangada.kv.KeyRange;
-import io.jangada.kv.Store;
-import io.jangada.kv.Watcher;
-import io.jangada.kv.Watches;
+import io.jangada.kv.store.Store;
+import io.jangada.kv.watch.Watcher;
+import io.jangada.kv.watch.Watches;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -9,7 +9,7 @@ import io.jangada.database.internal.timer.TimerHost;
 import io.jangada.kv.Command;
 import io.jangada.kv.Fork;
 import io.jangada.kv.Result;
-import io.jangada.kv.Store;
+import io.jangada.kv.store.Store;
 import io.jangada.kv.auth.Caller;
 import io.jangada.node.Outcome;
 import io.jangada.node.internal.boot.BootGuard;
@@ -25,7 +25,7 @@ import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.cluster.SimHost;
 import io.jangada.sim.internal.load.EngineDatabase;
 import io.jangada.sim.internal.load.SimThread;
-import io.jangada.sim.internal.world.HostProcess;
+import io.jangada.sim.internal.cluster.HostProcess;
 
 import org.jspecify.annotations.Nullable;
 

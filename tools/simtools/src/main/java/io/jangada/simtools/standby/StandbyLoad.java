@@ -15,7 +15,7 @@ import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.chance.KeyedRandom;
 import io.jangada.sim.internal.load.EngineStorage;
 import io.jangada.sim.internal.seed.SceneGenerator;
-import io.jangada.sim.internal.world.MachineStorage;
+import io.jangada.sim.internal.cluster.MachineStorage;
 import io.jangada.sim.seed.Family;
 import io.jangada.sim.world.Answer;
 import io.jangada.sim.world.Cluster;

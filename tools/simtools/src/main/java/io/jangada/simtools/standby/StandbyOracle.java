@@ -3,7 +3,7 @@ package io.jangada.simtools.standby;
 import io.jangada.database.internal.engine.MirrorRecords;
 import io.jangada.kv.History;
 import io.jangada.kv.Lease;
-import io.jangada.kv.Store;
+import io.jangada.kv.store.Store;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.kv.engine.EngineException;
 import io.jangada.sim.world.Cluster;

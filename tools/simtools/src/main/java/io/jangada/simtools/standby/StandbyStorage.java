@@ -5,8 +5,8 @@ import io.jangada.node.DurableStateMachine;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.load.EngineDatabase;
 import io.jangada.sim.internal.load.EngineStorage;
-import io.jangada.sim.internal.world.HostProcess;
-import io.jangada.sim.internal.world.MachineStorage;
+import io.jangada.sim.internal.cluster.HostProcess;
+import io.jangada.sim.internal.cluster.MachineStorage;
 
 /**
  * An engine whose snapshots for followers are always its files, which carry the standby's record.

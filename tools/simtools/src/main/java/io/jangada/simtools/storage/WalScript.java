@@ -1,6 +1,6 @@
 package io.jangada.simtools.storage;
 
-import io.jangada.raft.internal.Check;
+import io.jangada.raft.internal.check.Check;
 import io.jangada.sim.internal.disk.SimDisk;
 import io.jangada.sim.internal.wal.WalHarness;
 import io.jangada.sim.internal.wal.WalModel;

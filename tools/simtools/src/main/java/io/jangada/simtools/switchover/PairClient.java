@@ -12,7 +12,7 @@ import io.jangada.kv.LeaseRevoke;
 import io.jangada.kv.Put;
 import io.jangada.kv.Result;
 import io.jangada.kv.KeyRange;
-import io.jangada.kv.Store;
+import io.jangada.kv.store.Store;
 import io.jangada.kv.Value;
 import io.jangada.kv.auth.AuthCommand;
 import io.jangada.node.Outcome;

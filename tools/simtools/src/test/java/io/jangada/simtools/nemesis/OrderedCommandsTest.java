@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.sim.internal.seed.Scene;
 import io.jangada.sim.internal.seed.SceneGenerator;
 import io.jangada.sim.internal.seed.SeedRunner;
-import io.jangada.sim.internal.world.ConfiguredWorld;
+import io.jangada.sim.internal.run.ConfiguredWorld;
 import io.jangada.sim.seed.Family;
 import io.jangada.simtools.storage.RowTally;
 

@@ -16,7 +16,7 @@ import io.jangada.kv.History;
 import io.jangada.kv.Key;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Put;
-import io.jangada.kv.ResultBudget;
+import io.jangada.kv.store.ResultBudget;
 import io.jangada.kv.Value;
 import io.jangada.kv.engine.MemoryEngineDirectory;
 import io.jangada.node.DurableStateMachine.Position;

@@ -16,7 +16,7 @@ import io.jangada.node.Image;
 import io.jangada.node.Seed;
 import io.jangada.node.StateMachine;
 import io.jangada.node.boot.LogPosition;
-import io.jangada.node.internal.storage.DurableText;
+import io.jangada.node.internal.disk.DurableText;
 import io.jangada.node.storage.Identity;
 
 import java.io.IOException;

@@ -3,7 +3,7 @@ package io.jangada.embedded.internal.admin;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import io.jangada.embedded.RaftNode;
-import io.jangada.node.internal.storage.DurableText;
+import io.jangada.node.internal.disk.DurableText;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,9 +1,9 @@
 package io.jangada.embedded.internal.backup;
 
 import io.jangada.node.Image;
-import io.jangada.node.internal.storage.DurableText;
+import io.jangada.node.internal.disk.DurableText;
 import io.jangada.raft.Bytes;
-import io.jangada.raft.internal.Check;
+import io.jangada.raft.internal.check.Check;
 
 import org.jspecify.annotations.Nullable;
 

@@ -7,7 +7,7 @@ import io.jangada.embedded.internal.admin.SecretStore;
 import io.jangada.embedded.internal.host.DataDirectory;
 import io.jangada.node.internal.runtime.RandomSource;
 import io.jangada.node.internal.sharedlog.GroupFiles;
-import io.jangada.node.internal.storage.DurableText;
+import io.jangada.node.internal.disk.DurableText;
 import io.jangada.node.internal.storage.ReadOnlyDisk;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.FileDisk;

@@ -5,7 +5,7 @@ import io.jangada.node.internal.runtime.Clock;
 import io.jangada.node.internal.sharedlog.SharedLog;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Limits;
-import io.jangada.raft.internal.Check;
+import io.jangada.raft.internal.check.Check;
 
 import java.io.Closeable;
 import java.io.IOException;

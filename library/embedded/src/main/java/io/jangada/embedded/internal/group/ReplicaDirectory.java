@@ -3,7 +3,7 @@ package io.jangada.embedded.internal.group;
 import io.jangada.embedded.internal.LibraryDirectory;
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.node.internal.advice.Wording;
-import io.jangada.node.internal.storage.BootFile;
+import io.jangada.node.internal.lineage.BootFile;
 import io.jangada.node.internal.storage.Recovery;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Limits;

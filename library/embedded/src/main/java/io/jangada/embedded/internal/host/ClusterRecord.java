@@ -1,7 +1,7 @@
 package io.jangada.embedded.internal.host;
 
 import io.jangada.node.internal.runtime.RandomSource;
-import io.jangada.node.internal.storage.Manifest;
+import io.jangada.node.internal.snapshotfile.Manifest;
 import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Payload;

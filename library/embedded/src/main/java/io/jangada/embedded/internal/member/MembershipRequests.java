@@ -13,7 +13,7 @@ import io.jangada.node.ChangeOutcome;
 import io.jangada.node.ClusterVersion;
 import io.jangada.node.Reason;
 import io.jangada.node.internal.boot.BootGuard;
-import io.jangada.node.internal.boot.ReadmissionPlan;
+import io.jangada.node.internal.lineage.ReadmissionPlan;
 import io.jangada.node.internal.member.NodeRuntime;
 import io.jangada.raft.Malformed;
 import io.jangada.raft.Members;

@@ -9,7 +9,7 @@ import io.jangada.node.internal.advice.StartRefusedException;
 import io.jangada.node.internal.advice.Wording;
 import io.jangada.node.internal.offline.InterruptedForceCheck;
 import io.jangada.node.internal.offline.StorageReader;
-import io.jangada.node.internal.storage.BootFile;
+import io.jangada.node.internal.lineage.BootFile;
 import io.jangada.node.internal.storage.Inspection;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Finding;

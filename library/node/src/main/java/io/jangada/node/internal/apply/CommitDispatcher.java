@@ -9,7 +9,7 @@ import io.jangada.node.internal.storage.WriteAheadLog;
 import io.jangada.node.internal.wire.Payloads;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Entries;
-import io.jangada.raft.internal.Check;
+import io.jangada.raft.internal.check.Check;
 
 import java.util.List;
 import java.util.function.LongUnaryOperator;

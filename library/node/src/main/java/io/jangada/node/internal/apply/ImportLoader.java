@@ -7,7 +7,7 @@ import io.jangada.node.internal.queue.SnapshotImport;
 import io.jangada.node.internal.queue.SnapshotImport.Stage;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Snapshot;
-import io.jangada.raft.internal.Check;
+import io.jangada.raft.internal.check.Check;
 
 import org.jspecify.annotations.Nullable;
 

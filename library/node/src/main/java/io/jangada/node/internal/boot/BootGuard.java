@@ -1,5 +1,10 @@
 package io.jangada.node.internal.boot;
 
+import io.jangada.node.internal.lineage.BootClaim;
+import io.jangada.node.internal.lineage.Readmission;
+import io.jangada.node.internal.lineage.ReadmissionPlan;
+import io.jangada.node.internal.lineage.Ruling;
+
 import io.jangada.node.boot.LogPosition;
 import io.jangada.node.internal.advice.ServerWording;
 import io.jangada.node.internal.advice.Wording;
@@ -13,7 +18,7 @@ import io.jangada.node.internal.protocol.admission.CloneDetector;
 import io.jangada.node.internal.protocol.admission.Divergence;
 import io.jangada.node.internal.runtime.RandomSource;
 import io.jangada.node.internal.runtime.Clock;
-import io.jangada.node.internal.storage.BootFile;
+import io.jangada.node.internal.lineage.BootFile;
 import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Identity;

@@ -1,5 +1,7 @@
 package io.jangada.node.internal.boot;
 
+import io.jangada.node.internal.lineage.Ruling;
+
 /** Says what proves that a data directory is not the member's current one. */
 public final class RefusalAdvice {
 

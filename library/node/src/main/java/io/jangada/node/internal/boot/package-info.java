@@ -10,4 +10,7 @@
 @NullMarked
 package io.jangada.node.internal.boot;
 
+import io.jangada.node.internal.lineage.BootClaim;
+import io.jangada.node.internal.lineage.Ruling;
+
 import org.jspecify.annotations.NullMarked;

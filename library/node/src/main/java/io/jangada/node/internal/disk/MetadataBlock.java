@@ -1,7 +1,7 @@
 package io.jangada.node.internal.disk;
 
 import io.jangada.node.storage.Disk;
-import io.jangada.raft.internal.Check;
+import io.jangada.raft.internal.check.Check;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package io.jangada.node.internal.disk;
 
-import io.jangada.node.internal.storage.Lane;
+import io.jangada.node.internal.wal.Lane;
 
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;

@@ -2,7 +2,7 @@ package io.jangada.node.internal.handshake;
 
 import io.jangada.node.internal.advice.Advice;
 import io.jangada.node.internal.advice.LogText;
-import io.jangada.node.internal.boot.BootClaim;
+import io.jangada.node.internal.lineage.BootClaim;
 import io.jangada.node.internal.boot.BootGuard;
 import io.jangada.node.internal.boot.FoundingGuard;
 import io.jangada.node.internal.boot.RivalClusters.Kind;

@@ -4,7 +4,7 @@ import io.jangada.node.internal.advice.Advice;
 import io.jangada.node.internal.advice.LogText;
 import io.jangada.node.internal.advice.Wording;
 import io.jangada.node.internal.boot.RefusalAdvice;
-import io.jangada.node.internal.boot.Ruling;
+import io.jangada.node.internal.lineage.Ruling;
 import io.jangada.raft.ServerId;
 
 import java.util.List;

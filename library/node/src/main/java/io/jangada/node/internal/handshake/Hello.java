@@ -1,7 +1,7 @@
 package io.jangada.node.internal.handshake;
 
 import io.jangada.node.VersionSupport;
-import io.jangada.node.internal.boot.BootClaim;
+import io.jangada.node.internal.lineage.BootClaim;
 import io.jangada.node.internal.codec.CodecSupport;
 import io.jangada.raft.ServerId;
 

@@ -1,6 +1,6 @@
 package io.jangada.node.internal.handshake;
 
-import io.jangada.node.internal.boot.Ruling;
+import io.jangada.node.internal.lineage.Ruling;
 
 import org.jspecify.annotations.Nullable;
 

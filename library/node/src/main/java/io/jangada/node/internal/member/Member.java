@@ -61,7 +61,7 @@ import io.jangada.node.internal.session.ByteQueue;
 import io.jangada.node.internal.snapshot.SnapshotExporter;
 import io.jangada.node.internal.snapshot.SnapshotWorker;
 import io.jangada.node.internal.storage.WriteAheadLog;
-import io.jangada.node.internal.storage.Lane;
+import io.jangada.node.internal.wal.Lane;
 import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.internal.timing.PhaseListeners;
 import io.jangada.node.internal.wire.Fragment;

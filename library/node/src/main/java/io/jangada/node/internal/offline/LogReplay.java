@@ -13,7 +13,7 @@ import io.jangada.node.internal.recovery.OfflineLog;
 import io.jangada.node.internal.snapshotfile.SnapshotFiles;
 import io.jangada.node.internal.snapshotfile.SnapshotInventory;
 import io.jangada.node.internal.storage.Inspection;
-import io.jangada.node.internal.storage.Manifest;
+import io.jangada.node.internal.snapshotfile.Manifest;
 import io.jangada.node.internal.wal.IdentityFile;
 import io.jangada.node.internal.wal.VoteFile;
 import io.jangada.node.storage.Disk;

@@ -1,7 +1,7 @@
 package io.jangada.node.internal.protocol;
 
 import io.jangada.node.internal.advice.ServerWording;
-import io.jangada.node.internal.storage.DamagedEntry;
+import io.jangada.node.internal.wal.DamagedEntry;
 import io.jangada.node.internal.wire.PeerMessage;
 import io.jangada.node.internal.wire.RepairMessage;
 import io.jangada.node.internal.wire.RepairMessage.Availability;

@@ -1,6 +1,6 @@
 package io.jangada.node.internal.protocol;
 
-import io.jangada.node.internal.storage.DamagedEntry;
+import io.jangada.node.internal.wal.DamagedEntry;
 import io.jangada.node.internal.wire.RepairMessage.Availability;
 import io.jangada.node.internal.wire.RepairMessage.EntryRequest;
 import io.jangada.node.internal.wire.RepairMessage.EntryResponse;

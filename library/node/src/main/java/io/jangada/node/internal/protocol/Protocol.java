@@ -13,7 +13,7 @@ import io.jangada.raft.ServerId;
 import io.jangada.raft.Snapshot;
 import io.jangada.raft.Standing;
 import io.jangada.raft.Status;
-import io.jangada.raft.internal.Check;
+import io.jangada.raft.internal.check.Check;
 import io.jangada.raft.internal.Input;
 import io.jangada.raft.internal.PeerStatus;
 import io.jangada.raft.internal.Raft;

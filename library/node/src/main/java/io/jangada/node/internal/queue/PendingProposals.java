@@ -3,7 +3,7 @@ package io.jangada.node.internal.queue;
 import io.jangada.node.Reason;
 import io.jangada.node.internal.budget.MemoryShare;
 import io.jangada.node.internal.timing.ProposalPhases;
-import io.jangada.raft.internal.Check;
+import io.jangada.raft.internal.check.Check;
 
 import org.jspecify.annotations.Nullable;
 

@@ -2,7 +2,7 @@ package io.jangada.node.internal.queue;
 
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Snapshot;
-import io.jangada.raft.internal.Check;
+import io.jangada.raft.internal.check.Check;
 
 import org.jspecify.annotations.Nullable;
 

@@ -7,7 +7,7 @@ import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Settings;
-import io.jangada.raft.internal.Check;
+import io.jangada.raft.internal.check.Check;
 import io.jangada.raft.internal.CodecBuffer;
 import io.jangada.raft.internal.Input;
 import io.jangada.raft.internal.Output;

@@ -4,7 +4,7 @@ import io.jangada.node.internal.disk.FileLayout;
 import io.jangada.node.internal.disk.MetadataBlock;
 import io.jangada.node.internal.disk.RecoveryException;
 import io.jangada.node.internal.disk.StorageId;
-import io.jangada.node.internal.storage.Manifest;
+import io.jangada.node.internal.snapshotfile.Manifest;
 import io.jangada.node.internal.wal.WalBase;
 import io.jangada.node.internal.wal.WalRecordHeader;
 import io.jangada.node.internal.wal.WalRecordMetadata;

@@ -10,7 +10,7 @@ import io.jangada.node.internal.wal.WalSegment;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Limits;
 import io.jangada.raft.Bytes;
-import io.jangada.raft.internal.Check;
+import io.jangada.raft.internal.check.Check;
 
 import java.io.IOException;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.jangada.node.internal.recovery;
 
 import io.jangada.node.internal.disk.FindingCollector;
-import io.jangada.node.internal.storage.DamagedEntry;
+import io.jangada.node.internal.wal.DamagedEntry;
 import io.jangada.node.internal.wal.WalRecordType;
 import io.jangada.node.storage.Finding;
 

@@ -6,7 +6,7 @@ import io.jangada.node.internal.advice.StartRefusal;
 import io.jangada.node.internal.disk.FileLayout;
 import io.jangada.node.internal.disk.FindingCollector;
 import io.jangada.node.internal.disk.RecoveryException;
-import io.jangada.node.internal.storage.DamagedEntry;
+import io.jangada.node.internal.wal.DamagedEntry;
 import io.jangada.node.internal.wal.ChainPosition;
 import io.jangada.node.internal.wal.RepairFiles;
 import io.jangada.node.internal.wal.WalBase;

@@ -12,7 +12,7 @@ import io.jangada.node.internal.wire.RepairMessage.EntryResponse;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Entries;
 import io.jangada.raft.ServerId;
-import io.jangada.raft.internal.Check;
+import io.jangada.raft.internal.check.Check;
 
 import java.util.List;
 import java.util.TreeSet;

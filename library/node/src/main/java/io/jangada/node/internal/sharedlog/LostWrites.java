@@ -4,7 +4,7 @@ import io.jangada.node.internal.disk.DualCopyFile;
 import io.jangada.node.internal.disk.MetadataBlock;
 import io.jangada.node.internal.disk.RecoveryException;
 import io.jangada.node.internal.protocol.admission.BootState;
-import io.jangada.node.internal.storage.BootFile;
+import io.jangada.node.internal.lineage.BootFile;
 import io.jangada.node.internal.wal.IdentityFile;
 import io.jangada.node.internal.wal.VoteFile;
 import io.jangada.node.storage.Disk;

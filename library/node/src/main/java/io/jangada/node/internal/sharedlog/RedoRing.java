@@ -2,7 +2,7 @@ package io.jangada.node.internal.sharedlog;
 
 import io.jangada.node.internal.disk.FileLayout;
 import io.jangada.node.storage.Disk;
-import io.jangada.raft.internal.Check;
+import io.jangada.raft.internal.check.Check;
 
 import org.jspecify.annotations.Nullable;
 

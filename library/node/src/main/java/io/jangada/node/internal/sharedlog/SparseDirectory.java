@@ -4,8 +4,8 @@ import io.jangada.node.internal.disk.DirectReader;
 import io.jangada.node.internal.disk.DirectoryEntries;
 import io.jangada.node.internal.disk.DiskErrors;
 import io.jangada.node.internal.disk.UninterruptibleFile;
-import io.jangada.node.internal.storage.BootFile;
-import io.jangada.node.internal.storage.DurableText;
+import io.jangada.node.internal.lineage.BootFile;
+import io.jangada.node.internal.disk.DurableText;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.FileDisk;
 

@@ -2,7 +2,7 @@ package io.jangada.node.internal.snapshot;
 
 import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.internal.queue.SnapshotChunkQueue;
-import io.jangada.node.internal.storage.Manifest;
+import io.jangada.node.internal.snapshotfile.Manifest;
 import io.jangada.node.internal.storage.Snapshots;
 
 import org.jspecify.annotations.Nullable;

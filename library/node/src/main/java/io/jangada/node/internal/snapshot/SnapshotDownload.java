@@ -1,6 +1,6 @@
 package io.jangada.node.internal.snapshot;
 
-import io.jangada.node.internal.storage.Manifest;
+import io.jangada.node.internal.snapshotfile.Manifest;
 import io.jangada.node.internal.storage.Snapshots;
 import io.jangada.node.internal.storage.Snapshots.Outcome;
 import io.jangada.node.storage.Payload;

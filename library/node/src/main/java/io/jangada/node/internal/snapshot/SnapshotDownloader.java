@@ -4,7 +4,7 @@ import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.internal.queue.SnapshotImport;
 import io.jangada.node.internal.runtime.Clock;
-import io.jangada.node.internal.storage.Manifest;
+import io.jangada.node.internal.snapshotfile.Manifest;
 import io.jangada.node.internal.storage.Snapshots;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Message;

@@ -5,7 +5,7 @@ import io.jangada.node.SeekableImage;
 import io.jangada.node.internal.apply.SnapshotGuard;
 import io.jangada.node.internal.budget.SharedRate;
 import io.jangada.node.internal.queue.DriverInbox;
-import io.jangada.node.internal.storage.Manifest;
+import io.jangada.node.internal.snapshotfile.Manifest;
 import io.jangada.node.storage.Disk;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Message;

@@ -3,7 +3,7 @@ package io.jangada.node.internal.snapshot;
 import io.jangada.node.internal.budget.IdlePolicy;
 import io.jangada.node.internal.budget.SharedRate;
 import io.jangada.node.internal.runtime.Clock;
-import io.jangada.node.internal.storage.Manifest;
+import io.jangada.node.internal.snapshotfile.Manifest;
 import io.jangada.node.internal.storage.Snapshots;
 
 /**

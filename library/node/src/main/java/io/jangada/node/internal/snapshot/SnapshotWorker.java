@@ -10,7 +10,7 @@ import io.jangada.node.internal.queue.SnapshotChunkQueue;
 import io.jangada.node.internal.queue.SnapshotImport;
 import io.jangada.node.internal.runtime.Clock;
 import io.jangada.node.internal.runtime.Agent;
-import io.jangada.node.internal.storage.Manifest;
+import io.jangada.node.internal.snapshotfile.Manifest;
 import io.jangada.node.internal.storage.Snapshots;
 import io.jangada.node.internal.storage.Snapshots.Outcome;
 import io.jangada.node.storage.Payload;

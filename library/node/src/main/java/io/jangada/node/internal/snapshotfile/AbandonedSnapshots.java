@@ -2,8 +2,6 @@ package io.jangada.node.internal.snapshotfile;
 
 import io.jangada.node.internal.disk.DirectoryChanges;
 import io.jangada.node.internal.disk.StorageId;
-import io.jangada.node.internal.storage.Manifest;
-import io.jangada.node.internal.storage.Snapshots;
 import io.jangada.node.storage.Disk;
 
 import org.jspecify.annotations.Nullable;
@@ -15,7 +13,7 @@ import java.util.Queue;
 /**
  * The snapshots that the store does not count, but whose manifest a crash may leave, because a full
  * disk has interrupted their publication or deletion. Each keeps its data until the manifest is
- * durably gone, so recovery finds a whole snapshot or none. Owned by {@link Snapshots}.
+ * durably gone, so recovery finds a whole snapshot or none. Owned by {@code Snapshots}.
  */
 public final class AbandonedSnapshots {
     /** A manifest, and the files that it describes. */

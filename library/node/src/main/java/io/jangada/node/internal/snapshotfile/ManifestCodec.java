@@ -1,7 +1,6 @@
 package io.jangada.node.internal.snapshotfile;
 
 import io.jangada.node.internal.disk.FileLayout;
-import io.jangada.node.internal.storage.Manifest;
 import io.jangada.raft.Bytes;
 
 import org.jspecify.annotations.Nullable;

@@ -2,8 +2,6 @@ package io.jangada.node.internal.snapshotfile;
 
 import io.jangada.node.internal.disk.DirectoryChanges;
 import io.jangada.node.internal.disk.StorageId;
-import io.jangada.node.internal.storage.Manifest;
-import io.jangada.node.internal.storage.Snapshots;
 import io.jangada.node.storage.Disk;
 import io.jangada.raft.Bytes;
 
@@ -17,7 +15,7 @@ import java.util.List;
 
 /**
  * A snapshot in progress, either written from the local state machine or received from a peer.
- * Owned by {@link Snapshots}.
+ * Owned by {@code Snapshots}.
  */
 public final class SnapshotDraft {
     /**

@@ -3,7 +3,6 @@ package io.jangada.node.internal.snapshotfile;
 import io.jangada.node.internal.disk.FindingCollector;
 import io.jangada.node.internal.disk.MetadataBlock;
 import io.jangada.node.internal.disk.StorageId;
-import io.jangada.node.internal.storage.Manifest;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Finding;
 

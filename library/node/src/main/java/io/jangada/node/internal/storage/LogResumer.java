@@ -1,5 +1,7 @@
 package io.jangada.node.internal.storage;
 
+import io.jangada.node.internal.lineage.BootFile;
+
 import io.jangada.node.internal.disk.FindingCollector;
 import io.jangada.node.internal.disk.SparseDisk;
 import io.jangada.node.internal.recovery.KeptRecord;

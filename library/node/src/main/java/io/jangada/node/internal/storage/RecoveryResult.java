@@ -1,5 +1,7 @@
 package io.jangada.node.internal.storage;
 
+import io.jangada.node.internal.snapshotfile.Manifest;
+
 import io.jangada.node.storage.Identity;
 import io.jangada.raft.Entries;
 import io.jangada.raft.ServerId;

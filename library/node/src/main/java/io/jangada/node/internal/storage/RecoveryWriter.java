@@ -1,5 +1,7 @@
 package io.jangada.node.internal.storage;
 
+import io.jangada.node.internal.snapshotfile.Manifest;
+
 import io.jangada.node.internal.disk.FileLayout;
 import io.jangada.node.internal.disk.FindingCollector;
 import io.jangada.node.internal.disk.RecoveryException;

@@ -1,5 +1,8 @@
 package io.jangada.node.internal.storage;
 
+import io.jangada.node.internal.lineage.BootFile;
+import io.jangada.node.internal.snapshotfile.Manifest;
+
 import io.jangada.node.internal.disk.DualCopyFile;
 import io.jangada.node.internal.disk.FileLayout;
 import io.jangada.node.internal.disk.FindingCollector;
@@ -16,7 +19,7 @@ import io.jangada.node.internal.wal.WalRecordIdentifier;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.MachinePosition;
-import io.jangada.raft.internal.Check;
+import io.jangada.raft.internal.check.Check;
 import io.jangada.raft.internal.HardState;
 
 import org.jspecify.annotations.Nullable;

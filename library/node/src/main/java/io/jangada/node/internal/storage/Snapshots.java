@@ -1,5 +1,7 @@
 package io.jangada.node.internal.storage;
 
+import io.jangada.node.internal.snapshotfile.Manifest;
+
 import io.jangada.node.internal.disk.DirectoryChanges;
 import io.jangada.node.internal.snapshotfile.AbandonedSnapshots;
 import io.jangada.node.internal.snapshotfile.SnapshotDraft;

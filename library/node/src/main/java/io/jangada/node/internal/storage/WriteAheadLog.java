@@ -1,4 +1,8 @@
 package io.jangada.node.internal.storage;
+
+import io.jangada.node.internal.snapshotfile.Manifest;
+import io.jangada.node.internal.wal.DamagedEntry;
+import io.jangada.node.internal.wal.Lane;
 import io.jangada.node.internal.wal.WalListener;
 import io.jangada.node.internal.wal.FetchCallback;
 
@@ -15,7 +19,7 @@ import io.jangada.node.storage.MachinePosition;
 import io.jangada.node.storage.Payload;
 import io.jangada.node.storage.ScrubPolicy;
 import io.jangada.raft.Entries;
-import io.jangada.raft.internal.Check;
+import io.jangada.raft.internal.check.Check;
 import io.jangada.raft.internal.HardState;
 
 import org.jspecify.annotations.Nullable;

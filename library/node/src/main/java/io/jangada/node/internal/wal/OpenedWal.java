@@ -2,8 +2,7 @@ package io.jangada.node.internal.wal;
 
 import io.jangada.node.internal.disk.StorageId;
 import io.jangada.node.internal.snapshotfile.SnapshotInventory;
-import io.jangada.node.internal.storage.DamagedEntry;
-import io.jangada.node.internal.storage.Manifest;
+import io.jangada.node.internal.snapshotfile.Manifest;
 import io.jangada.node.storage.MachinePosition;
 
 import org.jspecify.annotations.Nullable;

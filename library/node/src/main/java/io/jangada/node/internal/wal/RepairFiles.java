@@ -4,7 +4,6 @@ import io.jangada.node.internal.disk.DirectoryChanges;
 import io.jangada.node.internal.disk.FileLayout;
 import io.jangada.node.internal.disk.FileWindow;
 import io.jangada.node.internal.disk.StorageId;
-import io.jangada.node.internal.storage.Lane;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;

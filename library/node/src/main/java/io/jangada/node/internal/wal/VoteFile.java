@@ -6,7 +6,6 @@ import io.jangada.node.internal.disk.MetadataBlock;
 import io.jangada.node.internal.disk.NoSpaceBackoff;
 import io.jangada.node.internal.disk.StorageId;
 import io.jangada.node.internal.disk.WriteTimer;
-import io.jangada.node.internal.storage.Lane;
 import io.jangada.node.storage.Disk;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.internal.HardState;

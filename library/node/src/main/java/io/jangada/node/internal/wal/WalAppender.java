@@ -3,7 +3,6 @@ package io.jangada.node.internal.wal;
 import io.jangada.node.internal.budget.MemoryShare;
 import io.jangada.node.internal.disk.NoSpaceBackoff;
 import io.jangada.node.internal.disk.WriteTimer;
-import io.jangada.node.internal.storage.Lane;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;

@@ -2,7 +2,6 @@ package io.jangada.node.internal.wal;
 
 import io.jangada.node.internal.disk.DirectoryChanges;
 import io.jangada.node.internal.disk.NoSpaceBackoff;
-import io.jangada.node.internal.storage.Lane;
 import io.jangada.node.storage.Disk;
 
 import org.jspecify.annotations.Nullable;

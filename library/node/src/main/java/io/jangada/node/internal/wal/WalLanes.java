@@ -1,7 +1,6 @@
 package io.jangada.node.internal.wal;
 
 import io.jangada.node.internal.disk.SparseDisk;
-import io.jangada.node.internal.storage.Lane;
 
 import java.io.IOException;
 

@@ -1,6 +1,5 @@
 package io.jangada.node.internal.wal;
 
-import io.jangada.node.internal.storage.Lane;
 import io.jangada.raft.internal.HardState;
 
 /** Receives the WAL's notifications. Called on the lanes' threads; must not block. */

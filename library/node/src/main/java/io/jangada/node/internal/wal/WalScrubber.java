@@ -3,7 +3,6 @@ package io.jangada.node.internal.wal;
 import io.jangada.node.internal.budget.SharedRate;
 import io.jangada.node.internal.disk.FileLayout;
 import io.jangada.node.internal.disk.FileWindow;
-import io.jangada.node.internal.storage.Lane;
 import io.jangada.node.storage.ScrubPolicy;
 
 import java.util.List;

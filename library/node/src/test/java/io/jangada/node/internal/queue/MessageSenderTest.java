@@ -7,7 +7,7 @@ import io.jangada.node.Frame;
 import io.jangada.node.Transport;
 import io.jangada.node.internal.budget.MemoryShare;
 import io.jangada.node.internal.storage.WriteAheadLog;
-import io.jangada.node.internal.storage.Lane;
+import io.jangada.node.internal.wal.Lane;
 import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.internal.storage.QuietListener;
 import io.jangada.node.internal.storage.Recovery;

@@ -1,5 +1,8 @@
 package io.jangada.node.internal.storage;
 
+import io.jangada.node.internal.snapshotfile.Manifest;
+import io.jangada.node.internal.wal.DamagedEntry;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 

@@ -1,5 +1,7 @@
 package io.jangada.node.internal.storage;
 
+import io.jangada.node.internal.disk.DurableText;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.node.storage.Disk;

@@ -1,12 +1,14 @@
 package io.jangada.node.internal.storage;
 
+import io.jangada.node.internal.lineage.BootFile;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.node.boot.LogPosition;
-import io.jangada.node.internal.boot.BootClaim;
+import io.jangada.node.internal.lineage.BootClaim;
 import io.jangada.node.internal.boot.BootGuard;
-import io.jangada.node.internal.boot.Readmission;
-import io.jangada.node.internal.boot.Ruling;
+import io.jangada.node.internal.lineage.Readmission;
+import io.jangada.node.internal.lineage.Ruling;
 import io.jangada.node.internal.disk.DualCopyFile;
 import io.jangada.node.internal.disk.FileLayout;
 import io.jangada.node.internal.disk.MetadataBlock;

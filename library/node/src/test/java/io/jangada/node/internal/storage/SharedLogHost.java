@@ -1,5 +1,7 @@
 package io.jangada.node.internal.storage;
 
+import io.jangada.node.internal.wal.Lane;
+
 import io.jangada.node.internal.runtime.Agent;
 import io.jangada.node.internal.sharedlog.SharedLog;
 import io.jangada.node.internal.thread.WakeSignal;

@@ -1,5 +1,7 @@
 package io.jangada.node.internal.storage;
 
+import io.jangada.node.internal.snapshotfile.Manifest;
+
 import static io.jangada.node.internal.storage.SnapshotsTest.MEMBERS;
 import static io.jangada.node.internal.storage.SnapshotsTest.begin;
 import static io.jangada.node.internal.storage.SnapshotsTest.files;

@@ -1,4 +1,6 @@
 package io.jangada.node.internal.storage;
+
+import io.jangada.node.internal.wal.Lane;
 import io.jangada.node.internal.wal.WalListener;
 
 import static org.assertj.core.api.Assertions.assertThat;

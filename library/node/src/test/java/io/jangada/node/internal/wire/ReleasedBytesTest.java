@@ -3,8 +3,8 @@ package io.jangada.node.internal.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.node.Frame;
-import io.jangada.node.internal.boot.Boot;
-import io.jangada.node.internal.boot.Readmission;
+import io.jangada.node.internal.lineage.Boot;
+import io.jangada.node.internal.lineage.Readmission;
 import io.jangada.node.internal.boot.Readmissions;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;

@@ -4,7 +4,6 @@ import io.jangada.node.Frame;
 import io.jangada.node.internal.member.Member;
 import io.jangada.raft.ServerId;
 import io.jangada.sim.chance.Choice;
-import io.jangada.sim.internal.world.StoreWorkload;
 import io.jangada.sim.internal.world.Fault;
 
 import org.jspecify.annotations.Nullable;

@@ -4,8 +4,6 @@ import io.jangada.node.DurableStateMachine.Position;
 import io.jangada.node.internal.member.Member;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.world.DurableCase;
-import io.jangada.sim.internal.world.HostProcess;
-import io.jangada.sim.internal.world.MachineStorage;
 
 import org.jspecify.annotations.Nullable;
 

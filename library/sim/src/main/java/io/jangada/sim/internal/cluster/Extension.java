@@ -5,14 +5,13 @@ import io.jangada.node.internal.member.Member;
 import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.storage.Identity;
 import io.jangada.raft.Members;
-import io.jangada.sim.internal.world.Features;
 import io.jangada.sim.world.World;
 
 import java.io.IOException;
 
 /**
  * A part of a run beside its hosts and its scene's faults: an operator, an accident, a handshake or
- * a check. {@link Features} lists those of a run, and {@link World} calls them in that order.
+ * a check. {@code Features} lists those of a run, and {@link World} calls them in that order.
  *
  * <p>An extension draws from its own {@link SimWorld#choice stream}, reports to {@link
  * SimWorld#oracle}, and adds a liveness condition with {@code ConfiguredWorld.withHealingGoal}.

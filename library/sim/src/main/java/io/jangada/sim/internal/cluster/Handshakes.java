@@ -1,11 +1,11 @@
 package io.jangada.sim.internal.cluster;
 
 import io.jangada.node.Frame;
-import io.jangada.node.internal.boot.BootClaim;
+import io.jangada.node.internal.lineage.BootClaim;
 import io.jangada.node.internal.boot.BootGuard;
-import io.jangada.node.internal.boot.ReadmissionPlan;
+import io.jangada.node.internal.lineage.ReadmissionPlan;
 import io.jangada.node.internal.boot.Readmissions;
-import io.jangada.node.internal.boot.Ruling;
+import io.jangada.node.internal.lineage.Ruling;
 import io.jangada.node.internal.handshake.Handshake;
 import io.jangada.node.internal.handshake.HandshakeErrors;
 import io.jangada.node.internal.handshake.HandshakeLog;

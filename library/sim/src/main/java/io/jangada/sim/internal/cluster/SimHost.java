@@ -16,7 +16,7 @@ import io.jangada.node.internal.member.Member;
 import io.jangada.node.internal.runtime.RandomSource;
 import io.jangada.node.internal.runtime.Clock;
 import io.jangada.node.internal.runtime.Agent;
-import io.jangada.node.internal.storage.Lane;
+import io.jangada.node.internal.wal.Lane;
 import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.internal.storage.Recovery;
 import io.jangada.node.storage.Disk;
@@ -27,9 +27,7 @@ import io.jangada.raft.Standing;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.chance.MemberRandomSource;
 import io.jangada.sim.internal.disk.SimDisk;
-import io.jangada.sim.internal.world.HostProcess;
 import io.jangada.sim.internal.world.Setup;
-import io.jangada.sim.internal.world.StoreWorkload;
 
 import org.jspecify.annotations.Nullable;
 

@@ -8,7 +8,7 @@ import io.jangada.sim.internal.cluster.DurableHost;
 import io.jangada.sim.internal.cluster.Extension;
 import io.jangada.sim.internal.cluster.SimHost;
 import io.jangada.sim.internal.cluster.SimWorld;
-import io.jangada.sim.internal.world.MachineStorage;
+import io.jangada.sim.internal.cluster.MachineStorage;
 
 import java.util.ArrayList;
 import java.util.List;

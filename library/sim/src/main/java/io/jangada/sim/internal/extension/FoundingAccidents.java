@@ -3,7 +3,7 @@ package io.jangada.sim.internal.extension;
 import io.jangada.node.ClusterVersion;
 import io.jangada.node.Frame;
 import io.jangada.node.internal.boot.BootGuard;
-import io.jangada.node.internal.boot.Ruling;
+import io.jangada.node.internal.lineage.Ruling;
 import io.jangada.node.internal.member.Member;
 import io.jangada.raft.Members;
 import io.jangada.raft.Message;

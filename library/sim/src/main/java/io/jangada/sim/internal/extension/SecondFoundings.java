@@ -1,7 +1,7 @@
 package io.jangada.sim.internal.extension;
 
 import io.jangada.node.internal.boot.BootGuard;
-import io.jangada.node.internal.boot.Ruling;
+import io.jangada.node.internal.lineage.Ruling;
 import io.jangada.raft.Members;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.cluster.Handshakes;

@@ -1,11 +1,11 @@
 package io.jangada.sim.internal.load;
 import io.jangada.sim.internal.seed.Scene;
 import io.jangada.sim.internal.seed.LoadSize;
-import io.jangada.sim.internal.world.ConfiguredWorld;
+import io.jangada.sim.internal.run.ConfiguredWorld;
 
 import io.jangada.database.Database;
 import io.jangada.kv.Result;
-import io.jangada.kv.Store;
+import io.jangada.kv.store.Store;
 import io.jangada.node.StateMachine;
 import io.jangada.raft.Bytes;
 import io.jangada.sim.internal.history.ClientHistory;
@@ -14,8 +14,8 @@ import io.jangada.sim.internal.history.CommittedRevision;
 import io.jangada.sim.internal.history.KeyChange;
 import io.jangada.sim.internal.history.RevisionOrderChecker;
 import io.jangada.sim.internal.history.Wgl;
-import io.jangada.sim.internal.world.MachineStorage;
-import io.jangada.sim.internal.world.StoreWorkload;
+import io.jangada.sim.internal.cluster.MachineStorage;
+import io.jangada.sim.internal.cluster.StoreWorkload;
 import io.jangada.sim.world.Cluster;
 
 import org.jspecify.annotations.Nullable;

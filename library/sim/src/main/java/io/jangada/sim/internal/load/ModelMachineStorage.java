@@ -3,7 +3,7 @@ package io.jangada.sim.internal.load;
 import io.jangada.kv.Result;
 import io.jangada.node.DurableStateMachine;
 import io.jangada.sim.chance.Choice;
-import io.jangada.sim.internal.world.MachineStorage;
+import io.jangada.sim.internal.cluster.MachineStorage;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -2,13 +2,13 @@ package io.jangada.sim.internal.load;
 
 import io.jangada.database.Database;
 import io.jangada.kv.Result;
-import io.jangada.kv.Store;
+import io.jangada.kv.store.Store;
 import io.jangada.node.Image;
 import io.jangada.node.Loader;
 import io.jangada.node.StateMachine;
 import io.jangada.node.session.ResultCodec;
 import io.jangada.raft.Bytes;
-import io.jangada.sim.internal.world.MachineStorage;
+import io.jangada.sim.internal.cluster.MachineStorage;
 
 /** The product's database on the heap, for a workload that observes each command. */
 record ObservedDatabase(Database database, Listener listener) implements StateMachine<Result> {

@@ -9,7 +9,7 @@ import io.jangada.node.session.SessionError;
 import io.jangada.node.session.SessionId;
 import io.jangada.sim.internal.load.WriteLedger.Write;
 import io.jangada.sim.internal.world.SessionCase;
-import io.jangada.sim.internal.world.SessionLifetimeCheck;
+import io.jangada.sim.internal.run.SessionLifetimeCheck;
 import io.jangada.sim.world.Answer;
 import io.jangada.sim.world.Answer.Failure;
 import io.jangada.sim.world.Cluster;

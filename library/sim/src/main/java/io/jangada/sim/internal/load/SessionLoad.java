@@ -3,17 +3,17 @@ import io.jangada.sim.internal.seed.LoadSize;
 
 import io.jangada.database.Database;
 import io.jangada.kv.Result;
-import io.jangada.kv.Store;
+import io.jangada.kv.store.Store;
 import io.jangada.node.StateMachine;
 import io.jangada.node.session.SessionLimits;
 import io.jangada.raft.Bytes;
 import io.jangada.sim.chance.Choice;
-import io.jangada.sim.internal.world.ConfiguredWorld;
-import io.jangada.sim.internal.world.Features;
-import io.jangada.sim.internal.world.MachineStorage;
-import io.jangada.sim.internal.world.SessionLifetimeCheck;
+import io.jangada.sim.internal.run.ConfiguredWorld;
+import io.jangada.sim.internal.run.Features;
+import io.jangada.sim.internal.cluster.MachineStorage;
+import io.jangada.sim.internal.run.SessionLifetimeCheck;
 import io.jangada.sim.internal.world.Setup;
-import io.jangada.sim.internal.world.StoreWorkload;
+import io.jangada.sim.internal.cluster.StoreWorkload;
 import io.jangada.sim.internal.world.Fault;
 import io.jangada.sim.world.Cluster;
 

@@ -1,7 +1,7 @@
 package io.jangada.sim.internal.load;
 
 import io.jangada.sim.chance.Choice;
-import io.jangada.sim.internal.world.HostProcess;
+import io.jangada.sim.internal.cluster.HostProcess;
 
 import java.util.function.LongSupplier;
 

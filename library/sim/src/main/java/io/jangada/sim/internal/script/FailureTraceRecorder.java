@@ -14,7 +14,7 @@ import io.jangada.sim.internal.script.FailureTrace.Kind;
 import io.jangada.sim.internal.script.FailureTrace.Sent;
 import io.jangada.sim.internal.script.FailureTrace.Step;
 import io.jangada.sim.internal.trace.RaftTraceFormatter;
-import io.jangada.sim.internal.world.ConfiguredWorld;
+import io.jangada.sim.internal.run.ConfiguredWorld;
 import io.jangada.sim.internal.world.Witness;
 
 import org.jspecify.annotations.Nullable;

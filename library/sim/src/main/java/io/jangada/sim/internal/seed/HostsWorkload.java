@@ -4,11 +4,11 @@ import io.jangada.kv.Result;
 import io.jangada.sim.internal.chance.KeyedRandom;
 import io.jangada.sim.internal.cluster.HostedGroups;
 import io.jangada.sim.internal.load.IntermittentLoad;
-import io.jangada.sim.internal.world.ConfiguredWorld;
-import io.jangada.sim.internal.world.Features;
+import io.jangada.sim.internal.run.ConfiguredWorld;
+import io.jangada.sim.internal.run.Features;
 import io.jangada.sim.internal.world.Setup;
 import io.jangada.sim.internal.world.Setups;
-import io.jangada.sim.internal.world.Variant;
+import io.jangada.sim.internal.run.Variant;
 
 import java.util.List;
 

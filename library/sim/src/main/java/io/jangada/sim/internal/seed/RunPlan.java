@@ -2,12 +2,12 @@ package io.jangada.sim.internal.seed;
 
 import io.jangada.kv.Result;
 import io.jangada.sim.internal.load.KeyValueLoad;
-import io.jangada.sim.internal.world.ConfiguredWorld;
-import io.jangada.sim.internal.world.Features;
+import io.jangada.sim.internal.run.ConfiguredWorld;
+import io.jangada.sim.internal.run.Features;
 import io.jangada.sim.internal.world.Setup;
 import io.jangada.sim.internal.world.Setups;
 import io.jangada.sim.internal.world.Fault;
-import io.jangada.sim.internal.world.Variant;
+import io.jangada.sim.internal.run.Variant;
 
 import org.jspecify.annotations.Nullable;
 

@@ -6,7 +6,7 @@ import io.jangada.node.storage.Limits;
 import io.jangada.raft.Settings;
 import io.jangada.sim.internal.chance.KeyedRandom;
 import io.jangada.sim.internal.disk.SimDisk;
-import io.jangada.sim.internal.world.ConfiguredWorld;
+import io.jangada.sim.internal.run.ConfiguredWorld;
 import io.jangada.sim.internal.world.Setup;
 import io.jangada.sim.internal.world.Fault;
 import io.jangada.sim.seed.Family;

@@ -1,6 +1,6 @@
 package io.jangada.sim.internal.seed;
 
-import io.jangada.sim.internal.world.Variant;
+import io.jangada.sim.internal.run.Variant;
 import io.jangada.sim.seed.Family;
 
 import org.jspecify.annotations.Nullable;

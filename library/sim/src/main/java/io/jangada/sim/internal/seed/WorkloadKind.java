@@ -6,7 +6,7 @@ import io.jangada.sim.internal.load.SessionLoad;
 import io.jangada.sim.internal.load.TimerWorkload;
 import io.jangada.sim.internal.load.consistency.ConsistencyLoad;
 import io.jangada.sim.internal.load.database.DatabaseLoad;
-import io.jangada.sim.internal.world.ConfiguredWorld;
+import io.jangada.sim.internal.run.ConfiguredWorld;
 import io.jangada.sim.internal.world.DurableCase;
 import io.jangada.sim.internal.world.Setup;
 import io.jangada.sim.internal.world.Setups;

@@ -1,9 +1,6 @@
-/**
- * Configures a run: {@link ConfiguredWorld} is one run, {@link Setup} its cluster, and {@link
- * Fault} its faults. The hosts, the network and virtual time are in {@code
- * io.jangada.sim.internal.cluster}.
- */
+/** Describes a run: {@link Setup} is its cluster, and {@link Fault} its faults. The hosts, the network and virtual time are in {@code io.jangada.sim.internal.cluster}. */
 @NullMarked
 package io.jangada.sim.internal.world;
+
 
 import org.jspecify.annotations.NullMarked;

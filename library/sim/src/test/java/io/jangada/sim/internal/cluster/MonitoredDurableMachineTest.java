@@ -9,7 +9,6 @@ import io.jangada.raft.Bytes;
 import io.jangada.sim.internal.load.KeyValueLoad;
 import io.jangada.sim.internal.seed.Scene;
 import io.jangada.sim.internal.seed.SceneGenerator;
-import io.jangada.sim.internal.world.MachineStorage;
 import io.jangada.sim.seed.Family;
 
 import org.junit.jupiter.params.ParameterizedTest;

@@ -4,11 +4,11 @@ import io.jangada.sim.internal.load.KeyValueLoad;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.jangada.sim.internal.world.ConfiguredWorld;
+import io.jangada.sim.internal.run.ConfiguredWorld;
 import io.jangada.sim.internal.world.DurableCase;
 import io.jangada.sim.internal.world.SessionCase;
 import io.jangada.sim.internal.world.Fault;
-import io.jangada.sim.internal.world.Variant;
+import io.jangada.sim.internal.run.Variant;
 import io.jangada.sim.seed.Family;
 import io.jangada.sim.world.Coverage;
 import io.jangada.sim.world.World;

@@ -3,8 +3,8 @@ import io.jangada.sim.internal.load.KeyValueLoad;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.sim.internal.world.ConfiguredWorld;
-import io.jangada.sim.internal.world.Features;
+import io.jangada.sim.internal.run.ConfiguredWorld;
+import io.jangada.sim.internal.run.Features;
 import io.jangada.sim.seed.Family;
 import io.jangada.sim.world.World;
 

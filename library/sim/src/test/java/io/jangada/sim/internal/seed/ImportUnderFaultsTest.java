@@ -6,7 +6,7 @@ import io.jangada.node.SnapshotPolicy;
 import io.jangada.sim.internal.cluster.DurabilityCheck;
 import io.jangada.sim.internal.world.Setup;
 import io.jangada.sim.internal.world.Fault;
-import io.jangada.sim.internal.world.Variant;
+import io.jangada.sim.internal.run.Variant;
 import io.jangada.sim.seed.Family;
 import io.jangada.sim.world.World;
 

@@ -2,7 +2,7 @@ package io.jangada.sim.internal.seed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.sim.internal.world.Variant;
+import io.jangada.sim.internal.run.Variant;
 import io.jangada.sim.seed.Family;
 import io.jangada.sim.world.World;
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.sim.internal.cluster.SickMembers;
 import io.jangada.sim.internal.cluster.GrayFailure;
-import io.jangada.sim.internal.world.Variant;
+import io.jangada.sim.internal.run.Variant;
 import io.jangada.sim.seed.Family;
 import io.jangada.sim.world.World;
 import io.jangada.testing.Sampling;

@@ -1,5 +1,7 @@
 package io.jangada.sim.internal.world;
 
+import io.jangada.sim.internal.run.ConfiguredWorld;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.node.Image;

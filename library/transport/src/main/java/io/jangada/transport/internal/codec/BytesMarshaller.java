@@ -3,7 +3,7 @@ package io.jangada.transport.internal.codec;
 import io.grpc.KnownLength;
 import io.grpc.MethodDescriptor;
 import io.jangada.raft.Bytes;
-import io.jangada.raft.internal.Check;
+import io.jangada.raft.internal.check.Check;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

@@ -1,4 +1,6 @@
 package io.jangada.transport.internal.codec;
+
+import io.jangada.transport.internal.protocol.PeerProtocol;
 import io.jangada.transport.TransportLimits;
 
 import io.jangada.node.storage.Payload;

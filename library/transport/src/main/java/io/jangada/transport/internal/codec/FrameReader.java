@@ -1,5 +1,7 @@
 package io.jangada.transport.internal.codec;
 
+import io.jangada.transport.internal.protocol.PeerProtocol;
+
 import io.jangada.node.Frame;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;

@@ -18,7 +18,7 @@ import io.jangada.transport.internal.codec.EncodedFrame;
 import io.jangada.transport.internal.codec.FrameBatch;
 import io.jangada.transport.internal.codec.Headers;
 import io.jangada.transport.internal.codec.PeerMessages;
-import io.jangada.transport.internal.codec.PeerProtocol;
+import io.jangada.transport.internal.protocol.PeerProtocol;
 import io.jangada.transport.internal.handshake.HelloExchange;
 import io.jangada.transport.internal.handshake.RateLimitedLog;
 import io.jangada.transport.internal.handshake.RefusalTrailers;

@@ -6,7 +6,7 @@ import io.jangada.raft.Bytes;
 import io.jangada.raft.Members;
 import io.jangada.raft.Message;
 import io.jangada.raft.ServerId;
-import io.jangada.raft.internal.Check;
+import io.jangada.raft.internal.check.Check;
 import io.jangada.transport.Address;
 import io.jangada.transport.Incarnations;
 import io.jangada.transport.TransportSettings;

@@ -2,9 +2,9 @@ package io.jangada.transport.internal.handshake;
 
 import io.grpc.Status;
 import io.jangada.node.boot.LogPosition;
-import io.jangada.node.internal.boot.Boot;
-import io.jangada.node.internal.boot.Readmission;
-import io.jangada.node.internal.boot.Ruling;
+import io.jangada.node.internal.lineage.Boot;
+import io.jangada.node.internal.lineage.Readmission;
+import io.jangada.node.internal.lineage.Ruling;
 import io.jangada.node.internal.handshake.HelloRefusal;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Malformed;

@@ -3,7 +3,7 @@ package io.jangada.transport.internal.mux;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
-import io.jangada.transport.internal.codec.PeerProtocol;
+import io.jangada.transport.internal.protocol.PeerProtocol;
 import io.jangada.transport.internal.socket.GrpcServer;
 import io.jangada.transport.internal.socket.StreamHandler;
 

@@ -3,7 +3,7 @@ package io.jangada.transport.internal.mux;
 import io.grpc.Status;
 import io.jangada.raft.Bytes;
 import io.jangada.transport.internal.codec.Headers;
-import io.jangada.transport.internal.codec.PeerProtocol;
+import io.jangada.transport.internal.protocol.PeerProtocol;
 import io.jangada.transport.internal.codec.StreamMessage;
 import io.jangada.transport.internal.socket.OutboundStream;
 import io.jangada.transport.internal.socket.QueueBudget;

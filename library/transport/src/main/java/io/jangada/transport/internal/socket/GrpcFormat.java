@@ -6,7 +6,7 @@ import io.jangada.raft.Bytes;
 import io.jangada.transport.internal.codec.BytesMarshaller;
 import io.jangada.transport.internal.codec.DrainableMessage;
 import io.jangada.transport.internal.codec.Headers;
-import io.jangada.transport.internal.codec.PeerProtocol;
+import io.jangada.transport.internal.protocol.PeerProtocol;
 import io.jangada.transport.internal.codec.StreamMessage;
 
 import java.io.InputStream;

@@ -8,7 +8,7 @@ import io.grpc.ServerBuilder;
 import io.jangada.transport.Address;
 import io.jangada.transport.PeerTls;
 import io.jangada.transport.TransportSettings;
-import io.jangada.transport.internal.codec.PeerProtocol;
+import io.jangada.transport.internal.protocol.PeerProtocol;
 
 import org.jspecify.annotations.Nullable;
 

@@ -10,7 +10,7 @@ import io.jangada.transport.PeerTls;
 import io.jangada.transport.internal.codec.Headers;
 import io.jangada.transport.internal.codec.JoinInfo;
 import io.jangada.transport.internal.codec.PeerMessages;
-import io.jangada.transport.internal.codec.PeerProtocol;
+import io.jangada.transport.internal.protocol.PeerProtocol;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,5 +1,7 @@
 package io.jangada.transport.internal.codec;
 
+import io.jangada.transport.internal.protocol.PeerProtocol;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

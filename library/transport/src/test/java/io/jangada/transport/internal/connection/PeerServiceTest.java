@@ -16,7 +16,7 @@ import io.jangada.transport.TransportSettings;
 import io.jangada.transport.internal.codec.ConnectionType;
 import io.jangada.transport.internal.codec.FrameReaderTest;
 import io.jangada.transport.internal.codec.Headers;
-import io.jangada.transport.internal.codec.PeerProtocol;
+import io.jangada.transport.internal.protocol.PeerProtocol;
 import io.jangada.transport.internal.codec.StreamMessage;
 import io.jangada.transport.internal.handshake.HelloExchange;
 import io.jangada.transport.internal.handshake.PeerDirectory;

@@ -6,7 +6,7 @@ import io.jangada.node.internal.advice.ServerWording;
 import io.jangada.node.internal.handshake.HandshakeErrors;
 import io.jangada.node.internal.handshake.HelloRefusal;
 import io.jangada.transport.TestTransport;
-import io.jangada.transport.internal.codec.PeerProtocol;
+import io.jangada.transport.internal.protocol.PeerProtocol;
 import io.jangada.transport.internal.wire.Hello;
 
 import org.junit.jupiter.api.AfterEach;

@@ -5,7 +5,7 @@ import io.jangada.node.Transport;
 import io.jangada.node.internal.boot.BootGuard;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
-import io.jangada.raft.internal.Check;
+import io.jangada.raft.internal.check.Check;
 import io.jangada.testing.Await;
 import io.jangada.transport.Address;
 import io.jangada.transport.Incarnations;

@@ -1,6 +1,5 @@
 package io.jangada.database.internal.codec;
 
-import io.jangada.database.MalformedCommand;
 import io.jangada.kv.Key;
 import io.jangada.kv.auth.AuthCommand;
 import io.jangada.kv.auth.AuthStore.State;

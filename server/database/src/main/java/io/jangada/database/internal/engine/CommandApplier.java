@@ -3,8 +3,8 @@ package io.jangada.database.internal.engine;
 import io.jangada.database.internal.codec.DecodedCommand;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
-import io.jangada.kv.ResultBudget;
-import io.jangada.kv.Store;
+import io.jangada.kv.store.ResultBudget;
+import io.jangada.kv.store.Store;
 
 /** Applies commands to a store, and paces its garbage collection by them. */
 public final class CommandApplier {

@@ -1,7 +1,7 @@
 package io.jangada.database.internal.engine;
 import java.util.function.Supplier;
 
-import io.jangada.kv.Store;
+import io.jangada.kv.store.Store;
 import io.jangada.kv.engine.EngineDirectory;
 
 import org.jspecify.annotations.Nullable;

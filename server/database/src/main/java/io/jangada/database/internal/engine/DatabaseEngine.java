@@ -3,7 +3,7 @@ package io.jangada.database.internal.engine;
 import io.jangada.database.internal.codec.AuthCodec;
 import io.jangada.database.internal.codec.FieldDecoder;
 import io.jangada.database.internal.codec.FieldEncoder;
-import io.jangada.kv.Store;
+import io.jangada.kv.store.Store;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.kv.engine.EngineException;
 import io.jangada.kv.engine.StorageEngine;

@@ -1,6 +1,6 @@
 package io.jangada.database.internal.engine;
 
-import io.jangada.kv.Store;
+import io.jangada.kv.store.Store;
 
 import java.lang.System.Logger.Level;
 

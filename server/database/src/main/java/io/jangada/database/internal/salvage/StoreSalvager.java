@@ -3,7 +3,7 @@ package io.jangada.database.internal.salvage;
 import io.jangada.database.internal.engine.CopyContext;
 import io.jangada.database.internal.engine.DatabaseEngine;
 import io.jangada.database.internal.salvage.SalvageAttempt.Source;
-import io.jangada.kv.Store;
+import io.jangada.kv.store.Store;
 import io.jangada.kv.engine.EngineException;
 import io.jangada.node.Patcher;
 import io.jangada.raft.Bytes;

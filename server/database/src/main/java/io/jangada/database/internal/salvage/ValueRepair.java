@@ -1,7 +1,7 @@
 package io.jangada.database.internal.salvage;
 
 import io.jangada.database.internal.salvage.ValuePatches.Piece;
-import io.jangada.kv.Store;
+import io.jangada.kv.store.Store;
 import io.jangada.kv.Value;
 import io.jangada.kv.engine.EngineException;
 import io.jangada.kv.internal.salvage.UnreadableValues;

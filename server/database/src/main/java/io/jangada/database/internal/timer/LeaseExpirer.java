@@ -8,7 +8,7 @@ import io.jangada.kv.LeaseKeeper;
 import io.jangada.kv.LeaseRevoke;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
-import io.jangada.kv.Store;
+import io.jangada.kv.store.Store;
 import io.jangada.kv.auth.Caller;
 import io.jangada.kv.internal.lease.SortedLeases;
 import io.jangada.node.Outcome;

@@ -3,7 +3,7 @@ package io.jangada.database.internal.timer;
 import io.jangada.database.consistency.StoreTrust;
 import io.jangada.kv.Command;
 import io.jangada.kv.Result;
-import io.jangada.kv.Store;
+import io.jangada.kv.store.Store;
 import io.jangada.kv.auth.Caller;
 import io.jangada.node.Outcome;
 import io.jangada.raft.Standing;

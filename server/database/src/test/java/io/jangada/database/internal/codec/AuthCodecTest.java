@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.database.Commands;
 import io.jangada.database.Database;
-import io.jangada.database.MalformedCommand;
 import io.jangada.kv.Key;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Put;

@@ -13,7 +13,7 @@ import io.jangada.kv.LeaseKeeper;
 import io.jangada.kv.LeaseRevoke;
 import io.jangada.kv.Put;
 import io.jangada.kv.Result;
-import io.jangada.kv.Store;
+import io.jangada.kv.store.Store;
 import io.jangada.kv.Value;
 import io.jangada.kv.auth.Caller;
 import io.jangada.node.Outcome;

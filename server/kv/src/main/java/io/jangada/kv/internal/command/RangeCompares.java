@@ -6,7 +6,7 @@ import io.jangada.kv.KeyValue;
 import io.jangada.kv.Operation;
 import io.jangada.kv.Txn;
 import io.jangada.kv.internal.mvcc.KeyInterval;
-import io.jangada.kv.internal.mvcc.KeyVersion;
+import io.jangada.kv.KeyVersion;
 import io.jangada.kv.internal.mvcc.RevisionView;
 
 import java.util.ArrayList;

@@ -7,7 +7,7 @@ import io.jangada.kv.Lease;
 import io.jangada.kv.RequestValidator;
 import io.jangada.kv.Value;
 import io.jangada.kv.internal.lease.LeaseTable;
-import io.jangada.kv.internal.mvcc.KeyVersion;
+import io.jangada.kv.KeyVersion;
 import io.jangada.kv.internal.mvcc.StoreHistory;
 import io.jangada.kv.internal.mvcc.VersionStorage;
 

@@ -8,7 +8,7 @@ import io.jangada.kv.Range;
 import io.jangada.kv.Result;
 import io.jangada.kv.internal.lease.LeaseTable;
 import io.jangada.kv.internal.mvcc.KeyInterval;
-import io.jangada.kv.internal.mvcc.KeyVersion;
+import io.jangada.kv.KeyVersion;
 import io.jangada.kv.internal.mvcc.KeyVersions;
 import io.jangada.kv.internal.mvcc.PairCollector;
 import io.jangada.kv.internal.mvcc.ResultMeter;

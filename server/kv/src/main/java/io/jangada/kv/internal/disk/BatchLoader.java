@@ -1,7 +1,7 @@
 package io.jangada.kv.internal.disk;
 
 import io.jangada.kv.KeyValue;
-import io.jangada.kv.internal.mvcc.KeyVersion;
+import io.jangada.kv.KeyVersion;
 import io.jangada.kv.internal.mvcc.SizeAccounting;
 
 import org.jspecify.annotations.Nullable;

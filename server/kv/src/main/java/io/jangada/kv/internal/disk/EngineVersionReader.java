@@ -9,7 +9,7 @@ import io.jangada.kv.engine.Table;
 import io.jangada.kv.internal.mvcc.ChangeCursor;
 import io.jangada.kv.internal.mvcc.KeyCounter;
 import io.jangada.kv.internal.mvcc.KeyInterval;
-import io.jangada.kv.internal.mvcc.KeyVersion;
+import io.jangada.kv.KeyVersion;
 import io.jangada.kv.internal.mvcc.KeyVersions;
 import io.jangada.kv.internal.mvcc.PairCollector;
 import io.jangada.kv.internal.mvcc.ResultMeter;

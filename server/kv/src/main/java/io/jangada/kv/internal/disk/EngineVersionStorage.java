@@ -4,7 +4,6 @@ import io.jangada.kv.Histories;
 import io.jangada.kv.Key;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Lease;
-import io.jangada.kv.Store;
 import io.jangada.kv.Value;
 import io.jangada.kv.engine.EngineException;
 import io.jangada.kv.engine.EngineReader;
@@ -388,7 +387,7 @@ public final class EngineVersionStorage implements VersionStorage {
 
     /**
      * Puts the commit record into the buffer. Whenever the buffer is written, the engine thus gets
-     * a whole commit, perhaps followed by changes that {@link Store#open} can undo.
+     * a whole commit, perhaps followed by changes that {@code Store.open} can undo.
      */
     public void commitBuffered(StoreState state, WriteBatch ownerWrites) {
         requireWritable();

@@ -4,8 +4,8 @@ import static java.util.Objects.requireNonNull;
 
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Range;
-import io.jangada.kv.StoredPairs;
-import io.jangada.kv.internal.mvcc.KeyVersion;
+import io.jangada.kv.internal.record.StoredPairs;
+import io.jangada.kv.KeyVersion;
 import io.jangada.kv.internal.mvcc.PairCollector;
 import io.jangada.kv.internal.mvcc.Ranges;
 import io.jangada.kv.internal.mvcc.ResultMeter;

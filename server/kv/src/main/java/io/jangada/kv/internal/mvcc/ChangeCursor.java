@@ -1,5 +1,7 @@
 package io.jangada.kv.internal.mvcc;
 
+import io.jangada.kv.KeyVersion;
+
 import org.jspecify.annotations.Nullable;
 
 /** A position between two changes, in write order. It reads no values. Used by one thread. */

@@ -1,7 +1,8 @@
 package io.jangada.kv.internal.mvcc;
 
+import io.jangada.kv.KeyVersion;
+
 import io.jangada.kv.KeyValue;
-import io.jangada.kv.Store;
 
 import org.jspecify.annotations.Nullable;
 
@@ -9,7 +10,7 @@ import java.util.function.LongSupplier;
 
 /**
  * Reads the change log in the order in which watchers receive it: write order, except that the
- * revisions under {@link Store#sortEventsByKey} are in key order. Used by one thread.
+ * revisions under {@code Store.sortEventsByKey} are in key order. Used by one thread.
  */
 public final class EventCursor {
 

@@ -1,5 +1,7 @@
 package io.jangada.kv.internal.mvcc;
 
+import io.jangada.kv.KeyVersion;
+
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.kv.EventOrder;

@@ -1,5 +1,7 @@
 package io.jangada.kv.internal.mvcc;
 
+import io.jangada.kv.KeyVersion;
+
 import org.jspecify.annotations.Nullable;
 
 /** The versions of one key, including tombstones. A reader must have pinned what it asks for. */

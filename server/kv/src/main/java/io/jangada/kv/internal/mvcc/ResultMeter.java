@@ -1,9 +1,10 @@
 package io.jangada.kv.internal.mvcc;
 
+import io.jangada.kv.KeyVersion;
+
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.kv.Result;
-import io.jangada.kv.ResultBudget;
 import io.jangada.kv.engine.EngineException;
 
 import org.jspecify.annotations.Nullable;
@@ -14,7 +15,7 @@ import java.util.Optional;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 
-/** Counts a result while it is built, against the limits that {@link ResultBudget} describes. */
+/** Counts a result while it is built, against the limits that {@code ResultBudget} describes. */
 public final class ResultMeter {
     /** How many times more pairs a sort in passes may have than a sort in memory. */
     public static final int SORT_IN_PASSES_FACTOR = 16;

@@ -1,12 +1,11 @@
 package io.jangada.kv.internal.mvcc;
 
-import io.jangada.kv.Store;
 
 /**
  * All of a store between two commands, except its versions and leases.
  *
- * @param keyOrderUntil the last revision whose events are in key order; see {@link
- *     Store#sortEventsByKey}
+ * @param keyOrderUntil the last revision whose events are in key order; see {@code
+ *     Store.sortEventsByKey}
  * @param full whether the quota alarm is raised
  */
 public record StoreState(

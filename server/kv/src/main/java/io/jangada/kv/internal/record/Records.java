@@ -10,7 +10,7 @@ import io.jangada.kv.Lease;
 import io.jangada.kv.KeyRange;
 import io.jangada.kv.Value;
 import io.jangada.kv.engine.EngineException;
-import io.jangada.kv.internal.mvcc.KeyVersion;
+import io.jangada.kv.KeyVersion;
 import io.jangada.kv.internal.mvcc.SizeAccounting;
 import io.jangada.kv.internal.mvcc.StoreHistory;
 import io.jangada.kv.internal.mvcc.StoreState;

@@ -2,7 +2,7 @@ package io.jangada.kv.internal.record;
 
 import io.jangada.kv.Key;
 import io.jangada.kv.Value;
-import io.jangada.kv.internal.mvcc.KeyVersion;
+import io.jangada.kv.KeyVersion;
 
 import org.jspecify.annotations.Nullable;
 

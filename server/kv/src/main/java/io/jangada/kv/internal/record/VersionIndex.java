@@ -1,6 +1,5 @@
 package io.jangada.kv.internal.record;
 
-import io.jangada.kv.StoredPairs;
 import io.jangada.kv.internal.record.PackedVersions.Numbers;
 
 import java.util.ArrayList;

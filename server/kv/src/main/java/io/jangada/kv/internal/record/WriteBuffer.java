@@ -1,6 +1,5 @@
 package io.jangada.kv.internal.record;
 
-import io.jangada.kv.Store;
 import io.jangada.kv.engine.EngineReader;
 import io.jangada.kv.engine.StorageEngine;
 import io.jangada.kv.engine.Table;
@@ -138,7 +137,7 @@ public final class WriteBuffer {
         return bytes;
     }
 
-    /** Call this only where a crash leaves records from which {@link Store#open} recovers. */
+    /** Call this only where a crash leaves records from which {@code Store.open} recovers. */
     public void writeIfFull() {
         if (isFull()) {
             write();

@@ -1,7 +1,7 @@
 package io.jangada.kv.internal.salvage;
 
-import io.jangada.kv.StoreSnapshot;
-import io.jangada.kv.Store;
+import io.jangada.kv.store.StoreSnapshot;
+import io.jangada.kv.store.Store;
 import io.jangada.kv.Value;
 import io.jangada.kv.engine.EngineReader;
 import io.jangada.kv.engine.StorageEngine;

@@ -10,7 +10,7 @@ import io.jangada.kv.DeleteRange;
 import io.jangada.kv.Key;
 import io.jangada.kv.Result;
 import io.jangada.kv.KeyRange;
-import io.jangada.kv.Store;
+import io.jangada.kv.store.Store;
 import io.jangada.kv.internal.mvcc.KeyInterval;
 
 import org.junit.jupiter.api.Test;

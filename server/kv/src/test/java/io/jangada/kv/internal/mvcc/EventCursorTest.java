@@ -6,7 +6,7 @@ import io.jangada.kv.Key;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Operation;
 import io.jangada.kv.Put;
-import io.jangada.kv.Store;
+import io.jangada.kv.store.Store;
 import io.jangada.kv.StoreFixtures;
 import io.jangada.kv.Txn;
 import io.jangada.kv.Value;

@@ -8,7 +8,7 @@ import io.jangada.api.jangadapb.MemberReadmitResponse;
 import io.jangada.embedded.internal.membership.MembershipChange;
 import io.jangada.node.ClusterVersion;
 import io.jangada.node.internal.boot.BootGuard;
-import io.jangada.node.internal.boot.ReadmissionPlan;
+import io.jangada.node.internal.lineage.ReadmissionPlan;
 import io.jangada.raft.ServerId;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.state.EtcdError;

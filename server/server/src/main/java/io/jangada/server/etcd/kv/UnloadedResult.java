@@ -1,11 +1,11 @@
 package io.jangada.server.etcd.kv;
 
 import io.jangada.kv.KeyValue;
-import io.jangada.kv.Pin;
+import io.jangada.kv.store.Pin;
 import io.jangada.kv.Range;
 import io.jangada.kv.Result;
 import io.jangada.kv.KeyRange;
-import io.jangada.kv.Store;
+import io.jangada.kv.store.Store;
 import io.jangada.kv.Value;
 import io.jangada.server.etcd.state.ResultMemory;
 

@@ -14,7 +14,7 @@ import io.jangada.frontend.encoding.MessageLayout;
 import io.jangada.frontend.encoding.MessagePart;
 import io.jangada.frontend.streaming.StreamedMessage;
 import io.jangada.kv.Key;
-import io.jangada.kv.Store;
+import io.jangada.kv.store.Store;
 import io.jangada.server.etcd.rpc.ResponseMapper;
 import io.jangada.server.etcd.rpc.ResponseReservation;
 import io.jangada.server.etcd.rpc.StoreReaders;

@@ -18,7 +18,7 @@ import io.jangada.frontend.memory.Reservation;
 import io.jangada.kv.Lease;
 import io.jangada.kv.LeaseGrant;
 import io.jangada.kv.LeaseRevoke;
-import io.jangada.kv.Store;
+import io.jangada.kv.store.Store;
 import io.jangada.server.etcd.rpc.OpenCalls;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.rpc.ResponseReservation;

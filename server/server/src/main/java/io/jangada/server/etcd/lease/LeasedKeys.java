@@ -11,9 +11,9 @@ import io.jangada.frontend.streaming.StreamedMessage;
 import io.jangada.kv.Key;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Page;
-import io.jangada.kv.Pin;
+import io.jangada.kv.store.Pin;
 import io.jangada.kv.KeyRange;
-import io.jangada.kv.Store;
+import io.jangada.kv.store.Store;
 
 import org.jspecify.annotations.Nullable;
 

@@ -16,7 +16,7 @@ import io.jangada.kv.LeaseGrant;
 import io.jangada.kv.Result;
 import io.jangada.kv.KeyRange;
 import io.jangada.kv.Value;
-import io.jangada.kv.Watcher;
+import io.jangada.kv.watch.Watcher;
 import io.jangada.kv.auth.Caller;
 import io.jangada.server.etcd.lease.LeaseService;
 import io.jangada.server.etcd.rpc.OpenCalls;

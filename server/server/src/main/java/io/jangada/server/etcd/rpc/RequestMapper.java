@@ -16,7 +16,7 @@ import io.jangada.kv.Range;
 import io.jangada.kv.KeyRange;
 import io.jangada.kv.Txn;
 import io.jangada.kv.Value;
-import io.jangada.kv.internal.record.ExternalValue;
+import io.jangada.kv.ExternalValue;
 import io.jangada.server.etcd.state.EtcdError;
 
 import java.nio.ByteBuffer;

@@ -4,7 +4,7 @@ import io.jangada.frontend.memory.StateMemory.Use;
 import io.jangada.kv.Command;
 import io.jangada.kv.LeaseGrant;
 import io.jangada.kv.Operation;
-import io.jangada.kv.Store;
+import io.jangada.kv.store.Store;
 import io.jangada.server.etcd.state.StateCosts;
 
 /**

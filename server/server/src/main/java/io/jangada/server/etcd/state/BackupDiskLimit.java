@@ -1,6 +1,6 @@
 package io.jangada.server.etcd.state;
 
-import io.jangada.kv.Store;
+import io.jangada.kv.store.Store;
 
 import java.nio.file.Path;
 import java.util.function.BooleanSupplier;

@@ -11,7 +11,7 @@ import io.jangada.kv.History;
 import io.jangada.kv.LeaseGrant;
 import io.jangada.kv.Operation;
 import io.jangada.kv.Result;
-import io.jangada.kv.Store;
+import io.jangada.kv.store.Store;
 import io.jangada.kv.auth.AuthCommand;
 import io.jangada.kv.auth.Caller;
 import io.jangada.node.ImageOutcome;

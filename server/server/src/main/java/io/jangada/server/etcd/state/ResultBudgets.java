@@ -1,7 +1,7 @@
 package io.jangada.server.etcd.state;
 
 import io.jangada.frontend.streaming.StreamedMessage;
-import io.jangada.kv.ResultBudget;
+import io.jangada.kv.store.ResultBudget;
 
 /** The budgets within which results are built. Large results stay on disk until they are sent. */
 public final class ResultBudgets {

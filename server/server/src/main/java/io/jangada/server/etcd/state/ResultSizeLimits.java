@@ -1,6 +1,6 @@
 package io.jangada.server.etcd.state;
 
-import io.jangada.kv.ResultBudget;
+import io.jangada.kv.store.ResultBudget;
 
 /** Derives the limits for key-value results from this member's memory. */
 public final class ResultSizeLimits {

@@ -2,7 +2,7 @@ package io.jangada.server.etcd.state;
 
 import io.jangada.database.DatabaseResultCodec;
 import io.jangada.kv.Result;
-import io.jangada.kv.ResultBudget;
+import io.jangada.kv.store.ResultBudget;
 
 import java.util.function.LongSupplier;
 

@@ -3,7 +3,7 @@ package io.jangada.server.etcd.watch;
 import io.jangada.api.etcdserverpb.WatchResponse;
 import io.jangada.frontend.encoding.MessageLayout;
 import io.jangada.frontend.streaming.StreamedMessage;
-import io.jangada.kv.StoredEvents;
+import io.jangada.kv.watch.StoredEvents;
 import io.jangada.server.etcd.rpc.EventField;
 
 import org.jspecify.annotations.Nullable;

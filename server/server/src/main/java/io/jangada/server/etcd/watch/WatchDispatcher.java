@@ -3,8 +3,8 @@ package io.jangada.server.etcd.watch;
 import io.jangada.frontend.call.CallContext;
 import io.jangada.frontend.memory.MemoryAccount;
 import io.jangada.frontend.memory.MemoryKind;
-import io.jangada.kv.Store;
-import io.jangada.kv.Watches;
+import io.jangada.kv.store.Store;
+import io.jangada.kv.watch.Watches;
 import io.jangada.kv.engine.EngineException;
 import io.jangada.server.metrics.PrometheusWriter;
 

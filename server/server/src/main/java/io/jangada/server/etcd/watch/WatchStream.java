@@ -16,7 +16,7 @@ import io.jangada.kv.Event;
 import io.jangada.kv.Key;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.KeyRange;
-import io.jangada.kv.Watcher;
+import io.jangada.kv.watch.Watcher;
 import io.jangada.kv.auth.Caller;
 import io.jangada.server.etcd.activity.ActivitySampler;
 import io.jangada.server.etcd.rpc.OpenCalls;

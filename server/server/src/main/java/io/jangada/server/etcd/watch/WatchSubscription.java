@@ -8,8 +8,8 @@ import io.jangada.api.etcdserverpb.WatchResponse;
 import io.jangada.frontend.memory.HeapCost;
 import io.jangada.kv.Event;
 import io.jangada.kv.KeyRange;
-import io.jangada.kv.StoredEvents;
-import io.jangada.kv.Watcher;
+import io.jangada.kv.watch.StoredEvents;
+import io.jangada.kv.watch.Watcher;
 
 import java.util.ArrayList;
 import java.util.List;

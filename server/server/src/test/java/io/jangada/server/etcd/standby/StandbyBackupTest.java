@@ -27,7 +27,7 @@ import io.jangada.backup.archive.TimelineReport;
 import io.jangada.database.DurableDatabase;
 import io.jangada.database.StoreImage;
 import io.jangada.kv.Lease;
-import io.jangada.kv.Store;
+import io.jangada.kv.store.Store;
 import io.jangada.kv.engine.MemoryEngineDirectory;
 import io.jangada.server.support.RealEtcd;
 import io.jangada.server.support.TestMember;

@@ -11,7 +11,7 @@ import io.jangada.kv.Compact;
 import io.jangada.kv.Key;
 import io.jangada.kv.Put;
 import io.jangada.kv.Value;
-import io.jangada.kv.Watches;
+import io.jangada.kv.watch.Watches;
 import io.jangada.node.DurableStateMachine.Position;
 import io.jangada.node.Image;
 import io.jangada.raft.ServerId;

@@ -1,6 +1,6 @@
 package io.jangada.simtools.explore.model;
 
-import io.jangada.node.internal.storage.DamagedEntry;
+import io.jangada.node.internal.wal.DamagedEntry;
 
 import java.util.List;
 

@@ -10,7 +10,7 @@ import io.jangada.node.internal.protocol.ProtocolOutput;
 import io.jangada.node.internal.protocol.ProtocolSettings;
 import io.jangada.node.internal.protocol.RuleTimer;
 import io.jangada.node.internal.protocol.admission.Admission;
-import io.jangada.node.internal.storage.DamagedEntry;
+import io.jangada.node.internal.wal.DamagedEntry;
 import io.jangada.node.internal.wire.PeerMessage;
 import io.jangada.node.internal.wire.ProgressMessage;
 import io.jangada.node.internal.wire.RepairMessage;

@@ -1,8 +1,8 @@
 package io.jangada.simtools.explore.model;
 
-import io.jangada.node.internal.boot.BootClaim;
-import io.jangada.node.internal.boot.BootHistory;
-import io.jangada.node.internal.boot.Ruling;
+import io.jangada.node.internal.lineage.BootClaim;
+import io.jangada.node.internal.lineage.BootHistory;
+import io.jangada.node.internal.lineage.Ruling;
 import io.jangada.node.internal.protocol.admission.BootRules;
 import io.jangada.node.internal.protocol.admission.BootState;
 import io.jangada.node.internal.protocol.admission.CloneDetector;

@@ -1,9 +1,9 @@
 package io.jangada.node.internal.protocol.admission;
 
-import io.jangada.node.internal.boot.Boot;
-import io.jangada.node.internal.boot.BootClaim;
-import io.jangada.node.internal.boot.BootHistory;
-import io.jangada.node.internal.boot.Readmission;
+import io.jangada.node.internal.lineage.Boot;
+import io.jangada.node.internal.lineage.BootClaim;
+import io.jangada.node.internal.lineage.BootHistory;
+import io.jangada.node.internal.lineage.Readmission;
 
 import java.util.ArrayList;
 import java.util.List;

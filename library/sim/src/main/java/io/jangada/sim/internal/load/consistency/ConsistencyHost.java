@@ -18,7 +18,7 @@ import io.jangada.sim.internal.cluster.CatchUpRaces;
 import io.jangada.sim.internal.load.ConsistencyCase;
 import io.jangada.sim.internal.load.SimThread;
 import io.jangada.sim.internal.load.ViolationReporter;
-import io.jangada.sim.internal.world.HostProcess;
+import io.jangada.sim.internal.cluster.HostProcess;
 
 import org.jspecify.annotations.Nullable;
 

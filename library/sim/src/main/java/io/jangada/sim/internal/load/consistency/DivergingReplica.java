@@ -6,7 +6,7 @@ import io.jangada.kv.Result;
 import io.jangada.raft.Bytes;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.load.EngineDatabase;
-import io.jangada.sim.internal.world.HostProcess;
+import io.jangada.sim.internal.cluster.HostProcess;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,13 +1,13 @@
 package io.jangada.sim.internal.load.consistency;
 
 import io.jangada.database.DurableDatabase;
-import io.jangada.kv.StoreSnapshot;
+import io.jangada.kv.store.StoreSnapshot;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Lease;
 import io.jangada.kv.Range;
 import io.jangada.kv.Result;
 import io.jangada.kv.KeyRange;
-import io.jangada.kv.Store;
+import io.jangada.kv.store.Store;
 import io.jangada.kv.auth.AuthStore;
 
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package io.jangada.sim.internal.load.database;
 import io.jangada.kv.Event;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.KeyRange;
-import io.jangada.kv.Watcher;
+import io.jangada.kv.watch.Watcher;
 import io.jangada.sim.internal.load.DatabaseCase;
 import io.jangada.sim.internal.load.ViolationReporter;
 import io.jangada.sim.internal.model.StoreModel;

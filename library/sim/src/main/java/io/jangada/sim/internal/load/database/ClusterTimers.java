@@ -12,7 +12,7 @@ import io.jangada.sim.internal.load.DatabaseCase;
 import io.jangada.sim.internal.load.ViolationReporter;
 import io.jangada.sim.internal.model.StoreModel;
 import io.jangada.sim.internal.world.HealingGoal;
-import io.jangada.sim.internal.world.HostProcess;
+import io.jangada.sim.internal.cluster.HostProcess;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package io.jangada.sim.internal.load.database;
 
 import io.jangada.kv.KeyRange;
-import io.jangada.kv.Watches;
+import io.jangada.kv.watch.Watches;
 import io.jangada.sim.internal.load.ViolationReporter;
 
 /**

@@ -9,9 +9,9 @@ import io.jangada.sim.internal.load.ClientLoad;
 import io.jangada.sim.internal.load.DatabaseCase;
 import io.jangada.sim.internal.load.EngineStorage;
 import io.jangada.sim.internal.world.HealingGoal;
-import io.jangada.sim.internal.world.HostProcess;
-import io.jangada.sim.internal.world.MachineStorage;
-import io.jangada.sim.internal.world.StoreWorkload;
+import io.jangada.sim.internal.cluster.HostProcess;
+import io.jangada.sim.internal.cluster.MachineStorage;
+import io.jangada.sim.internal.cluster.StoreWorkload;
 import io.jangada.sim.world.Cluster;
 
 import org.jspecify.annotations.Nullable;

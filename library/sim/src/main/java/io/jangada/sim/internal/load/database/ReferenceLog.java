@@ -4,7 +4,7 @@ import io.jangada.kv.DeleteRange;
 import io.jangada.kv.Put;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
-import io.jangada.kv.ResultBudget;
+import io.jangada.kv.store.ResultBudget;
 import io.jangada.node.Outcome;
 import io.jangada.node.Reason;
 import io.jangada.raft.Bytes;

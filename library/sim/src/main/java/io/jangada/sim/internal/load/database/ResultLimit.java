@@ -2,7 +2,7 @@ package io.jangada.sim.internal.load.database;
 
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Result;
-import io.jangada.kv.ResultBudget;
+import io.jangada.kv.store.ResultBudget;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.load.DatabaseCase;
 import io.jangada.sim.internal.load.ViolationReporter;

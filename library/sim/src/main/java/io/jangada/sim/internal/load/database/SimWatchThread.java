@@ -1,7 +1,7 @@
 package io.jangada.sim.internal.load.database;
 
-import io.jangada.kv.Store;
-import io.jangada.kv.Watches;
+import io.jangada.kv.store.Store;
+import io.jangada.kv.watch.Watches;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.load.DatabaseCase;
 import io.jangada.sim.internal.load.ViolationReporter;

@@ -1,0 +1,44 @@
+package io.jangada.kv;
+
+
+
+/**
+ * A version of a key whose value may not have been read yet; {@code VersionReader.load} reads it.
+ * The methods mean what they do in {@link KeyValue}.
+ */
+public interface KeyVersion {
+    /** Every version that is not a {@link KeyValue}. */
+    interface Unloaded extends KeyVersion {
+        int valueSize();
+    }
+
+    Key key();
+
+    long createRevision();
+
+    long modRevision();
+
+    long version();
+
+    long lease();
+
+    boolean isTombstone();
+
+    /** The size of the value. It is static because a method would add to the API of KeyValue. */
+    static int valueSize(KeyVersion version) {
+        return version instanceof KeyValue pair
+                ? pair.value().size()
+                : ((Unloaded) version).valueSize();
+    }
+
+    /** Returns the pair with the key and the numbers of {@code version}, and {@code value}. */
+    static KeyValue withValue(KeyVersion version, Value value) {
+        return new KeyValue(
+                version.key(),
+                version.createRevision(),
+                version.modRevision(),
+                version.version(),
+                value,
+                version.lease());
+    }
+}

@@ -1,0 +1,229 @@
+package io.jangada.kv.internal.record;
+
+import io.jangada.kv.KeyValue;
+import io.jangada.kv.Refusal;
+import io.jangada.kv.Result;
+import io.jangada.kv.Value;
+
+import io.jangada.kv.KeyVersion;
+import io.jangada.kv.internal.mvcc.RevisionPin;
+import io.jangada.kv.internal.mvcc.SizeAccounting;
+import io.jangada.kv.internal.mvcc.VersionReader;
+import io.jangada.kv.internal.record.PackedVersions.Numbers;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.AbstractList;
+import java.util.List;
+
+/**
+ * A list of pairs that stay on disk until {@link #get} or {@link #read} loads them. A store returns
+ * it where a result outgrows {@code ResultBudget.streamAbove}.
+ *
+ * <p>If {@link #scanBytes} is 0, the list takes about 8 to 16 bytes of heap for each pair, or up to
+ * 256 KiB if it is short, or what its keys were granted,
+ * and only {@link #get} reads the disk. Otherwise it takes constant memory and finds its pairs by
+ * scanning again. Every method that takes an index may then
+ * wait for the disk and throw as {@link #get} does, and is fast only if the indexes do not fall.
+ *
+ * <p>The list pins its versions until it is closed, so the receiver of a result must {@link
+ * #release} it. Any thread may read or close the list. It is unmodifiable.
+ */
+public final class StoredPairs extends AbstractList<KeyValue> implements AutoCloseable {
+
+    /** Receives what {@link #forEachOutline} knows of a pair without its key and value. */
+    @FunctionalInterface
+    public interface OutlineVisitor {
+        /** The arguments are those that the list's methods of the same names return. */
+        void visit(
+                int keySize,
+                int valueSize,
+                long createRevision,
+                long modRevision,
+                long version,
+                long lease);
+    }
+
+    private final VersionIndex versions;
+    private final PairSizes sizes;
+    private final boolean keysOnly;
+    private final VersionReader reader;
+    private final RevisionPin pin;
+
+    /** Takes over {@code pin}. */
+    public StoredPairs(
+            VersionIndex versions, PairSizes sizes, VersionReader reader, RevisionPin pin) {
+        this.versions = versions;
+        this.sizes = sizes;
+        this.keysOnly = sizes.keysOnly();
+        this.reader = reader;
+        this.pin = pin;
+    }
+
+    /**
+     * Returns whether the value of a put's previous pair is still on disk. Each use of the value,
+     * except of its size, then reads it as {@link #get} does, until the result is released.
+     */
+    public static boolean isStored(KeyValue previous) {
+        return previous.value().external() instanceof StoredValue;
+    }
+
+    /**
+     * Releases every list of this class and every {@linkplain #isStored stored value} in {@code
+     * result}, also in nested transactions.
+     */
+    public static void release(Result result) {
+        switch (result) {
+            case Result.RangeResult range -> release(range.kvs());
+            case Result.DeleteResult delete -> release(delete.prevs());
+            case Result.TxnResult txn -> txn.results().forEach(StoredPairs::release);
+            case Result.PutResult put -> releaseValue(put.prev());
+            case Result.CompactResult ignored -> {}
+            case Result.Done ignored -> {}
+            case Refusal ignored -> {}
+        }
+    }
+
+    private static void releaseValue(@Nullable KeyValue previous) {
+        if (previous != null && previous.value().external() instanceof StoredValue stored) {
+            stored.pin().close();
+        }
+    }
+
+    private static void release(List<KeyValue> pairs) {
+        if (pairs instanceof StoredPairs stored) {
+            stored.close();
+        }
+    }
+
+    /**
+     * Reads a pair, and may wait for the disk.
+     *
+     * @throws IllegalStateException if the list is closed
+     * @throws io.jangada.kv.engine.EngineException if the engine fails
+     */
+    @Override
+    public KeyValue get(int index) {
+        pin.requireOpen();
+        KeyVersion version = versions.version(index);
+        return keysOnly ? KeyVersion.withValue(version, Value.EMPTY) : reader.load(version);
+    }
+
+    /**
+     * Reads the pair at {@code from} and as many after it as fit into {@code bytesMax} in all, as
+     * {@link #bytes} counts them. It is faster than {@link #get} for each, and throws as that does.
+     */
+    public List<KeyValue> read(int from, long bytesMax) {
+        pin.requireOpen();
+        long[] room = {bytesMax - cost(versions.numbers(from))};
+        if (room[0] <= 0) {
+            return List.of(get(from));
+        }
+        return reader.loadAll(
+                versions.versions(
+                        from,
+                        next -> {
+                            room[0] -= cost(next);
+                            return room[0] >= 0;
+                        }),
+                keysOnly);
+    }
+
+    private long cost(Numbers pair) {
+        return SizeAccounting.OVERHEAD + pair.keySize() + (keysOnly ? 0 : pair.valueSize());
+    }
+
+    @Override
+    public int size() {
+        return versions.size();
+    }
+
+    /** The size of all pairs, as {@code ResultBudget.bytesOf} counts it. */
+    public long bytes() {
+        return sizes.bytes();
+    }
+
+    /**
+     * The size of all pairs as a repeated {@code mvccpb.KeyValue} field of etcd's API, in
+     * protobuf's encoding, with their tags and lengths. It needs no scan.
+     */
+    public long encodedBytes() {
+        return sizes.encodedBytes();
+    }
+
+    /** The size of the largest pair in that encoding, without its tag and length. */
+    public int largestEncodedBytes() {
+        return sizes.largestEncodedBytes();
+    }
+
+    /** About how much heap this list takes. */
+    public long heapBytes() {
+        return versions.heapBytes();
+    }
+
+    /**
+     * About how much more heap the list takes until its last pair has been read; 0 if it does not
+     * scan.
+     */
+    public long scanBytes() {
+        return versions.scanBytes();
+    }
+
+    /**
+     * Visits every pair once, in no particular order. A list that scans needs only one pass for
+     * this, even if it is sorted.
+     */
+    public void forEachOutline(OutlineVisitor visitor) {
+        versions.forEach(each ->
+                visitor.visit(
+                        each.keySize(),
+                        keysOnly ? 0 : each.valueSize(),
+                        each.createRevision(),
+                        each.modRevision(),
+                        each.version(),
+                        each.lease()));
+    }
+
+    /** The size of a pair's key, in bytes. */
+    public int keySize(int index) {
+        return versions.numbers(index).keySize();
+    }
+
+    /** The size of a pair's value, in bytes; 0 if the range asked only for keys. */
+    public int valueSize(int index) {
+        int stored = versions.numbers(index).valueSize();
+        return keysOnly ? 0 : stored;
+    }
+
+    /** The {@link KeyValue#createRevision} of a pair. */
+    public long createRevision(int index) {
+        return versions.numbers(index).createRevision();
+    }
+
+    /** The {@link KeyValue#modRevision} of a pair. */
+    public long modRevision(int index) {
+        return versions.numbers(index).modRevision();
+    }
+
+    /** The {@link KeyValue#version} of a pair. */
+    public long version(int index) {
+        return versions.numbers(index).version();
+    }
+
+    /** The {@link KeyValue#lease} of a pair. */
+    public long lease(int index) {
+        return versions.numbers(index).lease();
+    }
+
+    /** Describes the list without reading it. */
+    @Override
+    public String toString() {
+        return size() + " stored pairs of " + bytes() + " bytes";
+    }
+
+    /** Releases the versions. Idempotent. */
+    @Override
+    public void close() {
+        pin.close();
+    }
+}

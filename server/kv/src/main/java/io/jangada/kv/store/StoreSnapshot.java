@@ -1,0 +1,318 @@
+package io.jangada.kv.store;
+
+import io.jangada.kv.EventOrder;
+import io.jangada.kv.Histories;
+import io.jangada.kv.Key;
+import io.jangada.kv.KeyRange;
+import io.jangada.kv.KeyValue;
+import io.jangada.kv.Lease;
+import io.jangada.kv.LeaseKeeper;
+import io.jangada.kv.RequestValidator;
+import io.jangada.kv.Value;
+
+import io.jangada.kv.internal.disk.BatchLoader;
+import io.jangada.kv.internal.disk.EngineVersionReader;
+import io.jangada.kv.internal.disk.VersionsBeforeCompaction;
+import io.jangada.kv.internal.lease.LeaseTable;
+import io.jangada.kv.internal.mvcc.ChangeCursor;
+import io.jangada.kv.internal.mvcc.EventCursor;
+import io.jangada.kv.internal.mvcc.KeyOrderMerge;
+import io.jangada.kv.KeyVersion;
+import io.jangada.kv.internal.mvcc.KeyVersions;
+import io.jangada.kv.internal.mvcc.PairCollector;
+import io.jangada.kv.internal.mvcc.ResultMeter;
+import io.jangada.kv.internal.mvcc.RevisionPin;
+import io.jangada.kv.internal.record.StoredVersion;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * A snapshot of a store between two commands: its revisions, its leases and every uncompacted
+ * version. {@link StoreBuilder} restores a store from it. Equal stores have equal snapshots, however
+ * far their garbage collection has got.
+ *
+ * <p>The snapshot keeps its versions from being freed until it is closed. One thread at a time may
+ * iterate over it; that need not be the writer.
+ */
+public final class StoreSnapshot implements AutoCloseable {
+
+    /** {@link #nextRevision} leaves a revision of more bytes on disk. */
+    private static final long INLINE_REVISION_BYTES_MAX = 1 << 20;
+
+    private final RevisionPin pin;
+    private final EngineVersionReader reader;
+    private final long keyOrderUntil;
+    private final long revision;
+    private final Histories histories;
+    private final boolean full;
+    private final LeaseTable.Snapshot leases;
+    private final boolean hasGarbage;
+    private final boolean readsValues;
+    private final Iterator<? extends KeyVersions> keys;
+
+    private final Supplier<@Nullable KeyValue> byKey;
+    private final Supplier<@Nullable KeyValue> byRevision;
+
+    /** The remaining versions of the current key. */
+    private Iterator<? extends KeyVersion> versions = Collections.emptyIterator();
+
+    /** Created by the first call of {@link #nextRevision} or {@link #nextEventOrder}. */
+    private @Nullable ChangeCursor changes;
+
+    /** Both are created by the first call of {@link #nextByRevision}. */
+    private @Nullable VersionsBeforeCompaction older;
+
+    private @Nullable EventCursor events;
+
+    /**
+     * The pin is on the compact revision, so no version in the snapshot is removed until it is
+     * closed.
+     *
+     * @param hasGarbage whether the storage may still hold versions that the compaction discards
+     */
+    StoreSnapshot(
+            RevisionPin compacted,
+            EngineVersionReader reader,
+            long keyOrderUntil,
+            long revision,
+            Histories histories,
+            boolean full,
+            LeaseTable.Snapshot leases,
+            boolean hasGarbage,
+            boolean readsValues) {
+        this.hasGarbage = hasGarbage;
+        this.readsValues = readsValues;
+        this.pin = compacted;
+        this.reader = reader;
+        this.keyOrderUntil = keyOrderUntil;
+        this.revision = revision;
+        this.histories = histories;
+        this.full = full;
+        this.leases = leases;
+        this.byKey = withValues(this::nextVersion);
+        this.byRevision = withValues(this::nextVersionByRevision);
+        this.keys = reader.in(KeyRange.from(Key.EMPTY)).iterator();
+    }
+
+    /**
+     * Returns a new iterator over the same snapshot, from its start. Closing either closes both.
+     */
+    public StoreSnapshot reopen() {
+        return new StoreSnapshot(
+                pin,
+                reader,
+                keyOrderUntil,
+                revision,
+                histories,
+                full,
+                leases,
+                hasGarbage,
+                readsValues);
+    }
+
+    /**
+     * Like {@link #reopen}, for measuring an encoding of the snapshot without reading the values
+     * from disk. Each value has its right size, but its contents are unspecified.
+     */
+    public StoreSnapshot reopenForMeasuring() {
+        return new StoreSnapshot(
+                pin, reader, keyOrderUntil, revision, histories, full, leases, hasGarbage, false);
+    }
+
+    /** The {@link Store#revision} when the snapshot was taken. */
+    public long revision() {
+        return revision;
+    }
+
+    /** The {@link Store#compactRevision} when the snapshot was taken. */
+    public long compactRevision() {
+        return pin.revision();
+    }
+
+    /** The {@link Store#histories} when the snapshot was taken. */
+    public Histories histories() {
+        return histories;
+    }
+
+    /** Whether the store {@link Store#isFull was full} when the snapshot was taken. */
+    public boolean isFull() {
+        return full;
+    }
+
+    /** The leases in the snapshot, ordered by id. */
+    public List<Lease> leases() {
+        return leases.all();
+    }
+
+    /** The id of the current {@link LeaseKeeper}; 0 before the first. */
+    public long leaseKeeper() {
+        return leases.keeper();
+    }
+
+    /** How many leases had been granted in total. */
+    public long leaseGrants() {
+        return leases.grants();
+    }
+
+    /**
+     * Returns the next version or tombstone, ordered by key and then by revision; null after the
+     * last.
+     */
+    public @Nullable KeyValue next() {
+        return byKey.get();
+    }
+
+    private @Nullable KeyVersion nextVersion() {
+        while (!versions.hasNext()) {
+            versions =
+                    Collections.emptyIterator(); // It holds copies of its key, which may be long.
+            if (!keys.hasNext()) {
+                return null;
+            }
+            versions = keys.next().retainedVersions(pin.revision(), revision).iterator();
+        }
+        return versions.next();
+    }
+
+    /** Like {@link #reopen}, on other records of the same versions. */
+    public StoreSnapshot reopen(Function<RevisionPin, EngineVersionReader> readers) {
+        return new StoreSnapshot(
+                pin,
+                readers.apply(pin),
+                keyOrderUntil,
+                revision,
+                histories,
+                full,
+                leases,
+                hasGarbage,
+                readsValues);
+    }
+
+    private Supplier<@Nullable KeyValue> withValues(Supplier<@Nullable KeyVersion> walk) {
+        if (readsValues) {
+            return new BatchLoader(reader, walk)::next;
+        }
+        return () -> {
+            KeyVersion version = walk.get();
+            return version == null
+                    ? null
+                    : KeyVersion.withValue(
+                            version, Value.wrap(new byte[KeyVersion.valueSize(version)]));
+        };
+    }
+
+    /**
+     * Returns what {@link #next} does, but ordered by revision; null after the last. From the
+     * compact revision on, the versions of a revision come in the order of their watch events, and
+     * before it in key order. This walk is independent of the others.
+     */
+    public @Nullable KeyValue nextByRevision() {
+        return byRevision.get();
+    }
+
+    private @Nullable KeyVersion nextVersionByRevision() {
+        if (older == null || events == null) {
+            older = new VersionsBeforeCompaction(reader, pin.revision(), hasGarbage);
+            events = new EventCursor(reader, pin.revision(), () -> keyOrderUntil);
+        }
+        KeyVersion version = older.next();
+        while (version == null) {
+            KeyVersion event = events.peekVersion();
+            if (event == null || event.modRevision() > revision) {
+                return null;
+            }
+            events.advance();
+            version = isRetained(event) ? event : null;
+        }
+        return version;
+    }
+
+    /**
+     * Returns the versions and tombstones of the next revision, in the order of their watch events;
+     * an empty list after the last. This walk starts at the compact revision and is independent of
+     * {@link #next}, which also returns the older versions that are still readable. A large list
+     * reads each pair on demand, and only until this snapshot is closed.
+     */
+    public List<KeyValue> nextRevision() {
+        ChangeCursor cursor = changes();
+        KeyVersion first = cursor.peek();
+        if (first == null || first.modRevision() > revision) {
+            return List.of();
+        }
+        long current = first.modRevision();
+        ResultMeter budget = ResultBudget.unlimited().streamAbove(INLINE_REVISION_BYTES_MAX).meter;
+        PairCollector written = reader.collector(budget, false);
+        Consumer<KeyVersion> collect =
+                event -> {
+                    if (isRetained(event) && budget.tryAdd(event, false)) {
+                        written.add(event);
+                    }
+                };
+        if (current <= keyOrderUntil) {
+            KeyOrderMerge sorted = new KeyOrderMerge(cursor);
+            for (KeyVersion event = sorted.peek(); event != null; event = sorted.advance()) {
+                collect.accept(event);
+            }
+        } else {
+            KeyVersion event = first;
+            for (; event != null && event.modRevision() == current; event = cursor.peek()) {
+                collect.accept(event);
+                cursor.advance();
+            }
+        }
+        return written.finishUnder(pin);
+    }
+
+    private ChangeCursor changes() {
+        if (changes == null) {
+            changes = reader.changes(pin.revision());
+        }
+        return changes;
+    }
+
+    /**
+     * False only if a transaction that bypassed {@link RequestValidator} wrote the key again in the compact
+     * revision.
+     */
+    private boolean isRetained(KeyVersion event) {
+        if (event.modRevision() != compactRevision()) {
+            return true;
+        }
+        KeyVersions history = reader.get(event.key());
+        KeyVersion last = history == null ? null : history.at(event.modRevision());
+        return last instanceof StoredVersion stored && stored.id() == ((StoredVersion) event).id();
+    }
+
+    /**
+     * Advances {@link #nextRevision} to the next revision whose events are not in key order, and
+     * returns their order; null after the last.
+     */
+    public @Nullable EventOrder nextEventOrder() {
+        ChangeCursor cursor = changes();
+        KeyVersion first = cursor.peek();
+        for (; first != null && first.modRevision() <= revision; first = cursor.peek()) {
+            KeyOrderMerge sorted = new KeyOrderMerge(cursor);
+            EventOrder order =
+                    first.modRevision() <= keyOrderUntil
+                            ? null
+                            : sorted.writeOrder(this::isRetained);
+            if (order != null) {
+                return order;
+            }
+        }
+        return null;
+    }
+
+    /** Releases the snapshot, whether or not it was read to its end. Idempotent. */
+    @Override
+    public void close() {
+        pin.close();
+    }
+}

@@ -1,0 +1,201 @@
+package io.jangada.kv.watch;
+
+import static java.util.Objects.requireNonNull;
+
+import io.jangada.kv.Key;
+import io.jangada.kv.KeyRange;
+import io.jangada.kv.KeyVersion;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Finds the watchers of a changed key. Single-key watches cost one lookup and prefix watches one
+ * lookup per distinct prefix length; these are nearly all watches. Other ranges are in an interval
+ * tree.
+ */
+final class WatcherIndex {
+
+    /** The watchers that receive the same events. */
+    static final class Group {
+        final EventFilter filter;
+
+        /**
+         * Null while there is at most one watcher, as a set takes a quarter of a watcher's heap.
+         */
+        private @Nullable Set<Subscription> several;
+
+        /**
+         * A cached copy, as deliveries are far more frequent than changes of the set; null if
+         * stale.
+         */
+        private @Nullable List<Subscription> cachedList = List.of();
+
+        Group(EventFilter filter) {
+            this.filter = filter;
+        }
+
+        /**
+         * An immutable copy of the watchers, so that the caller may remove some while iterating.
+         */
+        List<Subscription> watchers() {
+            if (cachedList == null) {
+                cachedList = List.copyOf(requireNonNull(several));
+            }
+            return cachedList;
+        }
+
+        private boolean isEmpty() {
+            return several == null && watchers().isEmpty();
+        }
+
+        private boolean add(Subscription watcher) {
+            if (isEmpty()) {
+                cachedList = List.of(watcher);
+                return true;
+            }
+            if (several == null) {
+                if (watchers().contains(watcher)) {
+                    return false;
+                }
+                several = new LinkedHashSet<>(watchers());
+            }
+            cachedList = null;
+            return several.add(watcher);
+        }
+
+        private boolean remove(Subscription watcher) {
+            if (several == null) {
+                boolean isMember = watchers().contains(watcher);
+                cachedList = isMember ? List.of() : cachedList;
+                return isMember;
+            }
+            boolean removed = several.remove(watcher);
+            cachedList = null;
+            if (several.size() == 1) {
+                cachedList = List.copyOf(several);
+                several = null;
+            }
+            return removed;
+        }
+    }
+
+    /** A range has one group for each filter in use, so at most eight. */
+    private final Map<KeyRange, List<Group>> groups = new LinkedHashMap<>();
+
+    private final IntervalTree<List<Group>> otherRanges = new IntervalTree<>();
+    private int size;
+
+    /**
+     * The number of watched prefixes of each length. Sparse, because a client chooses the lengths.
+     */
+    private final Map<Integer, Integer> prefixCounts = new TreeMap<>();
+
+    static WatcherIndex of(List<Subscription> watchers) {
+        WatcherIndex index = new WatcherIndex();
+        watchers.forEach(index::add);
+        return index;
+    }
+
+    void add(Subscription watcher) {
+        KeyRange keyRange = watcher.filter.keyRange();
+        List<Group> ofSpan = groups.get(keyRange);
+        if (ofSpan == null) {
+            ofSpan = new ArrayList<>(1);
+            groups.put(keyRange, ofSpan);
+            updateRangeIndex(keyRange, ofSpan, 1);
+        }
+        Group group = groupOf(watcher);
+        if (group == null) {
+            group = new Group(watcher.filter);
+            ofSpan.add(group);
+        }
+        size += group.add(watcher) ? 1 : 0;
+    }
+
+    /** The group with the filter of {@code watcher}; null if there is none. */
+    @Nullable Group groupOf(Subscription watcher) {
+        for (Group group : groups.getOrDefault(watcher.filter.keyRange(), List.of())) {
+            if (group.filter.equals(watcher.filter)) {
+                return group;
+            }
+        }
+        return null;
+    }
+
+    void remove(Subscription watcher) {
+        Group group = groupOf(watcher);
+        if (group == null || !group.remove(watcher)) {
+            return;
+        }
+        size--;
+        KeyRange keyRange = watcher.filter.keyRange();
+        List<Group> ofSpan = requireNonNull(groups.get(keyRange));
+        if (group.isEmpty() && ofSpan.remove(group) && ofSpan.isEmpty()) {
+            groups.remove(keyRange);
+            updateRangeIndex(keyRange, ofSpan, -1);
+        }
+    }
+
+    private void updateRangeIndex(KeyRange keyRange, List<Group> ofSpan, int delta) {
+        if (keyRange.isSingleKey()) {
+            return;
+        }
+        int length = keyRange.key().size();
+        if (!keyRange.equals(KeyRange.prefix(keyRange.key()))) {
+            if (delta > 0) {
+                otherRanges.add(keyRange, ofSpan);
+            } else {
+                otherRanges.remove(keyRange);
+            }
+            return;
+        }
+        if (prefixCounts.merge(length, delta, Integer::sum) == 0) {
+            prefixCounts.remove(length);
+        }
+    }
+
+    /** Adds all groups that receive {@code change} to {@code found}. */
+    void find(KeyVersion change, List<Group> found) {
+        Key key = change.key();
+        add(groups.get(KeyRange.of(key)), change, found);
+        for (int length : prefixCounts.keySet()) {
+            if (length > key.size()) {
+                break;
+            }
+            if (length > 0) {
+                Key prefix = length == key.size() ? key : Key.copyOf(key.buffer().limit(length));
+                add(groups.get(KeyRange.prefix(prefix)), change, found);
+            }
+        }
+        for (List<Group> ofSpan : otherRanges.find(key)) {
+            add(ofSpan, change, found);
+        }
+    }
+
+    private static void add(@Nullable List<Group> ofSpan, KeyVersion change, List<Group> found) {
+        for (int i = 0; ofSpan != null && i < ofSpan.size(); i++) {
+            if (ofSpan.get(i).filter.acceptsType(change)) {
+                found.add(ofSpan.get(i));
+            }
+        }
+    }
+
+    List<Subscription> all() {
+        return groups.values().stream()
+                .flatMap(List::stream)
+                .flatMap(group -> group.watchers().stream())
+                .toList();
+    }
+
+    int size() {
+        return size;
+    }
+}

@@ -1,0 +1,49 @@
+package io.jangada.kv.watch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.management.ThreadMXBean;
+
+import io.jangada.kv.Event;
+import io.jangada.kv.Key;
+import io.jangada.kv.KeyRange;
+
+import org.junit.jupiter.api.Test;
+
+import java.lang.management.ManagementFactory;
+import java.util.List;
+
+final class WatcherIndexTest {
+    private static final class IdleListener implements Watcher.Listener {
+        @Override
+        public boolean events(List<Event> events, long revision) {
+            return true;
+        }
+
+        @Override
+        public void compacted(long compactRevision) {}
+    }
+
+    /**
+     * Recognizing a prefix copies it once. A counter for each length would take four times as much.
+     */
+    @Test
+    void allocatesNoCounterForEachByteOfAPrefix() {
+        Key prefix = Key.of("k".repeat(4 << 20));
+        Subscription watcher =
+                new Subscription(
+                        new EventFilter(KeyRange.prefix(prefix), true, true, true),
+                        1,
+                        new IdleListener(),
+                        events -> {
+                            throw new AssertionError("no events are delivered");
+                        });
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long before = threads.getCurrentThreadAllocatedBytes();
+
+        new WatcherIndex().add(watcher);
+
+        assertThat(threads.getCurrentThreadAllocatedBytes() - before)
+                .isLessThan(3L * prefix.size());
+    }
+}
