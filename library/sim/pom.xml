@@ -18,13 +18,11 @@
     <test.heap>2g</test.heap>
   </properties>
   <dependencies>
-    <dependency><groupId>io.jangada</groupId><artifactId>database</artifactId></dependency>
-    <!-- Not optional: Answer.Failed, which embedders use, holds an enum of the client. -->
-    <dependency><groupId>io.jangada</groupId><artifactId>client</artifactId></dependency>
+    <dependency><groupId>io.jangada</groupId><artifactId>node</artifactId></dependency>
   </dependencies>
   <build>
     <plugins>
-      <!-- Adds the trace formatter, so that scenarios are written in the format that the tests of raft run, and the harness of the log. -->
+      <!-- Adds the trace formatter, so that scenarios are written in the format that the tests of raft run. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>
@@ -34,7 +32,7 @@
             <phase>generate-sources</phase>
             <goals><goal>add-source</goal></goals>
             <configuration>
-              <sources><source>../raft/src/trace/java</source><source>../../tools/testing/src/main/java</source></sources>
+              <sources><source>../raft/src/trace/java</source></sources>
             </configuration>
           </execution>
         </executions>

@@ -22,6 +22,7 @@
     <!-- Other modules need this only to compile. This one also needs it at run time, to compile mutants. -->
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><scope>compile</scope></dependency>
     <dependency><groupId>io.jangada</groupId><artifactId>sim</artifactId></dependency>
+    <dependency><groupId>io.jangada</groupId><artifactId>client</artifactId></dependency>
     <dependency><groupId>io.jangada</groupId><artifactId>backup</artifactId></dependency>
     <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
@@ -37,6 +38,21 @@
   </dependencies>
   <build>
     <plugins>
+      <!-- Adds the harness of the log, which the tests of node share. -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>wal-harness</id>
+            <phase>generate-sources</phase>
+            <goals><goal>add-source</goal></goals>
+            <configuration>
+              <sources><source>../testing/src/main/java</source></sources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>

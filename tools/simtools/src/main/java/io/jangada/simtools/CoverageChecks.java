@@ -2,9 +2,9 @@ package io.jangada.simtools;
 
 import static io.jangada.simtools.Main.print;
 
-import io.jangada.sim.internal.load.ConsistencyCase;
-import io.jangada.sim.internal.load.database.DatabaseLoad;
-import io.jangada.sim.internal.seed.WorkloadKind;
+import io.jangada.simtools.load.ConsistencyCase;
+import io.jangada.simtools.load.database.DatabaseLoad;
+import io.jangada.simtools.seed.WorkloadKind;
 import io.jangada.sim.internal.world.DurableCase;
 import io.jangada.sim.internal.world.HostCase;
 import io.jangada.sim.seed.Family;

@@ -3,7 +3,7 @@ import io.jangada.sim.internal.cluster.SimWorld;
 
 import com.google.gson.annotations.SerializedName;
 
-import io.jangada.sim.internal.load.database.DatabaseLoad;
+import io.jangada.simtools.load.database.DatabaseLoad;
 import io.jangada.sim.internal.world.HostCase;
 import io.jangada.sim.world.Distinct;
 import io.jangada.sim.world.World;

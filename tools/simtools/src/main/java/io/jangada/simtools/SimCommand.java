@@ -10,13 +10,13 @@ import com.google.gson.Gson;
 
 import io.jangada.sim.check.Violation;
 import io.jangada.sim.internal.script.FailureTrace;
-import io.jangada.sim.internal.seed.RunPlan;
-import io.jangada.sim.internal.seed.SavedSeed;
+import io.jangada.simtools.seed.RunPlan;
+import io.jangada.simtools.seed.SavedSeed;
 import io.jangada.sim.internal.seed.Scene;
 import io.jangada.sim.internal.seed.SceneGenerator;
-import io.jangada.sim.internal.seed.SeedRunner;
-import io.jangada.sim.internal.seed.SeedSelection;
-import io.jangada.sim.internal.seed.WorkloadKind;
+import io.jangada.simtools.seed.SeedRunner;
+import io.jangada.simtools.seed.SeedSelection;
+import io.jangada.simtools.seed.WorkloadKind;
 import io.jangada.sim.internal.run.ConfiguredWorld;
 import io.jangada.sim.internal.world.MinimumActivity;
 import io.jangada.sim.internal.run.Variant;
@@ -61,7 +61,7 @@ import java.util.stream.Stream;
             "  jangada sim --seed 17 --trace            replay one seed, print every event",
             "  jangada sim --family power --minutes 10",
             "  jangada sim --family crash --workload database",
-            "  jangada sim --file library/sim/src/test/resources/seeds.txt",
+            "  jangada sim --file tools/simtools/src/test/resources/seeds.txt",
             "  jangada sim --seeds 10000 --resume       continue an interrupted run",
             "  jangada sim --mutants                    try up to 2,000 seeds on each mutant",
             "  jangada sim --mutant M2,X3 --seeds 50",

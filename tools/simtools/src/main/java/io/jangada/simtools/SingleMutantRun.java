@@ -1,6 +1,6 @@
 package io.jangada.simtools;
 
-import io.jangada.sim.internal.seed.SeedSelection;
+import io.jangada.simtools.seed.SeedSelection;
 import io.jangada.simtools.mutants.InvalidMutantException;
 import io.jangada.simtools.mutants.Mutant;
 import io.jangada.simtools.mutants.MutantCatalogue;

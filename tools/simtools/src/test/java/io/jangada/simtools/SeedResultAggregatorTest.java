@@ -1,5 +1,5 @@
 package io.jangada.simtools;
-import io.jangada.sim.internal.load.KeyValueLoad;
+import io.jangada.simtools.load.KeyValueLoad;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -3,7 +3,7 @@ import io.jangada.sim.internal.cluster.SimWorld;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.sim.internal.seed.SeedRunner;
+import io.jangada.simtools.seed.SeedRunner;
 import io.jangada.sim.seed.Family;
 import io.jangada.sim.world.Coverage;
 import io.jangada.sim.world.World;

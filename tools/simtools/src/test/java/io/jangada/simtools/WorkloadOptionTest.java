@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.jangada.sim.internal.load.database.DatabaseLoad;
-import io.jangada.sim.internal.seed.WorkloadKind;
+import io.jangada.simtools.load.database.DatabaseLoad;
+import io.jangada.simtools.seed.WorkloadKind;
 import io.jangada.sim.seed.Family;
 import io.jangada.sim.world.Coverage;
 import io.jangada.sim.world.World;

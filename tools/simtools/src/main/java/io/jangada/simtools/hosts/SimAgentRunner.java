@@ -3,7 +3,7 @@ package io.jangada.simtools.hosts;
 import io.jangada.node.internal.runtime.Agent;
 import io.jangada.node.internal.thread.AgentRunner;
 import io.jangada.node.internal.thread.WakeSignal;
-import io.jangada.sim.internal.load.SimThread;
+import io.jangada.simtools.load.SimThread;
 
 import java.util.List;
 import java.util.concurrent.TimeoutException;

@@ -32,7 +32,7 @@ import io.jangada.raft.Settings;
 import io.jangada.raft.Status;
 import io.jangada.sim.internal.chance.MemberRandomSource;
 import io.jangada.sim.internal.cluster.Handshakes;
-import io.jangada.sim.internal.load.SimThread;
+import io.jangada.simtools.load.SimThread;
 import io.jangada.simtools.backup.BackupLoad;
 import io.jangada.transport.Addresses;
 import io.jangada.transport.internal.codec.JoinInfo;

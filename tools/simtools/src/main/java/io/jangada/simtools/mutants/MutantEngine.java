@@ -1,6 +1,6 @@
 package io.jangada.simtools.mutants;
 
-import io.jangada.sim.internal.seed.SeedRunner;
+import io.jangada.simtools.seed.SeedRunner;
 import io.jangada.simtools.subsystem.Subsystem;
 
 import java.util.Locale;

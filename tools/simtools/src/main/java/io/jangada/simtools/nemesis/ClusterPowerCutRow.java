@@ -2,7 +2,7 @@ package io.jangada.simtools.nemesis;
 import io.jangada.sim.internal.seed.LoadSize;
 
 import io.jangada.sim.internal.chance.KeyedRandom;
-import io.jangada.sim.internal.load.KeyValueLoad;
+import io.jangada.simtools.load.KeyValueLoad;
 import io.jangada.sim.internal.seed.Scene;
 import io.jangada.sim.internal.seed.SceneGenerator;
 import io.jangada.sim.internal.world.Setup;

@@ -5,7 +5,7 @@ import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.storage.Limits;
 import io.jangada.raft.Settings;
 import io.jangada.sim.internal.history.ClientOperation;
-import io.jangada.sim.internal.load.KeyValueLoad;
+import io.jangada.simtools.load.KeyValueLoad;
 import io.jangada.sim.internal.run.ConfiguredWorld;
 import io.jangada.sim.internal.run.Features;
 import io.jangada.sim.internal.world.Setup;

@@ -1,5 +1,5 @@
 package io.jangada.simtools.nemesis;
-import io.jangada.sim.internal.load.KeyValueLoad;
+import io.jangada.simtools.load.KeyValueLoad;
 
 import io.jangada.sim.internal.chance.KeyedRandom;
 import io.jangada.sim.internal.seed.Scene;

@@ -4,7 +4,7 @@ import io.jangada.sim.internal.seed.LoadSize;
 import static io.jangada.simtools.nemesis.FaultScenarioRun.SECOND;
 
 import io.jangada.node.SnapshotPolicy;
-import io.jangada.sim.internal.load.KeyValueLoad;
+import io.jangada.simtools.load.KeyValueLoad;
 import io.jangada.sim.internal.seed.Scene;
 import io.jangada.sim.internal.world.Setup;
 import io.jangada.sim.internal.world.Setups;

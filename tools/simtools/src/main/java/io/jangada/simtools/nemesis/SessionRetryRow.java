@@ -4,11 +4,11 @@ import io.jangada.sim.internal.seed.LoadSize;
 import static io.jangada.simtools.nemesis.FaultScenarioRun.SECOND;
 
 import io.jangada.node.SnapshotPolicy;
-import io.jangada.sim.internal.load.SessionLoad;
+import io.jangada.simtools.load.SessionLoad;
 import io.jangada.sim.internal.seed.Scene;
 import io.jangada.sim.internal.seed.SceneGenerator;
-import io.jangada.sim.internal.seed.SeedRunner;
-import io.jangada.sim.internal.seed.WorkloadKind;
+import io.jangada.simtools.seed.SeedRunner;
+import io.jangada.simtools.seed.WorkloadKind;
 import io.jangada.sim.internal.run.ConfiguredWorld;
 import io.jangada.sim.internal.world.SessionCase;
 import io.jangada.sim.internal.world.Setup;

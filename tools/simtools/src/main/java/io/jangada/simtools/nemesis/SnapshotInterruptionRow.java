@@ -5,7 +5,7 @@ import static io.jangada.simtools.nemesis.FaultScenarioRun.SECOND;
 
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.storage.Limits;
-import io.jangada.sim.internal.load.KeyValueLoad;
+import io.jangada.simtools.load.KeyValueLoad;
 import io.jangada.sim.internal.run.Features;
 import io.jangada.sim.internal.world.Setup;
 import io.jangada.sim.internal.world.Setups;

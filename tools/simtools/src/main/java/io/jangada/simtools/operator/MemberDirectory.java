@@ -7,7 +7,7 @@ import io.jangada.kv.engine.MemoryEngineDirectory;
 import io.jangada.node.DurableStateMachine;
 import io.jangada.sim.internal.cluster.SeparateClusters;
 import io.jangada.sim.internal.cluster.SimHost;
-import io.jangada.sim.internal.load.EngineDatabase;
+import io.jangada.simtools.load.EngineDatabase;
 import io.jangada.sim.internal.cluster.HostProcess;
 import io.jangada.sim.internal.cluster.MachineStorage;
 

@@ -23,8 +23,8 @@ import io.jangada.raft.ServerId;
 import io.jangada.raft.Status;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.cluster.SimHost;
-import io.jangada.sim.internal.load.EngineDatabase;
-import io.jangada.sim.internal.load.SimThread;
+import io.jangada.simtools.load.EngineDatabase;
+import io.jangada.simtools.load.SimThread;
 import io.jangada.sim.internal.cluster.HostProcess;
 
 import org.jspecify.annotations.Nullable;

@@ -13,7 +13,7 @@ import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.chance.KeyedRandom;
-import io.jangada.sim.internal.load.EngineStorage;
+import io.jangada.simtools.load.EngineStorage;
 import io.jangada.sim.internal.seed.SceneGenerator;
 import io.jangada.sim.internal.cluster.MachineStorage;
 import io.jangada.sim.seed.Family;

@@ -3,8 +3,8 @@ package io.jangada.simtools.standby;
 import io.jangada.kv.Result;
 import io.jangada.node.DurableStateMachine;
 import io.jangada.sim.chance.Choice;
-import io.jangada.sim.internal.load.EngineDatabase;
-import io.jangada.sim.internal.load.EngineStorage;
+import io.jangada.simtools.load.EngineDatabase;
+import io.jangada.simtools.load.EngineStorage;
 import io.jangada.sim.internal.cluster.HostProcess;
 import io.jangada.sim.internal.cluster.MachineStorage;
 

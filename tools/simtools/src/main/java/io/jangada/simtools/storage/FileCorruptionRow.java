@@ -9,10 +9,10 @@ import io.jangada.sim.internal.disk.SimDisk.Fault;
 import io.jangada.sim.internal.disk.SimDisk.Faults;
 import io.jangada.sim.internal.disk.SimDisk.Kind;
 import io.jangada.sim.internal.disk.SimDisk.Later;
-import io.jangada.sim.internal.wal.WalHarness;
-import io.jangada.sim.internal.wal.WalModel;
-import io.jangada.sim.internal.wal.WalModel.ModelEntry;
-import io.jangada.sim.internal.wal.WalRecoveryChecker;
+import io.jangada.testing.wal.WalHarness;
+import io.jangada.testing.wal.WalModel;
+import io.jangada.testing.wal.WalModel.ModelEntry;
+import io.jangada.testing.wal.WalRecoveryChecker;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

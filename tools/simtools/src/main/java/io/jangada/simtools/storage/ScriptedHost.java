@@ -17,7 +17,7 @@ import io.jangada.sim.internal.cluster.SimHost;
 import io.jangada.sim.internal.cluster.SimRun;
 import io.jangada.sim.internal.disk.SimDisk;
 import io.jangada.sim.internal.disk.StoredRecord;
-import io.jangada.sim.internal.load.KeyValueLoad;
+import io.jangada.simtools.load.KeyValueLoad;
 
 import org.jspecify.annotations.Nullable;
 

@@ -18,7 +18,7 @@ import io.jangada.sim.internal.cluster.Extension;
 import io.jangada.sim.internal.cluster.Release;
 import io.jangada.sim.internal.cluster.SimHost;
 import io.jangada.sim.internal.cluster.SimWorld;
-import io.jangada.sim.internal.load.KeyValueLoad;
+import io.jangada.simtools.load.KeyValueLoad;
 import io.jangada.sim.internal.world.Setup;
 import io.jangada.simtools.backup.BackupLoad;
 import io.jangada.simtools.storage.RepairRow.Ending;

@@ -8,8 +8,8 @@ import io.jangada.sim.internal.disk.Landing;
 import io.jangada.sim.internal.disk.SimDisk;
 import io.jangada.sim.internal.disk.SimDisk.Faults;
 import io.jangada.sim.internal.disk.SimDisk.Later;
-import io.jangada.sim.internal.wal.WalModel;
-import io.jangada.sim.internal.wal.WalRecoveryChecker;
+import io.jangada.testing.wal.WalModel;
+import io.jangada.testing.wal.WalRecoveryChecker;
 
 import java.util.ArrayList;
 import java.util.List;

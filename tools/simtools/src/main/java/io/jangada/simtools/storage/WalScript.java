@@ -2,8 +2,8 @@ package io.jangada.simtools.storage;
 
 import io.jangada.raft.internal.check.Check;
 import io.jangada.sim.internal.disk.SimDisk;
-import io.jangada.sim.internal.wal.WalHarness;
-import io.jangada.sim.internal.wal.WalModel;
+import io.jangada.testing.wal.WalHarness;
+import io.jangada.testing.wal.WalModel;
 
 /** Fixed sequences of operations on a write-ahead log, into which faults are injected. */
 enum WalScript {

@@ -1,7 +1,7 @@
 package io.jangada.simtools.subsystem;
 
 import io.jangada.sim.internal.cluster.SimRun;
-import io.jangada.sim.internal.seed.SeedRunner;
+import io.jangada.simtools.seed.SeedRunner;
 import io.jangada.sim.world.World;
 import io.jangada.simtools.backup.BackupSimulation;
 import io.jangada.simtools.hosts.HostOperator;

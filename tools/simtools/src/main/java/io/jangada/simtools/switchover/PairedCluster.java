@@ -6,7 +6,7 @@ import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.cluster.SeparateClusters;
 import io.jangada.sim.internal.cluster.SimWorld;
 import io.jangada.sim.internal.extension.DurableMachines;
-import io.jangada.sim.internal.load.EngineStorage;
+import io.jangada.simtools.load.EngineStorage;
 import io.jangada.sim.internal.world.Setup;
 import io.jangada.sim.world.Cluster;
 import io.jangada.sim.world.Workload;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.sim.internal.seed.Scene;
 import io.jangada.sim.internal.seed.SceneGenerator;
-import io.jangada.sim.internal.seed.SeedRunner;
+import io.jangada.simtools.seed.SeedRunner;
 import io.jangada.sim.internal.run.ConfiguredWorld;
 import io.jangada.sim.seed.Family;
 import io.jangada.simtools.storage.RowTally;

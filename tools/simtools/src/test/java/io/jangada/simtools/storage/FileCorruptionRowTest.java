@@ -3,7 +3,7 @@ package io.jangada.simtools.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.raft.internal.HardState;
-import io.jangada.sim.internal.wal.WalModel;
+import io.jangada.testing.wal.WalModel;
 import io.jangada.simtools.storage.FileCorruptionRow.StoredDirectory;
 
 import org.junit.jupiter.api.Tag;

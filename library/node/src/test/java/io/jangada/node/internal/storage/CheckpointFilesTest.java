@@ -15,7 +15,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.node.internal.snapshotfile.ManifestCodec;
 import io.jangada.raft.Bytes;
-import io.jangada.sim.internal.wal.WalHarness;
+import io.jangada.testing.wal.WalHarness;
 
 import org.junit.jupiter.api.Test;
 

@@ -12,8 +12,8 @@ import io.jangada.node.storage.FileDisk;
 import io.jangada.node.storage.Identity;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.internal.HardState;
-import io.jangada.sim.internal.wal.WalHarness;
-import io.jangada.sim.internal.wal.WalModel;
+import io.jangada.testing.wal.WalHarness;
+import io.jangada.testing.wal.WalModel;
 
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.DisplayName;

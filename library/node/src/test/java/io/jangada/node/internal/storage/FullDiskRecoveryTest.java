@@ -6,8 +6,8 @@ import io.jangada.node.internal.wal.Lane;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.raft.Bytes;
-import io.jangada.sim.internal.wal.WalHarness;
-import io.jangada.sim.internal.wal.WalRecoveryChecker;
+import io.jangada.testing.wal.WalHarness;
+import io.jangada.testing.wal.WalRecoveryChecker;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -11,7 +11,7 @@ import io.jangada.node.storage.Finding;
 import io.jangada.node.storage.Identity;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
-import io.jangada.sim.internal.wal.WalHarness;
+import io.jangada.testing.wal.WalHarness;
 import io.jangada.testing.Sampling;
 
 import org.jspecify.annotations.Nullable;

@@ -6,8 +6,8 @@ import io.jangada.node.internal.boot.BootGuard;
 import io.jangada.node.internal.disk.FindingCollector;
 import io.jangada.node.internal.recovery.RecoveryReader;
 import io.jangada.node.internal.wal.IdentityFile;
-import io.jangada.sim.internal.wal.WalHarness;
-import io.jangada.sim.internal.wal.WalModel;
+import io.jangada.testing.wal.WalHarness;
+import io.jangada.testing.wal.WalModel;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

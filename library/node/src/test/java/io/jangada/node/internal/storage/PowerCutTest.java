@@ -2,9 +2,9 @@ package io.jangada.node.internal.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.sim.internal.wal.WalHarness;
-import io.jangada.sim.internal.wal.WalModel;
-import io.jangada.sim.internal.wal.WalRecoveryChecker;
+import io.jangada.testing.wal.WalHarness;
+import io.jangada.testing.wal.WalModel;
+import io.jangada.testing.wal.WalRecoveryChecker;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.DisplayName;

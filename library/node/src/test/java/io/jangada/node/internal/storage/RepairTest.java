@@ -17,9 +17,9 @@ import io.jangada.node.internal.disk.StorageId;
 import io.jangada.node.internal.recovery.WalSegmentScan;
 import io.jangada.node.internal.wal.VoteFile;
 import io.jangada.node.storage.Disk;
-import io.jangada.sim.internal.wal.WalHarness;
-import io.jangada.sim.internal.wal.WalModel;
-import io.jangada.sim.internal.wal.WalModel.ModelEntry;
+import io.jangada.testing.wal.WalHarness;
+import io.jangada.testing.wal.WalModel;
+import io.jangada.testing.wal.WalModel.ModelEntry;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

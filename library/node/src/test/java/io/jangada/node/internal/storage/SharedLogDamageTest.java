@@ -6,7 +6,7 @@ import io.jangada.node.DurableStateMachine;
 import io.jangada.node.internal.boot.BootGuard;
 import io.jangada.node.internal.disk.FileLayout;
 import io.jangada.node.storage.Disk;
-import io.jangada.sim.internal.wal.WalHarness;
+import io.jangada.testing.wal.WalHarness;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

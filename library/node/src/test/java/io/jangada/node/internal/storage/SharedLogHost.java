@@ -6,7 +6,7 @@ import io.jangada.node.internal.runtime.Agent;
 import io.jangada.node.internal.sharedlog.SharedLog;
 import io.jangada.node.internal.thread.WakeSignal;
 import io.jangada.node.storage.Disk;
-import io.jangada.sim.internal.wal.WalHarness;
+import io.jangada.testing.wal.WalHarness;
 
 import org.jspecify.annotations.Nullable;
 

@@ -8,9 +8,9 @@ import io.jangada.node.internal.disk.SparseDisk;
 import io.jangada.node.internal.sharedlog.SharedLog;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Limits;
-import io.jangada.sim.internal.wal.WalHarness;
-import io.jangada.sim.internal.wal.WalModel;
-import io.jangada.sim.internal.wal.WalRecoveryChecker;
+import io.jangada.testing.wal.WalHarness;
+import io.jangada.testing.wal.WalModel;
+import io.jangada.testing.wal.WalRecoveryChecker;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

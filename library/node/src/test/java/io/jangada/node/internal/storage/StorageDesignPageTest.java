@@ -11,7 +11,7 @@ import io.jangada.node.internal.wal.IdentityFile;
 import io.jangada.node.internal.wal.WalRecordHeader;
 import io.jangada.node.internal.wal.WalRecordType;
 import io.jangada.raft.Bytes;
-import io.jangada.sim.internal.wal.WalHarness;
+import io.jangada.testing.wal.WalHarness;
 
 import org.junit.jupiter.api.Test;
 

@@ -9,10 +9,10 @@ import io.jangada.node.internal.disk.FileLayout;
 import io.jangada.node.internal.wal.WalEntryIndex;
 import io.jangada.node.internal.wal.WalRecordHeader;
 import io.jangada.node.internal.wal.WalRecordType;
-import io.jangada.sim.internal.wal.WalHarness;
-import io.jangada.sim.internal.wal.WalModel;
-import io.jangada.sim.internal.wal.WalModel.ModelEntry;
-import io.jangada.sim.internal.wal.WalRecoveryChecker;
+import io.jangada.testing.wal.WalHarness;
+import io.jangada.testing.wal.WalModel;
+import io.jangada.testing.wal.WalModel.ModelEntry;
+import io.jangada.testing.wal.WalRecoveryChecker;
 
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;

@@ -23,8 +23,8 @@ import io.jangada.node.storage.Limits;
 import io.jangada.node.storage.ScrubPolicy;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.internal.HardState;
-import io.jangada.sim.internal.wal.WalHarness;
-import io.jangada.sim.internal.wal.WalModel;
+import io.jangada.testing.wal.WalHarness;
+import io.jangada.testing.wal.WalModel;
 
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;

@@ -14,10 +14,10 @@ import io.jangada.raft.Bytes;
 import io.jangada.raft.Entries;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Sizes;
-import io.jangada.sim.internal.wal.WalHarness;
-import io.jangada.sim.internal.wal.WalModel;
-import io.jangada.sim.internal.wal.WalModel.ModelEntry;
-import io.jangada.sim.internal.wal.WalRecoveryChecker;
+import io.jangada.testing.wal.WalHarness;
+import io.jangada.testing.wal.WalModel;
+import io.jangada.testing.wal.WalModel.ModelEntry;
+import io.jangada.testing.wal.WalRecoveryChecker;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -1,5 +1,0 @@
-/** The consistency workload: members compare their stores while some of them diverge. */
-@NullMarked
-package io.jangada.sim.internal.load.consistency;
-
-import org.jspecify.annotations.NullMarked;

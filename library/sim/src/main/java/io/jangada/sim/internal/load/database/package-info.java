@@ -1,5 +1,0 @@
-/** The database workload: every feature of the store, compared with a sequential model. */
-@NullMarked
-package io.jangada.sim.internal.load.database;
-
-import org.jspecify.annotations.NullMarked;

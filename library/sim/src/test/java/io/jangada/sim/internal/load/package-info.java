@@ -1,4 +1,0 @@
-@NullMarked
-package io.jangada.sim.internal.load;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,63 @@
+package io.jangada.simtools.load;
+
+import io.jangada.database.Database;
+import io.jangada.kv.Result;
+import io.jangada.kv.store.Store;
+import io.jangada.node.Image;
+import io.jangada.node.Loader;
+import io.jangada.node.StateMachine;
+import io.jangada.node.session.ResultCodec;
+import io.jangada.raft.Bytes;
+import io.jangada.sim.internal.cluster.MachineStorage;
+
+/** The product's database on the heap, for a workload that observes each command. */
+record ObservedDatabase(Database database, Listener listener) implements StateMachine<Result> {
+    /** Observes a command, and the store that has just applied it. */
+    interface Listener {
+        void onApplied(long index, Bytes command, Result result, Store store);
+    }
+
+    /** Returns a host's storage engine, whose database is observed in the same way. */
+    static EngineStorage onEngine(MachineStorage.Host host, Listener listener) {
+        return new EngineStorage(
+                host,
+                database ->
+                        (index, command) -> {
+                            Result result = database.apply(index, command);
+                            listener.onApplied(index, command, result, database.store());
+                            return result;
+                        });
+    }
+
+    @Override
+    public Result apply(long index, Bytes command) {
+        Result result = database.apply(index, command);
+        listener.onApplied(index, command, result, database.store());
+        return result;
+    }
+
+    @Override
+    public boolean maintain() {
+        return database.maintain();
+    }
+
+    @Override
+    public ResultCodec<Result> resultCodec() {
+        return database.resultCodec();
+    }
+
+    @Override
+    public void clusterVersionRaised(int version) {
+        database.clusterVersionRaised(version);
+    }
+
+    @Override
+    public Image snapshot() {
+        return database.snapshot();
+    }
+
+    @Override
+    public Loader restorer() {
+        return database.restorer();
+    }
+}

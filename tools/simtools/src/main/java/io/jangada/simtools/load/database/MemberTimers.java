@@ -1,0 +1,151 @@
+package io.jangada.simtools.load.database;
+
+import io.jangada.database.consistency.StoreTrust;
+import io.jangada.database.internal.timer.AutoCompaction;
+import io.jangada.database.internal.timer.LeaseExpirer;
+import io.jangada.database.internal.timer.LeaseExpirer.LeaseQuery;
+import io.jangada.database.internal.timer.LeaseTimer;
+import io.jangada.database.internal.timer.TimerHost;
+import io.jangada.kv.Command;
+import io.jangada.kv.Result;
+import io.jangada.kv.store.Store;
+import io.jangada.kv.auth.Caller;
+import io.jangada.node.Outcome;
+import io.jangada.node.ReadMode;
+import io.jangada.node.ReadOutcome;
+import io.jangada.node.internal.runtime.Agent;
+import io.jangada.raft.Status;
+import io.jangada.sim.chance.Choice;
+import io.jangada.simtools.load.SimThread;
+import io.jangada.sim.internal.cluster.HostProcess;
+
+import org.jspecify.annotations.Nullable;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/**
+ * Runs the product's lease timer and auto-compaction in one process, as the server does. Now and
+ * then their thread stalls between a decision and its proposal, which may then arrive under another
+ * leader.
+ */
+final class MemberTimers implements TimerHost {
+    private static final double STALLS = 0.05;
+    private static final long STALL_MAX_NANOS = 3_000_000_000L;
+
+    /** Longer than any run, so that a missing wake-up shows. */
+    private static final long IDLE_MAX_NANOS = Duration.ofDays(1).toNanos();
+
+    private final ClusterTimers cluster;
+    private final HostProcess<Result> process;
+    private final CheckedReplica replica;
+    private final Choice choice;
+    private final LeaseTimer leases;
+    private final Agent compaction;
+    private final SimThread thread;
+    private final List<Runnable> stalledProposals = new ArrayList<>();
+    private long lastReading;
+
+    MemberTimers(
+            ClusterTimers cluster,
+            HostProcess<Result> process,
+            CheckedReplica replica,
+            Choice choice,
+            Duration retention) {
+        this.cluster = cluster;
+        this.process = process;
+        this.replica = replica;
+        this.choice = choice;
+        lastReading = process.clockNanos();
+        thread = new SimThread(process, choice, this::doWork);
+        leases = new LeaseTimer(this, process::clockNanos, choice::bits, thread::wake);
+        compaction =
+                retention.isZero()
+                        ? () -> false
+                        : new AutoCompaction(
+                                this, process::clockNanos, new AutoCompaction.Time(retention));
+        replica.afterEachBatch(leases::onApplied);
+        process.member().addListener(leases);
+        thread.wake();
+    }
+
+    /** Returns how far this host's clock has advanced since the last call. */
+    long takeElapsedNanos() {
+        long before = lastReading;
+        lastReading = process.clockNanos();
+        return lastReading - before;
+    }
+
+    private long doWork() {
+        if (!stalledProposals.isEmpty()) {
+            return IDLE_MAX_NANOS;
+        }
+        cluster.now(); // The fastest clock must see each moment at which a timer reads its own.
+        leases.doWork();
+        compaction.doWork();
+        return compaction.patience(leases.patience(IDLE_MAX_NANOS));
+    }
+
+    /**
+     * Completes with the promised seconds, {@link LeaseExpirer#GONE} or {@link LeaseExpirer#RETRY}.
+     */
+    CompletableFuture<Long> renew(long lease) {
+        CompletableFuture<Long> seconds = new CompletableFuture<>();
+        Consumer<long @Nullable []> respond =
+                results -> seconds.complete(results == null ? LeaseExpirer.RETRY : results[0]);
+        leases.schedule(0, () -> leases.query(List.of(new LeaseQuery(true, lease)), respond));
+        return seconds;
+    }
+
+    @Override
+    public void propose(Caller caller, Command command, Consumer<Outcome<Result>> callback) {
+        ModelProposal.OfStore proposal = new ModelProposal.OfStore(caller, command);
+        Runnable send = () -> cluster.propose(process.member(), proposal, callback);
+        if (!stalledProposals.isEmpty()) {
+            stalledProposals.add(send);
+        } else if (cluster.injectsStalls() && choice.happens(STALLS)) {
+            stalledProposals.add(send);
+            process.after(choice.between(0, STALL_MAX_NANOS), this::resume);
+        } else {
+            send.run();
+        }
+    }
+
+    private void resume() {
+        stalledProposals.forEach(Runnable::run);
+        stalledProposals.clear();
+        thread.wake();
+    }
+
+    @Override
+    public Status status() {
+        return process.member().status();
+    }
+
+    @Override
+    public StoreTrust trust() {
+        return StoreTrust.TRUSTED;
+    }
+
+    @Override
+    public Store store() {
+        return replica.store();
+    }
+
+    @Override
+    public void confirmLeadership(Consumer<Boolean> callback) {
+        var unused =
+                process.member()
+                        .read(ReadMode.READ_INDEX)
+                        .thenApply(outcome -> outcome instanceof ReadOutcome.Ready && isLeader())
+                        .thenAccept(callback);
+    }
+
+    @Override
+    public void confirmLeadershipWithoutApply(Consumer<Boolean> callback) {
+        var unused = process.member().confirmLeadership().thenAccept(callback);
+    }
+}
