@@ -1,7 +1,8 @@
 package io.jangada.rules;
+import com.tngtech.archunit.library.dependencies.SliceAssignment;
+import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.simpleName;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -149,13 +150,30 @@ final class ArchitectureRules {
                     "java.util.concurrent.StructuredTaskScope",
                     "java.util.concurrent.ThreadPoolExecutor");
 
-    /** The internal packages that wire other internal packages, as a facade does. */
-    private static final String[] WIRING = {
-        "io.jangada.node.internal.member",
-        "io.jangada.node.internal.storage",
-        "io.jangada.node.internal.boot",
-        "io.jangada.sim.internal.world"
-    };
+
+    /**
+     * The exported classes that delegate to internal packages. The manual fixes their package, which
+     * also holds the values and ports that those internal packages use.
+     */
+    static final Set<String> FACADES =
+            Set.of(
+                    "io.jangada.node.LocalNetwork",
+                    "io.jangada.node.Seed",
+                    "io.jangada.node.storage.FileDisk",
+                    "io.jangada.sim.seed.Draw",
+                    "io.jangada.tls.Demands",
+                    "io.jangada.tls.Identity",
+                    "io.jangada.tls.Tls",
+                    "io.jangada.tls.Trust",
+                    "io.jangada.transport.GrpcTransport");
+
+    /** The exported types with a static factory that creates their own internal implementation. */
+    private static final Set<String> SELF_CREATING =
+            Set.of(
+                    "io.jangada.node.Image",
+                    "io.jangada.node.Loader",
+                    "io.jangada.node.Node",
+                    "io.jangada.node.Timers");
 
     private ArchitectureRules() {}
 
@@ -253,18 +271,26 @@ final class ArchitectureRules {
                         type -> type.getName().equals("java.io.ObjectInputStream")));
     }
 
+
     /**
-     * Packages form no cycles, except that a facade may wire internal packages, and {@code Main}
-     * may start the command line. Both use the facade's value types and ports.
+     * Packages form no cycles. Each of {@code facades} counts as a package of its own, so the code
+     * to which it delegates may use the facade's neighbours, but not the facade.
+     *
+     * <p>{@link #SELF_CREATING} is exempt. So is the exported package of {@code embedded}, because
+     * its admin service and its hosts call {@code RaftNode}, which starts them.
      */
-    static ArchRule noCycles() {
-        return slices().matching("io.jangada.(**)")
+    static ArchRule noCycles(Set<String> facades) {
+        DescribedPredicate<JavaClass> selfCreating =
+                DescribedPredicate.describe(
+                        "create their own implementation",
+                        type -> SELF_CREATING.contains(outermost(type).getName()));
+        return slices().assignedFrom(new PackagesAndFacades(facades))
                 .should()
                 .beFreeOfCycles()
+                .ignoreDependency(selfCreating, DescribedPredicate.alwaysTrue())
                 .ignoreDependency(
-                        DescribedPredicate.not(resideInAPackage("..internal.."))
-                                .or(resideInAnyPackage(WIRING)),
-                        resideInAPackage("io.jangada.*.internal.."))
+                        resideInAPackage("io.jangada.embedded"),
+                        resideInAPackage("io.jangada.embedded.internal.."))
                 .ignoreDependency(simpleName("Main"), resideInAPackage("io.jangada.client.cli.."))
                 .allowEmptyShould(true);
     }
@@ -394,6 +420,22 @@ final class ArchitectureRules {
                                 events.add(SimpleConditionEvent.violated(type, message)));
             }
         };
+    }
+
+    private record PackagesAndFacades(Set<String> facades) implements SliceAssignment {
+        @Override
+        public SliceIdentifier getIdentifierOf(JavaClass type) {
+            if (!type.getPackageName().startsWith("io.jangada.")) {
+                return SliceIdentifier.ignore();
+            }
+            String name = outermost(type.getBaseComponentType()).getName();
+            return SliceIdentifier.of(facades.contains(name) ? name : type.getPackageName());
+        }
+
+        @Override
+        public String getDescription() {
+            return "packages and facades";
+        }
     }
 
     /** Examines supertypes, type parameters and members, including their type arguments. */

@@ -1,4 +1,8 @@
 package io.jangada.rules;
+import io.jangada.rules.bad.cycle.facade.Facade;
+import io.jangada.rules.bad.cycle.facade.Setting;
+import io.jangada.rules.bad.cycle.facade.internal.Engine;
+import io.jangada.rules.bad.cycle.facade.internal.Caller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -170,6 +174,12 @@ final class ArchitectureTest {
         JavaClasses classes = ProjectModule.SIM.classes().that(run);
         assertThat(classes).hasSizeGreaterThan(50);
         ArchitectureRules.simulated().check(classes);
+        DescribedPredicate<JavaClass> workloads =
+                JavaClass.Predicates.resideInAnyPackage(
+                        "io.jangada.simtools.load..",
+                        "io.jangada.simtools.model",
+                        "io.jangada.simtools.seed");
+        ArchitectureRules.simulated().check(ProjectModule.SIMTOOLS.classes().that(workloads));
     }
 
     /** A link must give the same run on every machine. */
@@ -261,9 +271,21 @@ final class ArchitectureTest {
 
     @Test
     void packagesHaveNoCycles() {
-        ArchitectureRules.noCycles().check(ProjectModule.everything());
-        assertReported(
-                ArchitectureRules.noCycles(), List.of(One.class, Two.class), "Cycle detected");
+        ArchitectureRules.noCycles(ArchitectureRules.FACADES).check(ProjectModule.everything());
+    }
+
+    @Test
+    void detectsPackageCycles() {
+        ArchRule rule = ArchitectureRules.noCycles(Set.of());
+        assertReported(rule, List.of(One.class, Two.class), "Cycle detected");
+        assertReported(rule, List.of(Facade.class, Setting.class, Engine.class), "Cycle detected");
+    }
+
+    @Test
+    void internalsMayUseTheValuesBesideAFacadeButNotTheFacade() {
+        ArchRule rule = ArchitectureRules.noCycles(Set.of(Facade.class.getName()));
+        assertClean(rule, Facade.class, Setting.class, Engine.class);
+        assertReported(rule, List.of(Facade.class, Engine.class, Caller.class), "Cycle detected");
     }
 
     @ParameterizedTest
@@ -298,6 +320,22 @@ final class ArchitectureTest {
             ArchitectureRules.onlyDependOn(module.allowedModules(), modules)
                     .check(module.classes());
         }
+    }
+
+    /** The tests of classes and poms hold each module to the dependencies that it is allowed. */
+    @ParameterizedTest
+    @EnumSource
+    void libraryUsesOnlyItselfAndServerAlsoLibrary(ProjectModule module) {
+        assertThat(module.allowedModules()).noneMatch(used -> used.isInFolderAbove(module));
+    }
+
+    @Test
+    void ordersTheFoldersFromLibraryToTools() {
+        assertThat(ProjectModule.KV.isInFolderAbove(ProjectModule.SIM)).isTrue();
+        assertThat(ProjectModule.BENCH.isInFolderAbove(ProjectModule.SERVER)).isTrue();
+        assertThat(ProjectModule.EXAMPLES.isInFolderAbove(ProjectModule.SERVER)).isTrue();
+        assertThat(ProjectModule.SIM.isInFolderAbove(ProjectModule.KV)).isFalse();
+        assertThat(ProjectModule.SIM.isInFolderAbove(ProjectModule.RAFT)).isFalse();
     }
 
     @Test

@@ -61,6 +61,9 @@ enum ProjectModule {
     /** The published parts of the server, which export nothing to applications. */
     static final List<String> WITHOUT_API = List.of("kv", "database", "rocksdb");
 
+    /** The folders of the modules. Each may use itself and those before it. */
+    private static final List<String> FOLDERS = List.of("library", "server", "tools");
+
     private Set<ProjectModule> directDependencies() {
         return switch (this) {
             case RAFT, KV, API, TLS, WEB -> Set.of();
@@ -80,8 +83,8 @@ enum ProjectModule {
             case SERVER -> Set.of(BACKUP, FRONTEND, KUBERNETES, STANDBY, ROCKSDB, WEB);
             case PLAYGROUND -> Set.of(SIM, WEB);
             case BENCH -> Set.of(SERVER, CLIENT);
-            case SIM -> Set.of(DATABASE, CLIENT);
-            case SIMTOOLS -> Set.of(SIM, BACKUP, KUBERNETES, STANDBY);
+            case SIM -> Set.of(NODE);
+            case SIMTOOLS -> Set.of(SIM, CLIENT, BACKUP, KUBERNETES, STANDBY);
         };
     }
 
@@ -96,9 +99,19 @@ enum ProjectModule {
         return reach;
     }
 
+    /** Whether this module is in a higher folder. Modules outside the folders are above them all. */
+    boolean isInFolderAbove(ProjectModule other) {
+        return level() > other.level();
+    }
+
+    private int level() {
+        int level = FOLDERS.indexOf(root().relativize(pom()).getName(0).toString());
+        return level < 0 ? FOLDERS.size() : level;
+    }
+
     /** Returns the folder of a module. */
     static Path folderOf(String module) {
-        return Stream.of("library", "server", "tools")
+        return FOLDERS.stream()
                 .map(area -> root().resolve(area).resolve(module))
                 .filter(folder -> Files.exists(folder.resolve("pom.xml")))
                 .findAny()

@@ -1,0 +1,6 @@
+package io.jangada.rules.bad.cycle.facade;
+
+import io.jangada.rules.bad.cycle.facade.internal.Engine;
+
+/** Delegates to an internal package. */
+public record Facade(Engine engine) {}

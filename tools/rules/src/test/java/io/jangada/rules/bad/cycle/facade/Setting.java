@@ -1,0 +1,4 @@
+package io.jangada.rules.bad.cycle.facade;
+
+/** A value beside the facade. */
+public record Setting(int size) {}

@@ -1,0 +1,6 @@
+package io.jangada.rules.bad.cycle.facade.internal;
+
+import io.jangada.rules.bad.cycle.facade.Facade;
+
+/** Uses the facade, which closes a cycle. */
+public record Caller(Facade facade) {}

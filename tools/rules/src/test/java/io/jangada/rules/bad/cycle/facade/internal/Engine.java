@@ -1,0 +1,6 @@
+package io.jangada.rules.bad.cycle.facade.internal;
+
+import io.jangada.rules.bad.cycle.facade.Setting;
+
+/** Uses a value of the exported package. */
+public record Engine(Setting setting) {}
