@@ -1,5 +1,7 @@
 package io.jangada.kv;
 
+import io.jangada.kv.store.KeyTreePage;
+
 import io.jangada.kv.store.KeyTree;
 import io.jangada.kv.store.Store;
 

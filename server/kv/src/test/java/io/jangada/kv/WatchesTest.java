@@ -414,7 +414,7 @@ final class WatchesTest {
             List<String> expected =
                     witness.received.stream()
                             .filter(text ->
-                                    isOf(text, listener.watcher.subscription.filter.keyRange(), from))
+                                    isOf(text, listener.watcher.keyRange(), from))
                             .toList();
             List<String> received = keysOf(listener.received);
             if (listener.compacted == -2) {

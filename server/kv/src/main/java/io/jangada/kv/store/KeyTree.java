@@ -2,7 +2,6 @@ package io.jangada.kv.store;
 
 import io.jangada.kv.Key;
 import io.jangada.kv.KeyRange;
-import io.jangada.kv.KeyTreePage;
 import io.jangada.kv.Value;
 
 import io.jangada.kv.internal.mvcc.KeyInterval;

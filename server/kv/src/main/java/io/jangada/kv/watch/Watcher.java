@@ -85,9 +85,14 @@ public final class Watcher {
         return with(subscription.filter.puts(), false, subscription.filter.previous());
     }
 
+    /** Returns the keys that it watches. */
+    public KeyRange keyRange() {
+        return subscription.filter.keyRange();
+    }
+
     private Watcher with(boolean puts, boolean deletes, boolean previous) {
         return new Watcher(
-                new EventFilter(subscription.filter.keyRange(), puts, deletes, previous),
+                new EventFilter(keyRange(), puts, deletes, previous),
                 subscription.nextRevision,
                 subscription.listener);
     }

@@ -34,10 +34,7 @@ final class WatcherIndexTest {
                 new Subscription(
                         new EventFilter(KeyRange.prefix(prefix), true, true, true),
                         1,
-                        new IdleListener(),
-                        events -> {
-                            throw new AssertionError("no events are delivered");
-                        });
+                        new IdleListener());
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         long before = threads.getCurrentThreadAllocatedBytes();
 

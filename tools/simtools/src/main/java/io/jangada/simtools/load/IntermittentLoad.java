@@ -1,4 +1,5 @@
 package io.jangada.simtools.load;
+import io.jangada.sim.internal.seed.LoadSize;
 
 import io.jangada.kv.Result;
 import io.jangada.sim.chance.Choice;
@@ -23,7 +24,7 @@ public final class IntermittentLoad extends KeyValueLoad {
      * @param hasSettled ends the last rest, which begins with the end of the fault phase
      */
     public IntermittentLoad(
-            Size size, long faultPhaseNanos, long restNanosMax, BooleanSupplier hasSettled) {
+            LoadSize size, long faultPhaseNanos, long restNanosMax, BooleanSupplier hasSettled) {
         super(size);
         this.faultPhaseNanos = faultPhaseNanos;
         this.restNanosMax = restNanosMax;

@@ -13,7 +13,7 @@ import java.util.List;
  * Builds the fault schedules of the scripted families: sequences of faults that random injection
  * hardly ever produces. Each schedule repeats one pattern with random durations.
  */
-final class ScriptedFaults {
+public final class ScriptedFaults {
     private static final long SECOND = 1_000_000_000;
 
     private final Choice choice;
@@ -92,7 +92,7 @@ final class ScriptedFaults {
      * Delays the cuts of {@link #highTermStaleLog} a little. A shipped leader begins a transfer
      * only when the target has reported its progress, which a mute target cannot do.
      */
-    static List<Fault> afterTargetsReport(List<Fault> faults, Setup.Pace pace) {
+    public static List<Fault> afterTargetsReport(List<Fault> faults, Setup.Pace pace) {
         // The report takes two messages, and the vote request two more and an fsync.
         long delayNanos = 2 * pace.netMin() + pace.netMax() + pace.diskMin();
         List<Fault> delayed = new ArrayList<>(faults);

@@ -16,7 +16,7 @@ import io.jangada.api.jangadapb.KeysGrpc;
 import io.jangada.frontend.call.CallContext;
 import io.jangada.kv.Key;
 import io.jangada.kv.store.KeyTree;
-import io.jangada.kv.KeyTreePage;
+import io.jangada.kv.store.KeyTreePage;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.KeyRange;

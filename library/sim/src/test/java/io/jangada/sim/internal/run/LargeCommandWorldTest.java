@@ -1,4 +1,4 @@
-package io.jangada.sim.internal.world;
+package io.jangada.sim.internal.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,6 +1,9 @@
-package io.jangada.sim.internal.world;
+package io.jangada.sim.internal.run;
 
-import io.jangada.sim.internal.run.ConfiguredWorld;
+import io.jangada.sim.internal.world.Fault;
+import io.jangada.sim.internal.world.Setup;
+import io.jangada.sim.internal.world.Witness;
+
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,6 +1,7 @@
-package io.jangada.sim.internal.world;
+package io.jangada.sim.internal.run;
 
-import io.jangada.sim.internal.run.ConfiguredWorld;
+import io.jangada.sim.internal.world.Setup;
+
 
 import static org.assertj.core.api.Assertions.assertThat;
 

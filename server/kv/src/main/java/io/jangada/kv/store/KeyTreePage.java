@@ -1,4 +1,7 @@
-package io.jangada.kv;
+package io.jangada.kv.store;
+
+import io.jangada.kv.Key;
+import io.jangada.kv.KeyValue;
 
 
 import org.jspecify.annotations.Nullable;
@@ -8,7 +11,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
- * One page of a {@code KeyTree}. It has at most 1,000 entries, and ends with the one at which their
+ * One page of a {@link KeyTree}. It has at most 1,000 entries, and ends with the one at which their
  * names reach 64 KiB.
  */
 public final class KeyTreePage {
@@ -16,7 +19,7 @@ public final class KeyTreePage {
     private static final int NAME_BYTES_MAX = 64 << 10;
 
     /**
-     * A key or a folder. Only {@code KeyTree.usage} gives sizes, which count as in {@code
+     * A key or a folder. Only {@link KeyTree.usage} gives sizes, which count as in {@code
      * Store.bytes}.
      */
     public static final class Entry {
@@ -57,7 +60,7 @@ public final class KeyTreePage {
             return historyBytes;
         }
 
-        /** A key that {@code KeyTree.list} found, without its value; otherwise null. */
+        /** A key that {@link KeyTree.list} found, without its value; otherwise null. */
         public @Nullable KeyValue pair() {
             return pair;
         }
