@@ -9,8 +9,8 @@ import io.jangada.embedded.internal.admin.LibraryRestore;
 import io.jangada.embedded.internal.admin.RemoteAccess;
 import io.jangada.embedded.internal.admin.SecretFile;
 import io.jangada.embedded.internal.client.GroupLookup;
-import io.jangada.embedded.internal.host.MemberLifecycle;
 import io.jangada.embedded.internal.host.LifecycleEnvironment;
+import io.jangada.embedded.internal.host.MemberLifecycle;
 import io.jangada.embedded.internal.member.BlockingCall;
 import io.jangada.embedded.internal.member.ClientRequests;
 import io.jangada.embedded.internal.member.EventBuffer;
@@ -464,7 +464,8 @@ public final class RaftNodeBuilder<R> {
      */
     public RaftNode<R> start() throws IOException {
         return startAlone(remote ->
-                LifecycleEnvironment.system(() -> new ShadedPeerSockets(remote.newPeerPortServices())));
+                LifecycleEnvironment.system(
+                        () -> new ShadedPeerSockets(remote.newPeerPortServices())));
     }
 
     /** Sets the sizes of the log of a member that is no replica of a {@link RaftHost}. */

@@ -236,7 +236,8 @@ public final class RaftTestCluster<M extends StateMachine<R>, R> implements Auto
             allowedVersion = Math.min(allowedVersion, builder.settings().versions().allowed());
             RaftNode<R> node =
                     builder.start(
-                            clock.install(LifecycleEnvironment.system(() -> network.newSockets(id))));
+                            clock.install(
+                                    LifecycleEnvironment.system(() -> network.newSockets(id))));
             running.put(id, new RunningMember<>(machine, node));
             return node;
         } catch (Throwable failure) {

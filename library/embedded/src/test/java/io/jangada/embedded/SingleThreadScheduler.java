@@ -23,9 +23,11 @@ import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /**
- * Runs all agents and timers of any number of members on one thread, on a clock that the test moves.
+ * Runs all agents and timers of any number of members on one thread, on a clock that the test
+ * moves.
  */
-final class SingleThreadScheduler implements AgentScheduler, LifecycleEnvironment.Timer, AutoCloseable {
+final class SingleThreadScheduler
+        implements AgentScheduler, LifecycleEnvironment.Timer, AutoCloseable {
     private final AtomicLong nowNanos = new AtomicLong();
     private final List<ScheduledAgent> agents = new CopyOnWriteArrayList<>();
     private final List<Delayed> tasks = new CopyOnWriteArrayList<>();

@@ -1,16 +1,16 @@
 package io.jangada.node;
-import io.jangada.node.internal.wal.WalListener;
 
 import io.jangada.node.boot.LogPosition;
 import io.jangada.node.internal.apply.NodeState;
 import io.jangada.node.internal.apply.SnapshotEnvelope;
-import io.jangada.node.internal.storage.WriteAheadLog;
 import io.jangada.node.internal.snapshotfile.Manifest;
-import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.internal.storage.Recovery;
+import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.internal.storage.Snapshots;
+import io.jangada.node.internal.storage.WriteAheadLog;
 import io.jangada.node.internal.timer.TimerBackup;
 import io.jangada.node.internal.timer.TimerTable;
+import io.jangada.node.internal.wal.WalListener;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Limits;

@@ -102,7 +102,8 @@ class FlightRecorderFormatTest {
     private static Raft follower(FlightRecorder recorder, List<Long> draws) {
         Members members = Members.of(SELF, new ServerId(8));
         Entries log = Entries.of(1, 1, Sizes.of(10, 20, 30));
-        RecoveredState recovered = RecoveredState.of(SELF, members, new HardState(1, null), log, log.last() + 1, 1);
+        RecoveredState recovered =
+                RecoveredState.of(SELF, members, new HardState(1, null), log, log.last() + 1, 1);
         return new Raft(
                 recovered,
                 SETTINGS,

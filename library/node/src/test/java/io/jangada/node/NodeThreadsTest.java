@@ -2,8 +2,8 @@ package io.jangada.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.internal.storage.Recovery;
+import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.storage.FileDisk;
 import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Limits;
@@ -62,7 +62,8 @@ class NodeThreadsTest {
         return TestNodes.start(
                 Config.of(SELF, Members.of(SELF), Settings.of(10, 50))
                         .withRequestTimeout(PATIENCE.toNanos()),
-                (RecoveryResult.Recovered) Recovery.open(FileDisk.open(directory), identity, true, LIMITS),
+                (RecoveryResult.Recovered)
+                        Recovery.open(FileDisk.open(directory), identity, true, LIMITS),
                 machine,
                 new LocalNetwork().transport(SELF),
                 System::nanoTime,

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.node.boot.LogPosition;
-import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.internal.storage.Recovery;
+import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.storage.FileDisk;
 import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Limits;

@@ -1,7 +1,7 @@
 package io.jangada.raft;
 
-import io.jangada.raft.internal.check.Check;
 import io.jangada.raft.internal.Codec;
+import io.jangada.raft.internal.check.Check;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,9 +1,4 @@
 package io.jangada.transport;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
 
 import io.jangada.node.internal.boot.Readmissions;
 import io.jangada.raft.Bytes;
@@ -11,11 +6,17 @@ import io.jangada.raft.Malformed;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 
+import org.jspecify.annotations.Nullable;
+
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The peer URLs of each member, which this transport stores in {@link Members#addresses}. Instances
@@ -133,8 +134,7 @@ public record Addresses(SortedMap<ServerId, List<String>> urls) {
     /** Returns each member's parsed addresses. Members without a valid URL are omitted. */
     public SortedMap<ServerId, List<Address>> sockets() {
         TreeMap<ServerId, List<Address>> sockets = new TreeMap<>();
-        urls.forEach(
-                (member, memberUrls) -> sockets.put(member, parseUrls(memberUrls)));
+        urls.forEach((member, memberUrls) -> sockets.put(member, parseUrls(memberUrls)));
         sockets.values().removeIf(List::isEmpty);
         return sockets;
     }

@@ -1,5 +1,4 @@
 package io.jangada.transport;
-import io.jangada.transport.internal.codec.FrameBatch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -18,10 +17,11 @@ import io.jangada.raft.Bytes;
 import io.jangada.testing.Await;
 import io.jangada.testing.FreePorts;
 import io.jangada.transport.internal.codec.ConnectionType;
+import io.jangada.transport.internal.codec.FrameBatch;
 import io.jangada.transport.internal.codec.FrameReaderTest;
 import io.jangada.transport.internal.codec.Headers;
-import io.jangada.transport.internal.protocol.PeerProtocol;
 import io.jangada.transport.internal.codec.StreamMessage;
+import io.jangada.transport.internal.protocol.PeerProtocol;
 import io.jangada.transport.internal.socket.GrpcFormat;
 import io.jangada.transport.internal.socket.GrpcLogThrottle;
 import io.jangada.transport.internal.socket.GrpcSockets;

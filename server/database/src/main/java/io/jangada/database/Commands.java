@@ -1,12 +1,11 @@
 package io.jangada.database;
 
-import io.jangada.database.internal.codec.MalformedCommand;
-
 import io.jangada.database.internal.codec.AuthCodec;
 import io.jangada.database.internal.codec.CommandSizes;
 import io.jangada.database.internal.codec.DecodedCommand;
 import io.jangada.database.internal.codec.FieldDecoder;
 import io.jangada.database.internal.codec.FieldEncoder;
+import io.jangada.database.internal.codec.MalformedCommand;
 import io.jangada.kv.Command;
 import io.jangada.kv.Compact;
 import io.jangada.kv.Compare;
@@ -14,6 +13,7 @@ import io.jangada.kv.DeleteRange;
 import io.jangada.kv.Disarm;
 import io.jangada.kv.Fork;
 import io.jangada.kv.History;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.LeaseCheckpoint;
 import io.jangada.kv.LeaseGrant;
 import io.jangada.kv.LeaseKeeper;
@@ -22,7 +22,6 @@ import io.jangada.kv.Operation;
 import io.jangada.kv.Put;
 import io.jangada.kv.Range;
 import io.jangada.kv.RequestValidator;
-import io.jangada.kv.KeyRange;
 import io.jangada.kv.Txn;
 import io.jangada.kv.auth.AuthCommand;
 import io.jangada.kv.auth.Caller;
@@ -99,7 +98,8 @@ public final class Commands {
      *
      * @param quotaBytes the storage quota of the proposing member, which all members apply to this
      *     command
-     * @throws IllegalArgumentException if its transactions nest deeper than {@link RequestValidator#DEPTH_MAX}
+     * @throws IllegalArgumentException if its transactions nest deeper than {@link
+     *     RequestValidator#DEPTH_MAX}
      */
     public static Bytes encode(Command command, long quotaBytes) {
         return encode(Caller.ANONYMOUS, command, quotaBytes);
@@ -260,7 +260,8 @@ public final class Commands {
 
     private static void txn(Txn txn, int depth, FieldEncoder to) {
         if (depth > RequestValidator.DEPTH_MAX) {
-            throw new IllegalArgumentException("transactions nest deeper than " + RequestValidator.DEPTH_MAX);
+            throw new IllegalArgumentException(
+                    "transactions nest deeper than " + RequestValidator.DEPTH_MAX);
         }
         to.unsigned(txn.compares().size());
         txn.compares().forEach(compare -> compare(compare, to));

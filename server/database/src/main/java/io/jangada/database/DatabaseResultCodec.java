@@ -21,8 +21,9 @@ import java.util.List;
  */
 public final class DatabaseResultCodec implements ResultCodec<Result> {
     /**
-     * The most key-value pairs in a cached result. A {@link io.jangada.kv.store.ResultBudget} must allow
-     * a session's command this many on every member, so that all members cache the same results.
+     * The most key-value pairs in a cached result. A {@link io.jangada.kv.store.ResultBudget} must
+     * allow a session's command this many on every member, so that all members cache the same
+     * results.
      */
     public static final int PAIRS_MAX = 512;
 

@@ -2,8 +2,8 @@ package io.jangada.database;
 
 import io.jangada.database.internal.engine.DatabaseEngine;
 import io.jangada.kv.Histories;
-import io.jangada.kv.store.Store;
 import io.jangada.kv.engine.StorageEngine;
+import io.jangada.kv.store.Store;
 import io.jangada.node.DurableStateMachine.Position;
 import io.jangada.raft.Bytes;
 

@@ -17,8 +17,8 @@ import java.util.List;
 
 /**
  * A store snapshot that is encoded from the data of another system, piece by piece and without
- * building a store. The caller must supply what {@link io.jangada.kv.store.StoreBuilder} accepts. Only a
- * member at cluster version 2 or later reads the result. Not thread-safe.
+ * building a store. The caller must supply what {@link io.jangada.kv.store.StoreBuilder} accepts.
+ * Only a member at cluster version 2 or later reads the result. Not thread-safe.
  *
  * <p>Internal to Jangada: public only for its other modules.
  */

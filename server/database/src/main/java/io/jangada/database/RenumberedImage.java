@@ -9,8 +9,8 @@ import io.jangada.kv.Histories;
 import io.jangada.kv.History;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Lease;
-import io.jangada.kv.store.Store;
 import io.jangada.kv.auth.AuthStore;
+import io.jangada.kv.store.Store;
 import io.jangada.node.Image;
 import io.jangada.raft.Bytes;
 

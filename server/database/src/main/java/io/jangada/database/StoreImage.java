@@ -1,7 +1,5 @@
 package io.jangada.database;
 
-import io.jangada.kv.store.StoreSnapshot;
-
 import io.jangada.database.internal.snapshot.StoreSnapshotHeader;
 import io.jangada.database.internal.snapshot.StoreSnapshotWriter;
 import io.jangada.kv.EventOrder;
@@ -9,6 +7,7 @@ import io.jangada.kv.Histories;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Lease;
 import io.jangada.kv.auth.AuthStore;
+import io.jangada.kv.store.StoreSnapshot;
 import io.jangada.node.Image;
 import io.jangada.raft.Bytes;
 
@@ -53,10 +52,7 @@ public final class StoreImage implements Image {
     }
 
     private StoreImage(
-            StoreSnapshot store,
-            AuthStore.State auth,
-            boolean withEventOrders,
-            boolean full) {
+            StoreSnapshot store, AuthStore.State auth, boolean withEventOrders, boolean full) {
         this.withEventOrders = withEventOrders;
         this.full = full;
         this.store = store;

@@ -11,16 +11,16 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import io.jangada.kv.DeleteRange;
 import io.jangada.kv.Key;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Put;
 import io.jangada.kv.Range;
 import io.jangada.kv.Refusal;
-import io.jangada.kv.Result;
-import io.jangada.kv.store.ResultBudget;
 import io.jangada.kv.RequestValidator;
-import io.jangada.kv.KeyRange;
+import io.jangada.kv.Result;
 import io.jangada.kv.Txn;
 import io.jangada.kv.Value;
+import io.jangada.kv.store.ResultBudget;
 import io.jangada.raft.Bytes;
 
 import org.junit.jupiter.api.Test;

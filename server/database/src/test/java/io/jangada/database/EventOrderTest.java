@@ -5,22 +5,22 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.database.internal.codec.FieldEncoder;
 import io.jangada.database.internal.snapshot.StoreSnapshotWriter;
-import io.jangada.kv.store.StoreBuilder;
 import io.jangada.kv.Command;
 import io.jangada.kv.Compact;
 import io.jangada.kv.DeleteRange;
 import io.jangada.kv.Event;
 import io.jangada.kv.EventOrder;
 import io.jangada.kv.Key;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Operation;
 import io.jangada.kv.Put;
-import io.jangada.kv.KeyRange;
 import io.jangada.kv.Txn;
 import io.jangada.kv.Value;
+import io.jangada.kv.engine.MemoryEngineDirectory;
+import io.jangada.kv.store.StoreBuilder;
 import io.jangada.kv.watch.Watcher;
 import io.jangada.kv.watch.Watches;
-import io.jangada.kv.engine.MemoryEngineDirectory;
 import io.jangada.node.Image;
 import io.jangada.node.Loader;
 import io.jangada.raft.Bytes;
@@ -251,7 +251,8 @@ class EventOrderTest {
     /** Restores a store whose revision 2 wrote key a twice and key b once. */
     private static void assemble(long compactRevision, EventOrder... orders) {
         StoreBuilder builder =
-                new StoreBuilder(new MemoryEngineDirectory().create(), 0, 2, compactRevision, false);
+                new StoreBuilder(
+                        new MemoryEngineDirectory().create(), 0, 2, compactRevision, false);
         List.of(orders).forEach(builder::add);
         builder.add(new KeyValue(Key.of("a"), 2, 2, 1, Value.EMPTY, 0));
         builder.add(new KeyValue(Key.of("a"), 2, 2, 2, Value.EMPTY, 0));

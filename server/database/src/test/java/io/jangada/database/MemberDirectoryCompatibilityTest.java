@@ -3,11 +3,11 @@ package io.jangada.database;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.kv.Key;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Put;
 import io.jangada.kv.Range;
 import io.jangada.kv.Result;
-import io.jangada.kv.KeyRange;
 import io.jangada.kv.Value;
 import io.jangada.node.Config;
 import io.jangada.node.LocalNetwork;
@@ -18,8 +18,8 @@ import io.jangada.node.VersionSupport;
 import io.jangada.node.internal.boot.BootGuard;
 import io.jangada.node.internal.member.NodeRuntime;
 import io.jangada.node.internal.recorder.Recording;
-import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.internal.storage.Recovery;
+import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.internal.thread.AgentScheduler;
 import io.jangada.node.storage.FileDisk;
 import io.jangada.node.storage.Identity;
@@ -182,7 +182,8 @@ final class MemberDirectoryCompatibilityTest {
     private static String describe(Database database) {
         StringBuilder text = new StringBuilder();
         text.append("revision ").append(database.store().revision()).append('\n');
-        Result.RangeResult all = (Result.RangeResult) database.store().range(Range.of(KeyRange.ALL));
+        Result.RangeResult all =
+                (Result.RangeResult) database.store().range(Range.of(KeyRange.ALL));
         for (KeyValue one : all.kvs()) {
             text.append(
                     "%s %d %d %d %d %s\n"

@@ -13,7 +13,8 @@ public interface PeerSurvey {
     Map<String, JoinInfo> ask(Predicate<JoinInfo> enough);
 
     /** Whether a majority of some configuration responds, and none passes {@code listsMember}. */
-    default boolean confirmsAbsence(Predicate<JoinInfo> isRelevant, Predicate<JoinInfo> listsMember) {
+    default boolean confirmsAbsence(
+            Predicate<JoinInfo> isRelevant, Predicate<JoinInfo> listsMember) {
         Map<String, JoinInfo> responses = ask(isRelevant.and(listsMember));
         List<JoinInfo> relevant = responses.values().stream().filter(isRelevant).toList();
         return relevant.stream().noneMatch(listsMember)

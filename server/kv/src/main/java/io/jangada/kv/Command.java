@@ -1,6 +1,5 @@
 package io.jangada.kv;
 
-
 /**
  * An operation that changes a {@code Store}. Every member applies the same commands in the same
  * order.

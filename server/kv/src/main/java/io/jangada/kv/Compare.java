@@ -8,7 +8,8 @@ package io.jangada.kv;
  * @param number the numeric operand; must be 0 if the target is the value
  * @param value the value operand; must be empty unless the target is the value
  */
-public record Compare(KeyRange keyRange, Target target, Relation relation, long number, Value value) {
+public record Compare(
+        KeyRange keyRange, Target target, Relation relation, long number, Value value) {
 
     /** The field of a key that is compared. */
     public enum Target {

@@ -5,8 +5,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * An immutable key, ordered lexicographically by unsigned bytes. It may be empty, but {@link RequestValidator}
- * rejects requests with an empty key, so none is ever stored.
+ * An immutable key, ordered lexicographically by unsigned bytes. It may be empty, but {@link
+ * RequestValidator} rejects requests with an empty key, so none is ever stored.
  */
 public final class Key implements Comparable<Key> {
 

@@ -1,6 +1,5 @@
 package io.jangada.kv;
 
-
 /**
  * One version of a key.
  *

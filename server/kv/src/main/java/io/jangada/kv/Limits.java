@@ -1,6 +1,5 @@
 package io.jangada.kv;
 
-
 /**
  * The limits that one member applies to the commands it proposes. They may differ between members:
  * a limit that decides a command's outcome is stored in the command.

@@ -1,6 +1,5 @@
 package io.jangada.kv;
 
-
 import java.util.List;
 
 /**

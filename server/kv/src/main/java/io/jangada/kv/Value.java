@@ -1,7 +1,5 @@
 package io.jangada.kv;
 
-
-
 import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;

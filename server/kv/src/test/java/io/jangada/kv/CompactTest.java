@@ -1,8 +1,5 @@
 package io.jangada.kv;
 
-import io.jangada.kv.store.Pin;
-import io.jangada.kv.store.Store;
-
 import static io.jangada.kv.StoreFixtures.apply;
 import static io.jangada.kv.StoreFixtures.collectAllGarbage;
 import static io.jangada.kv.StoreFixtures.delete;
@@ -17,6 +14,8 @@ import static java.util.Objects.requireNonNull;
 
 import io.jangada.kv.Result.CompactResult;
 import io.jangada.kv.engine.WriteBatch;
+import io.jangada.kv.store.Pin;
+import io.jangada.kv.store.Store;
 
 import org.junit.jupiter.api.Test;
 

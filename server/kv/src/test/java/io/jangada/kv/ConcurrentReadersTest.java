@@ -1,8 +1,5 @@
 package io.jangada.kv;
 
-import io.jangada.kv.store.Pin;
-import io.jangada.kv.store.Store;
-
 import static io.jangada.kv.StoreFixtures.QUOTA;
 import static io.jangada.kv.StoreFixtures.txn;
 
@@ -12,6 +9,8 @@ import io.jangada.kv.Result.RangeResult;
 import io.jangada.kv.Result.TxnResult;
 import io.jangada.kv.engine.MemoryEngineDirectory;
 import io.jangada.kv.engine.WriteBatch;
+import io.jangada.kv.store.Pin;
+import io.jangada.kv.store.Store;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -1,14 +1,13 @@
 package io.jangada.kv;
 
-import io.jangada.kv.store.Store;
-import io.jangada.kv.store.StoreBuilder;
-
 import static io.jangada.kv.StoreFixtures.QUOTA;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.kv.engine.MemoryEngineDirectory;
 import io.jangada.kv.engine.WriteBatch;
+import io.jangada.kv.store.Store;
+import io.jangada.kv.store.StoreBuilder;
 import io.jangada.testing.Sampling;
 
 import org.junit.jupiter.api.Tag;
@@ -50,7 +49,8 @@ final class CountedIndexModelTest {
         do {
             assertThat(StoreFixtures.read(store, Range.of(KeyRange.ALL).withCountOnly()).count())
                     .isEqualTo(live.length);
-            assertThat(StoreFixtures.read(store, Range.of(KeyRange.ALL)).kvs()).hasSize(live.length);
+            assertThat(StoreFixtures.read(store, Range.of(KeyRange.ALL)).kvs())
+                    .hasSize(live.length);
         } while (!writer.isDone());
         writer.join();
     }
@@ -237,7 +237,9 @@ final class CountedIndexModelTest {
                 check(range, result, Objects.requireNonNull(model.get(range.revision())));
                 if (result.more() && range.sort().isByKey()) {
                     KeyRange rest =
-                            KeyRange.of(result.kvs().getLast().key().successor(), range.keyRange().end());
+                            KeyRange.of(
+                                    result.kvs().getLast().key().successor(),
+                                    range.keyRange().end());
                     range =
                             Range.of(rest)
                                     .limit(range.limit())

@@ -1,15 +1,14 @@
 package io.jangada.kv;
 
-import io.jangada.kv.store.Store;
-import io.jangada.kv.watch.Watcher;
-import io.jangada.kv.watch.Watches;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.kv.engine.MemoryEngineDirectory;
 import io.jangada.kv.engine.StorageEngine;
 import io.jangada.kv.engine.Table;
 import io.jangada.kv.engine.WriteBatch;
+import io.jangada.kv.store.Store;
+import io.jangada.kv.watch.Watcher;
+import io.jangada.kv.watch.Watches;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

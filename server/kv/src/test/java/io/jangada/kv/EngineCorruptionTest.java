@@ -1,8 +1,5 @@
 package io.jangada.kv;
 
-import io.jangada.kv.store.Store;
-import io.jangada.kv.store.StoreSnapshot;
-
 import static io.jangada.kv.StoreFixtures.apply;
 import static io.jangada.kv.StoreFixtures.collectAllGarbage;
 import static io.jangada.kv.StoreFixtures.put;
@@ -20,6 +17,8 @@ import io.jangada.kv.engine.EngineException;
 import io.jangada.kv.engine.Table;
 import io.jangada.kv.engine.WriteBatch;
 import io.jangada.kv.internal.record.Records;
+import io.jangada.kv.store.Store;
+import io.jangada.kv.store.StoreSnapshot;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.Parameter;

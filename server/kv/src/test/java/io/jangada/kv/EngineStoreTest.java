@@ -1,12 +1,5 @@
 package io.jangada.kv;
 
-import io.jangada.kv.internal.record.StoredPairs;
-import io.jangada.kv.store.Pin;
-import io.jangada.kv.store.ResultBudget;
-import io.jangada.kv.store.Store;
-import io.jangada.kv.store.StoreBuilder;
-import io.jangada.kv.store.StoreSnapshot;
-
 import static io.jangada.kv.StoreFixtures.QUOTA;
 import static io.jangada.kv.StoreFixtures.apply;
 import static io.jangada.kv.StoreFixtures.collectAllGarbage;
@@ -26,6 +19,12 @@ import io.jangada.kv.engine.Table;
 import io.jangada.kv.engine.WriteBatch;
 import io.jangada.kv.internal.mvcc.EventCursor;
 import io.jangada.kv.internal.record.Records;
+import io.jangada.kv.internal.record.StoredPairs;
+import io.jangada.kv.store.Pin;
+import io.jangada.kv.store.ResultBudget;
+import io.jangada.kv.store.Store;
+import io.jangada.kv.store.StoreBuilder;
+import io.jangada.kv.store.StoreSnapshot;
 
 import org.junit.jupiter.api.Test;
 

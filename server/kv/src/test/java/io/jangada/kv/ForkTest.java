@@ -1,11 +1,5 @@
 package io.jangada.kv;
 
-import io.jangada.kv.store.Store;
-import io.jangada.kv.store.StoreBuilder;
-import io.jangada.kv.store.StoreSnapshot;
-import io.jangada.kv.watch.Watcher;
-import io.jangada.kv.watch.Watches;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,6 +7,11 @@ import io.jangada.kv.Histories.Relation;
 import io.jangada.kv.History.Cause;
 import io.jangada.kv.engine.MemoryEngineDirectory;
 import io.jangada.kv.engine.WriteBatch;
+import io.jangada.kv.store.Store;
+import io.jangada.kv.store.StoreBuilder;
+import io.jangada.kv.store.StoreSnapshot;
+import io.jangada.kv.watch.Watcher;
+import io.jangada.kv.watch.Watches;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,15 +1,13 @@
 package io.jangada.kv;
 
-import io.jangada.kv.store.KeyTreePage;
-
-import io.jangada.kv.store.KeyTree;
-import io.jangada.kv.store.Store;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.kv.engine.WriteBatch;
+import io.jangada.kv.store.KeyTree;
+import io.jangada.kv.store.KeyTreePage;
+import io.jangada.kv.store.Store;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -92,7 +90,8 @@ final class KeyTreeTest {
         Map<String, Long> listed = new TreeMap<>();
         for (Key next = Key.EMPTY; next != null; ) {
             KeyTreePage page =
-                    requireNonNull(tree(visible).list(KeyRange.from(next), revision, 3, () -> false));
+                    requireNonNull(
+                            tree(visible).list(KeyRange.from(next), revision, 3, () -> false));
             page.entries()
                     .forEach(entry ->
                             assertThat(listed.put(entry.name().toString(), entry.keys())).isNull());
@@ -126,7 +125,9 @@ final class KeyTreeTest {
         store.commit(new WriteBatch());
         tree(KeyRange.ALL).list(KeyRange.ALL, 0, 0, () -> false);
         engine.recordsRead = 0;
-        assertThat(requireNonNull(tree(KeyRange.ALL).list(KeyRange.ALL, 0, 0, () -> false)).entries())
+        assertThat(
+                        requireNonNull(tree(KeyRange.ALL).list(KeyRange.ALL, 0, 0, () -> false))
+                                .entries())
                 .hasSize(4)
                 .allMatch(entry -> entry.keys() == keys / 4);
         assertThat(engine.recordsRead).isLessThan(4 * 256);
@@ -139,7 +140,9 @@ final class KeyTreeTest {
             put(i + "x".repeat(keyBytes - 4));
         }
         KeyTree tree = tree(KeyRange.ALL);
-        assertThat(requireNonNull(tree.list(KeyRange.ALL, 0, Long.MAX_VALUE, () -> false)).entries())
+        assertThat(
+                        requireNonNull(tree.list(KeyRange.ALL, 0, Long.MAX_VALUE, () -> false))
+                                .entries())
                 .hasSize(keyBytes == 4 ? 1000 : 64)
                 .hasSameSizeAs(steps(tree, 0).getFirst().entries());
         assertThat(requireNonNull(tree.list(KeyRange.ALL, 0, 0, () -> true)).entries()).isEmpty();

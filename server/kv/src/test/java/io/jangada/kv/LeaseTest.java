@@ -1,7 +1,5 @@
 package io.jangada.kv;
 
-import io.jangada.kv.store.Store;
-
 import static io.jangada.kv.StoreFixtures.apply;
 import static io.jangada.kv.StoreFixtures.delete;
 import static io.jangada.kv.StoreFixtures.pairs;
@@ -13,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.kv.LeaseCheckpoint.Remaining;
 import io.jangada.kv.Result.Done;
+import io.jangada.kv.store.Store;
 
 import org.junit.jupiter.api.Test;
 
@@ -125,7 +124,8 @@ class LeaseTest {
     @Test
     void rejectsTtlAboveMaximum() {
         Limits limits = new Limits(1, 1);
-        assertThat(RequestValidator.check(new LeaseGrant(7, RequestValidator.TTL_MAX), limits)).isNull();
+        assertThat(RequestValidator.check(new LeaseGrant(7, RequestValidator.TTL_MAX), limits))
+                .isNull();
         assertThat(RequestValidator.check(new LeaseGrant(7, RequestValidator.TTL_MAX + 1), limits))
                 .isEqualTo(Refusal.LEASE_TTL_TOO_LARGE);
     }

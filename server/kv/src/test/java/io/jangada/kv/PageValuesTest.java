@@ -1,12 +1,11 @@
 package io.jangada.kv;
 
-import io.jangada.kv.internal.record.StoredPairs;
-import io.jangada.kv.store.ResultBudget;
-import io.jangada.kv.store.Store;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.kv.engine.WriteBatch;
+import io.jangada.kv.internal.record.StoredPairs;
+import io.jangada.kv.store.ResultBudget;
+import io.jangada.kv.store.Store;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

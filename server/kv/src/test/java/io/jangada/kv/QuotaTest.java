@@ -1,8 +1,5 @@
 package io.jangada.kv;
 
-import io.jangada.kv.store.Pin;
-import io.jangada.kv.store.Store;
-
 import static io.jangada.kv.StoreFixtures.apply;
 import static io.jangada.kv.StoreFixtures.collectAllGarbage;
 import static io.jangada.kv.StoreFixtures.delete;
@@ -20,6 +17,8 @@ import static java.util.Objects.requireNonNull;
 
 import io.jangada.kv.Compare.Relation;
 import io.jangada.kv.Compare.Target;
+import io.jangada.kv.store.Pin;
+import io.jangada.kv.store.Store;
 
 import org.junit.jupiter.api.Test;
 

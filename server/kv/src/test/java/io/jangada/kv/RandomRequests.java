@@ -94,7 +94,13 @@ public final class RandomRequests {
         Range any = range();
         Sort sort = new Sort(one(Order.values()), target());
         return new Range(
-                KeyRange.ALL, any.revision(), any.limit(), sort, any.filter(), any.keysOnly(), false);
+                KeyRange.ALL,
+                any.revision(),
+                any.limit(),
+                sort,
+                any.filter(),
+                any.keysOnly(),
+                false);
     }
 
     public Put put() {

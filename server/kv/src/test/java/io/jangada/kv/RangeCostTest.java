@@ -1,13 +1,12 @@
 package io.jangada.kv;
 
-import io.jangada.kv.store.ResultBudget;
-import io.jangada.kv.store.Store;
-
 import static io.jangada.kv.StoreFixtures.QUOTA;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.kv.engine.WriteBatch;
+import io.jangada.kv.store.ResultBudget;
+import io.jangada.kv.store.Store;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -82,11 +81,15 @@ final class RangeCostTest {
         putEach(keys, 1);
         cost(ALL.at(old).limit(10), keys / 2);
 
-        assertThat(cost(Range.of(KeyRange.of(key(500), Key.of("l"))).at(old).limit(10), keys / 2 - 250))
+        assertThat(
+                        cost(
+                                Range.of(KeyRange.of(key(500), Key.of("l"))).at(old).limit(10),
+                                keys / 2 - 250))
                 .isLessThan(RECORDS_MAX);
 
         cost(ALL.at(old + 2).withCountOnly(), keys / 2 + 1);
-        Range secondPage = Range.of(KeyRange.of(key(18).successor(), Key.of("l"))).at(old).limit(10);
+        Range secondPage =
+                Range.of(KeyRange.of(key(18).successor(), Key.of("l"))).at(old).limit(10);
         assertThat(cost(secondPage, keys / 2 - 10)).isLessThan(RECORDS_MAX);
     }
 

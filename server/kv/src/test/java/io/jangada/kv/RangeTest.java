@@ -1,14 +1,12 @@
 package io.jangada.kv;
 
-import io.jangada.kv.store.Store;
-
 import static io.jangada.kv.StoreFixtures.apply;
 import static io.jangada.kv.StoreFixtures.delete;
+import static io.jangada.kv.StoreFixtures.keyRange;
 import static io.jangada.kv.StoreFixtures.pairs;
 import static io.jangada.kv.StoreFixtures.puts;
 import static io.jangada.kv.StoreFixtures.read;
 import static io.jangada.kv.StoreFixtures.singleKey;
-import static io.jangada.kv.StoreFixtures.keyRange;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -17,6 +15,7 @@ import io.jangada.kv.Range.Order;
 import io.jangada.kv.Range.Sort;
 import io.jangada.kv.Range.Target;
 import io.jangada.kv.Result.RangeResult;
+import io.jangada.kv.store.Store;
 
 import org.junit.jupiter.api.Test;
 
@@ -47,7 +46,8 @@ class RangeTest {
         puts(store, "a", "1");
         puts(store, "b", "2");
         puts(store, "c", "3");
-        assertThat(pairs(store, Range.of(KeyRange.from(Key.of("b"))))).containsExactly("b=2", "c=3");
+        assertThat(pairs(store, Range.of(KeyRange.from(Key.of("b")))))
+                .containsExactly("b=2", "c=3");
         assertThat(pairs(store, Range.of(KeyRange.ALL))).containsExactly("a=1", "b=2", "c=3");
     }
 
@@ -175,10 +175,12 @@ class RangeTest {
         puts(store, "a", "1");
         puts(store, "b", "2");
         puts(store, "c", "3");
-        RangeResult cut = read(store, Range.of(KeyRange.ALL).filter(new Filter(3, 0, 0, 0)).limit(1));
+        RangeResult cut =
+                read(store, Range.of(KeyRange.ALL).filter(new Filter(3, 0, 0, 0)).limit(1));
         assertThat(pairs(cut.kvs())).containsExactly("b=2");
         assertThat(cut.more()).isTrue();
-        RangeResult whole = read(store, Range.of(KeyRange.ALL).filter(new Filter(3, 0, 0, 0)).limit(2));
+        RangeResult whole =
+                read(store, Range.of(KeyRange.ALL).filter(new Filter(3, 0, 0, 0)).limit(2));
         assertThat(whole.more()).isFalse();
     }
 

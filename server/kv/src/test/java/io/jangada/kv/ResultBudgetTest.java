@@ -1,8 +1,5 @@
 package io.jangada.kv;
 
-import io.jangada.kv.store.ResultBudget;
-import io.jangada.kv.store.Store;
-
 import static io.jangada.kv.StoreFixtures.QUOTA;
 import static io.jangada.kv.StoreFixtures.put;
 import static io.jangada.kv.StoreFixtures.puts;
@@ -11,6 +8,8 @@ import static io.jangada.kv.StoreFixtures.txn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.kv.internal.mvcc.SizeAccounting;
+import io.jangada.kv.store.ResultBudget;
+import io.jangada.kv.store.Store;
 
 import org.junit.jupiter.api.Test;
 

@@ -1,7 +1,5 @@
 package io.jangada.kv;
 
-import io.jangada.kv.store.Store;
-
 import io.jangada.kv.engine.Table;
 import io.jangada.kv.engine.WriteBatch;
 import io.jangada.kv.internal.mvcc.KeyVersions;
@@ -10,6 +8,7 @@ import io.jangada.kv.internal.mvcc.VersionReader;
 import io.jangada.kv.internal.record.CorruptionLatch;
 import io.jangada.kv.internal.record.Records;
 import io.jangada.kv.internal.record.StoredVersion;
+import io.jangada.kv.store.Store;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,5 @@
 package io.jangada.kv;
 
-import io.jangada.kv.store.Store;
-
 import static io.jangada.kv.StoreFixtures.apply;
 import static io.jangada.kv.StoreFixtures.collectAllGarbage;
 import static io.jangada.kv.StoreFixtures.delete;
@@ -17,6 +15,7 @@ import io.jangada.kv.engine.EngineException;
 import io.jangada.kv.engine.Table;
 import io.jangada.kv.engine.WriteBatch;
 import io.jangada.kv.internal.record.Records;
+import io.jangada.kv.store.Store;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,12 +1,11 @@
 package io.jangada.kv;
 
-import io.jangada.kv.store.Store;
-import io.jangada.kv.store.StoreBuilder;
-import io.jangada.kv.store.StoreSnapshot;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.kv.engine.MemoryEngineDirectory;
+import io.jangada.kv.store.Store;
+import io.jangada.kv.store.StoreBuilder;
+import io.jangada.kv.store.StoreSnapshot;
 
 import org.jspecify.annotations.Nullable;
 

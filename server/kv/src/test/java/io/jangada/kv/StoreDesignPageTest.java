@@ -1,10 +1,9 @@
 package io.jangada.kv;
 
-import io.jangada.kv.store.Store;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.kv.auth.Permission;
+import io.jangada.kv.store.Store;
 
 import org.junit.jupiter.api.Test;
 

@@ -1,10 +1,5 @@
 package io.jangada.kv;
 
-import io.jangada.kv.internal.record.StoredPairs;
-import io.jangada.kv.store.Store;
-import io.jangada.kv.store.StoreBuilder;
-import io.jangada.kv.store.StoreSnapshot;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.kv.Compare.Relation;
@@ -15,6 +10,10 @@ import io.jangada.kv.Result.RangeResult;
 import io.jangada.kv.Result.TxnResult;
 import io.jangada.kv.engine.MemoryEngineDirectory;
 import io.jangada.kv.engine.WriteBatch;
+import io.jangada.kv.internal.record.StoredPairs;
+import io.jangada.kv.store.Store;
+import io.jangada.kv.store.StoreBuilder;
+import io.jangada.kv.store.StoreSnapshot;
 
 import java.util.HashMap;
 import java.util.List;

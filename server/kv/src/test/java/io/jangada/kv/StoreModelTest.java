@@ -1,12 +1,12 @@
 package io.jangada.kv;
 
-import io.jangada.kv.store.Pin;
-import io.jangada.kv.store.Store;
-
 import static io.jangada.kv.StoreFixtures.QUOTA;
 import static io.jangada.kv.StoreFixtures.collectAllGarbage;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.kv.store.Pin;
+import io.jangada.kv.store.Store;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;

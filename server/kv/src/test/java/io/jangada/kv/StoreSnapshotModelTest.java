@@ -1,12 +1,12 @@
 package io.jangada.kv;
 
-import io.jangada.kv.store.Store;
-import io.jangada.kv.store.StoreBuilder;
-import io.jangada.kv.store.StoreSnapshot;
-
 import static io.jangada.kv.StoreFixtures.collectAllGarbage;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.kv.store.Store;
+import io.jangada.kv.store.StoreBuilder;
+import io.jangada.kv.store.StoreSnapshot;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

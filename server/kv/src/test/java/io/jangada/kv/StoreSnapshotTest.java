@@ -1,9 +1,5 @@
 package io.jangada.kv;
 
-import io.jangada.kv.store.Store;
-import io.jangada.kv.store.StoreBuilder;
-import io.jangada.kv.store.StoreSnapshot;
-
 import static io.jangada.kv.StoreFixtures.QUOTA;
 import static io.jangada.kv.StoreFixtures.apply;
 import static io.jangada.kv.StoreFixtures.collectAllGarbage;
@@ -15,6 +11,10 @@ import static io.jangada.kv.StoreFixtures.read;
 import static io.jangada.kv.StoreFixtures.txn;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.kv.store.Store;
+import io.jangada.kv.store.StoreBuilder;
+import io.jangada.kv.store.StoreSnapshot;
 
 import org.junit.jupiter.api.Test;
 

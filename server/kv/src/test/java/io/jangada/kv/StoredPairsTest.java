@@ -1,9 +1,5 @@
 package io.jangada.kv;
 
-import io.jangada.kv.internal.record.StoredPairs;
-import io.jangada.kv.store.ResultBudget;
-import io.jangada.kv.store.Store;
-
 import static io.jangada.kv.StoreFixtures.QUOTA;
 import static io.jangada.kv.StoreFixtures.apply;
 import static io.jangada.kv.StoreFixtures.collectAllGarbage;
@@ -18,6 +14,9 @@ import io.jangada.kv.Result.TxnResult;
 import io.jangada.kv.engine.Table;
 import io.jangada.kv.engine.WriteBatch;
 import io.jangada.kv.internal.record.PackedVersions;
+import io.jangada.kv.internal.record.StoredPairs;
+import io.jangada.kv.store.ResultBudget;
+import io.jangada.kv.store.Store;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

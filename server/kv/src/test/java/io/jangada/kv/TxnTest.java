@@ -1,7 +1,5 @@
 package io.jangada.kv;
 
-import io.jangada.kv.store.Store;
-
 import static io.jangada.kv.StoreFixtures.apply;
 import static io.jangada.kv.StoreFixtures.applyTxn;
 import static io.jangada.kv.StoreFixtures.delete;
@@ -21,6 +19,7 @@ import io.jangada.kv.Compare.Relation;
 import io.jangada.kv.Compare.Target;
 import io.jangada.kv.Result.RangeResult;
 import io.jangada.kv.Result.TxnResult;
+import io.jangada.kv.store.Store;
 
 import org.junit.jupiter.api.Test;
 

@@ -1,8 +1,5 @@
 package io.jangada.kv;
 
-import io.jangada.kv.store.Store;
-import io.jangada.kv.store.StoreSnapshot;
-
 import static io.jangada.kv.StoreFixtures.apply;
 import static io.jangada.kv.StoreFixtures.put;
 
@@ -16,6 +13,8 @@ import io.jangada.kv.engine.WriteBatch;
 import io.jangada.kv.internal.record.Records;
 import io.jangada.kv.internal.record.ValueRecords;
 import io.jangada.kv.internal.salvage.UnreadableValues;
+import io.jangada.kv.store.Store;
+import io.jangada.kv.store.StoreSnapshot;
 
 import org.junit.jupiter.api.Test;
 

@@ -1,17 +1,11 @@
 package io.jangada.kv;
 
-import io.jangada.kv.store.Store;
-import io.jangada.kv.store.StoreBuilder;
-import io.jangada.kv.watch.StoredEvents;
-import io.jangada.kv.watch.Watcher;
-import io.jangada.kv.watch.Watches;
-
 import static io.jangada.kv.StoreFixtures.apply;
 import static io.jangada.kv.StoreFixtures.collectAllGarbage;
+import static io.jangada.kv.StoreFixtures.keyRange;
 import static io.jangada.kv.StoreFixtures.put;
 import static io.jangada.kv.StoreFixtures.puts;
 import static io.jangada.kv.StoreFixtures.singleKey;
-import static io.jangada.kv.StoreFixtures.keyRange;
 import static io.jangada.kv.StoreFixtures.txn;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -19,15 +13,20 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.kv.auth.AuthStore;
-import io.jangada.kv.auth.Caller;
 import io.jangada.kv.auth.Authorizer;
+import io.jangada.kv.auth.Caller;
 import io.jangada.kv.engine.EngineException;
 import io.jangada.kv.engine.EngineReader;
 import io.jangada.kv.engine.MemoryEngineDirectory;
 import io.jangada.kv.engine.StorageEngine;
 import io.jangada.kv.engine.Table;
 import io.jangada.kv.engine.WriteBatch;
+import io.jangada.kv.store.Store;
+import io.jangada.kv.store.StoreBuilder;
 import io.jangada.kv.watch.EventCollector;
+import io.jangada.kv.watch.StoredEvents;
+import io.jangada.kv.watch.Watcher;
+import io.jangada.kv.watch.Watches;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -429,7 +428,10 @@ final class WatchesOnEngineTest {
 
         List<Event> written = recorder.large.getFirst().load();
         List<Event> sorted =
-                watch(keyRange(key(10), key(60)), 2, UnaryOperator.identity()).large.getFirst().load();
+                watch(keyRange(key(10), key(60)), 2, UnaryOperator.identity())
+                        .large
+                        .getFirst()
+                        .load();
         assertThat(written).hasSize(50);
         assertThat(written.getFirst().kv().key()).isEqualTo(Key.of(key(49)));
         assertThat(sorted).hasSize(50).extracting(event -> event.kv().key()).isSorted();

@@ -1,11 +1,5 @@
 package io.jangada.kv;
 
-import io.jangada.kv.store.Store;
-import io.jangada.kv.store.StoreBuilder;
-import io.jangada.kv.store.StoreSnapshot;
-import io.jangada.kv.watch.Watcher;
-import io.jangada.kv.watch.Watches;
-
 import static io.jangada.kv.StoreFixtures.collectAllGarbage;
 import static io.jangada.kv.StoreFixtures.delete;
 import static io.jangada.kv.StoreFixtures.put;
@@ -16,6 +10,11 @@ import static io.jangada.kv.StoreFixtures.txn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.kv.engine.WriteBatch;
+import io.jangada.kv.store.Store;
+import io.jangada.kv.store.StoreBuilder;
+import io.jangada.kv.store.StoreSnapshot;
+import io.jangada.kv.watch.Watcher;
+import io.jangada.kv.watch.Watches;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -413,8 +412,7 @@ final class WatchesTest {
             long from = begins.get(i);
             List<String> expected =
                     witness.received.stream()
-                            .filter(text ->
-                                    isOf(text, listener.watcher.keyRange(), from))
+                            .filter(text -> isOf(text, listener.watcher.keyRange(), from))
                             .toList();
             List<String> received = keysOf(listener.received);
             if (listener.compacted == -2) {

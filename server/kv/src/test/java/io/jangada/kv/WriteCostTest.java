@@ -1,9 +1,5 @@
 package io.jangada.kv;
 
-import io.jangada.kv.store.Store;
-import io.jangada.kv.watch.Watcher;
-import io.jangada.kv.watch.Watches;
-
 import static io.jangada.kv.StoreFixtures.apply;
 import static io.jangada.kv.StoreFixtures.applyTxn;
 import static io.jangada.kv.StoreFixtures.number;
@@ -15,6 +11,9 @@ import static io.jangada.kv.StoreFixtures.when;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.kv.engine.WriteBatch;
+import io.jangada.kv.store.Store;
+import io.jangada.kv.watch.Watcher;
+import io.jangada.kv.watch.Watches;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

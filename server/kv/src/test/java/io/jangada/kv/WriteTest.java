@@ -1,21 +1,20 @@
 package io.jangada.kv;
 
-import io.jangada.kv.store.Store;
-
 import static io.jangada.kv.StoreFixtures.apply;
 import static io.jangada.kv.StoreFixtures.applyDelete;
 import static io.jangada.kv.StoreFixtures.delete;
+import static io.jangada.kv.StoreFixtures.keyRange;
 import static io.jangada.kv.StoreFixtures.pairs;
 import static io.jangada.kv.StoreFixtures.put;
 import static io.jangada.kv.StoreFixtures.puts;
 import static io.jangada.kv.StoreFixtures.read;
 import static io.jangada.kv.StoreFixtures.singleKey;
-import static io.jangada.kv.StoreFixtures.keyRange;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.kv.Result.DeleteResult;
 import io.jangada.kv.Result.PutResult;
+import io.jangada.kv.store.Store;
 
 import org.junit.jupiter.api.Test;
 

@@ -4,32 +4,32 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.util.Objects.requireNonNull;
 
-import io.jangada.kv.store.StoreBuilder;
 import io.jangada.kv.Command;
 import io.jangada.kv.Compact;
 import io.jangada.kv.Compare;
 import io.jangada.kv.DeleteRange;
 import io.jangada.kv.EventOrder;
-import io.jangada.kv.store.StoreSnapshot;
 import io.jangada.kv.Key;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Lease;
 import io.jangada.kv.LeaseGrant;
 import io.jangada.kv.LeaseRevoke;
 import io.jangada.kv.Operation;
-import io.jangada.kv.store.Pin;
 import io.jangada.kv.Put;
 import io.jangada.kv.Range;
 import io.jangada.kv.Result;
-import io.jangada.kv.store.ResultBudget;
-import io.jangada.kv.KeyRange;
-import io.jangada.kv.store.Store;
-import io.jangada.kv.internal.record.StoredPairs;
 import io.jangada.kv.Txn;
 import io.jangada.kv.Value;
 import io.jangada.kv.engine.StorageEngine;
 import io.jangada.kv.engine.Table;
 import io.jangada.kv.engine.WriteBatch;
+import io.jangada.kv.internal.record.StoredPairs;
+import io.jangada.kv.store.Pin;
+import io.jangada.kv.store.ResultBudget;
+import io.jangada.kv.store.Store;
+import io.jangada.kv.store.StoreBuilder;
+import io.jangada.kv.store.StoreSnapshot;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -166,7 +166,8 @@ final class StoreOnRocksDbTest {
     private static List<Object> contents(Store store) {
         List<Object> all = new ArrayList<>(List.of(store.revision(), store.bytes(), store.keys()));
         try (StoreSnapshot snapshot = store.snapshot()) {
-            snapshot.leases().forEach(lease -> all.add(List.of(lease, store.leasedKeys(lease.id()))));
+            snapshot.leases()
+                    .forEach(lease -> all.add(List.of(lease, store.leasedKeys(lease.id()))));
             for (KeyValue version = snapshot.next(); version != null; version = snapshot.next()) {
                 all.add(version);
             }
@@ -183,7 +184,11 @@ final class StoreOnRocksDbTest {
         try (StoreSnapshot snapshot = source.snapshot()) {
             StoreBuilder builder =
                     new StoreBuilder(
-                            engine, cacheBytes, snapshot.revision(), snapshot.compactRevision(), false);
+                            engine,
+                            cacheBytes,
+                            snapshot.revision(),
+                            snapshot.compactRevision(),
+                            false);
             builder.leaseGrants(snapshot.leaseGrants());
             for (EventOrder order = snapshot.nextEventOrder();
                     order != null;

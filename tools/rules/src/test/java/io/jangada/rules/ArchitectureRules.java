@@ -1,6 +1,4 @@
 package io.jangada.rules;
-import com.tngtech.archunit.library.dependencies.SliceAssignment;
-import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.simpleName;
@@ -20,6 +18,8 @@ import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
+import com.tngtech.archunit.library.dependencies.SliceAssignment;
+import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -150,10 +150,9 @@ final class ArchitectureRules {
                     "java.util.concurrent.StructuredTaskScope",
                     "java.util.concurrent.ThreadPoolExecutor");
 
-
     /**
-     * The exported classes that delegate to internal packages. The manual fixes their package, which
-     * also holds the values and ports that those internal packages use.
+     * The exported classes that delegate to internal packages. The manual fixes their package,
+     * which also holds the values and ports that those internal packages use.
      */
     static final Set<String> FACADES =
             Set.of(
@@ -270,7 +269,6 @@ final class ArchitectureRules {
                         "reads serialized objects",
                         type -> type.getName().equals("java.io.ObjectInputStream")));
     }
-
 
     /**
      * Packages form no cycles. Each of {@code facades} counts as a package of its own, so the code

@@ -1,8 +1,4 @@
 package io.jangada.rules;
-import io.jangada.rules.bad.cycle.facade.Facade;
-import io.jangada.rules.bad.cycle.facade.Setting;
-import io.jangada.rules.bad.cycle.facade.internal.Engine;
-import io.jangada.rules.bad.cycle.facade.internal.Caller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -22,6 +18,10 @@ import io.jangada.rules.bad.Readers;
 import io.jangada.rules.bad.Talkative;
 import io.jangada.rules.bad.Threading;
 import io.jangada.rules.bad.Volatile;
+import io.jangada.rules.bad.cycle.facade.Facade;
+import io.jangada.rules.bad.cycle.facade.Setting;
+import io.jangada.rules.bad.cycle.facade.internal.Caller;
+import io.jangada.rules.bad.cycle.facade.internal.Engine;
 import io.jangada.rules.bad.cycle.one.One;
 import io.jangada.rules.bad.cycle.two.Two;
 import io.jangada.rules.bad.internal.InternalType;

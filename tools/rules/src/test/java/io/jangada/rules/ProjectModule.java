@@ -99,7 +99,9 @@ enum ProjectModule {
         return reach;
     }
 
-    /** Whether this module is in a higher folder. Modules outside the folders are above them all. */
+    /**
+     * Whether this module is in a higher folder. Modules outside the folders are above them all.
+     */
     boolean isInFolderAbove(ProjectModule other) {
         return level() > other.level();
     }

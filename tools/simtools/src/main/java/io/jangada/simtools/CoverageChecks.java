@@ -2,12 +2,12 @@ package io.jangada.simtools;
 
 import static io.jangada.simtools.Main.print;
 
-import io.jangada.simtools.load.ConsistencyCase;
-import io.jangada.simtools.load.database.DatabaseLoad;
-import io.jangada.simtools.seed.WorkloadKind;
 import io.jangada.sim.internal.world.DurableCase;
 import io.jangada.sim.internal.world.HostCase;
 import io.jangada.sim.seed.Family;
+import io.jangada.simtools.load.ConsistencyCase;
+import io.jangada.simtools.load.database.DatabaseLoad;
+import io.jangada.simtools.seed.WorkloadKind;
 
 import java.util.List;
 import java.util.stream.Stream;

@@ -2,22 +2,22 @@ package io.jangada.simtools;
 
 import io.jangada.sim.check.Violation;
 import io.jangada.sim.internal.history.Wgl;
-import io.jangada.simtools.load.KeyValueLoad;
+import io.jangada.sim.internal.run.ConfiguredWorld;
 import io.jangada.sim.internal.script.FailureTrace;
 import io.jangada.sim.internal.script.FailureTraceRecorder;
 import io.jangada.sim.internal.script.ScriptRecorder;
 import io.jangada.sim.internal.script.ScriptRun;
 import io.jangada.sim.internal.script.ViolationReport;
-import io.jangada.simtools.seed.RunPlan;
 import io.jangada.sim.internal.seed.Scene;
 import io.jangada.sim.internal.seed.SceneGenerator;
+import io.jangada.sim.internal.world.Fault;
+import io.jangada.sim.world.World;
+import io.jangada.simtools.load.KeyValueLoad;
+import io.jangada.simtools.seed.RunPlan;
 import io.jangada.simtools.seed.SceneShrinker;
 import io.jangada.simtools.seed.SeedRunner;
 import io.jangada.simtools.seed.SeedSelection;
 import io.jangada.simtools.seed.WorkloadKind;
-import io.jangada.sim.internal.run.ConfiguredWorld;
-import io.jangada.sim.internal.world.Fault;
-import io.jangada.sim.world.World;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.jangada.simtools;
-import io.jangada.sim.internal.cluster.SimWorld;
 
 import com.google.gson.annotations.SerializedName;
 
-import io.jangada.simtools.load.database.DatabaseLoad;
+import io.jangada.sim.internal.cluster.SimWorld;
 import io.jangada.sim.internal.world.HostCase;
 import io.jangada.sim.world.Distinct;
 import io.jangada.sim.world.World;
+import io.jangada.simtools.load.database.DatabaseLoad;
 import io.jangada.simtools.subsystem.Subsystem;
 
 import java.util.ArrayList;

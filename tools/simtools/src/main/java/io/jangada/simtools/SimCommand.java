@@ -1,5 +1,4 @@
 package io.jangada.simtools;
-import io.jangada.sim.internal.cluster.SimWorld;
 
 import static io.jangada.simtools.Main.print;
 
@@ -9,19 +8,20 @@ import static java.util.Objects.requireNonNullElse;
 import com.google.gson.Gson;
 
 import io.jangada.sim.check.Violation;
+import io.jangada.sim.internal.cluster.SimWorld;
+import io.jangada.sim.internal.run.ConfiguredWorld;
+import io.jangada.sim.internal.run.Variant;
 import io.jangada.sim.internal.script.FailureTrace;
-import io.jangada.simtools.seed.RunPlan;
-import io.jangada.simtools.seed.SavedSeed;
 import io.jangada.sim.internal.seed.Scene;
 import io.jangada.sim.internal.seed.SceneGenerator;
+import io.jangada.sim.internal.world.MinimumActivity;
+import io.jangada.sim.seed.Family;
+import io.jangada.sim.world.World;
+import io.jangada.simtools.seed.RunPlan;
+import io.jangada.simtools.seed.SavedSeed;
 import io.jangada.simtools.seed.SeedRunner;
 import io.jangada.simtools.seed.SeedSelection;
 import io.jangada.simtools.seed.WorkloadKind;
-import io.jangada.sim.internal.run.ConfiguredWorld;
-import io.jangada.sim.internal.world.MinimumActivity;
-import io.jangada.sim.internal.run.Variant;
-import io.jangada.sim.seed.Family;
-import io.jangada.sim.world.World;
 import io.jangada.simtools.subsystem.Subsystem;
 
 import org.jspecify.annotations.Nullable;

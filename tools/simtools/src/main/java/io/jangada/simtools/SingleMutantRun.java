@@ -1,12 +1,12 @@
 package io.jangada.simtools;
 
-import io.jangada.simtools.seed.SeedSelection;
 import io.jangada.simtools.mutants.InvalidMutantException;
 import io.jangada.simtools.mutants.Mutant;
 import io.jangada.simtools.mutants.MutantCatalogue;
 import io.jangada.simtools.mutants.MutantCompiler;
 import io.jangada.simtools.mutants.MutantEngine;
 import io.jangada.simtools.mutants.MutantRunner;
+import io.jangada.simtools.seed.SeedSelection;
 
 import java.io.IOException;
 import java.lang.reflect.Method;

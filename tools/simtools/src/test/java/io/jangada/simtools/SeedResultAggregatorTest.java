@@ -1,5 +1,4 @@
 package io.jangada.simtools;
-import io.jangada.simtools.load.KeyValueLoad;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -7,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.jangada.sim.internal.seed.Scene;
 import io.jangada.sim.internal.seed.SceneGenerator;
 import io.jangada.sim.seed.Family;
+import io.jangada.simtools.load.KeyValueLoad;
 
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -38,7 +38,9 @@ final class SeedResultAggregatorTest {
     static void run() {
         for (long seed = 3; seed < 9; seed++) {
             Scene scene = SceneGenerator.scene(Family.CRASH, seed, SHORT);
-            done.add(new SimCommand.SeedResult(scene, List.of(KeyValueLoad.world(scene).run()), 1_000 * seed));
+            done.add(
+                    new SimCommand.SeedResult(
+                            scene, List.of(KeyValueLoad.world(scene).run()), 1_000 * seed));
         }
     }
 

@@ -1,12 +1,12 @@
 package io.jangada.simtools;
-import io.jangada.sim.internal.cluster.SimWorld;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.simtools.seed.SeedRunner;
+import io.jangada.sim.internal.cluster.SimWorld;
 import io.jangada.sim.seed.Family;
 import io.jangada.sim.world.Coverage;
 import io.jangada.sim.world.World;
+import io.jangada.simtools.seed.SeedRunner;
 
 import org.junit.jupiter.api.Test;
 

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.jangada.simtools.load.database.DatabaseLoad;
-import io.jangada.simtools.seed.WorkloadKind;
 import io.jangada.sim.seed.Family;
 import io.jangada.sim.world.Coverage;
 import io.jangada.sim.world.World;
+import io.jangada.simtools.load.database.DatabaseLoad;
+import io.jangada.simtools.seed.WorkloadKind;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -15,7 +15,8 @@ public final class ClientPortRequest {
     private ClientPortRequest() {}
 
     /** Answers the peers' question for this member's port, and passes their other requests on. */
-    public static PeerRpcHandler answering(@Nullable ClientPortSettings port, PeerRpcHandler others) {
+    public static PeerRpcHandler answering(
+            @Nullable ClientPortSettings port, PeerRpcHandler others) {
         return (ServerId from, Bytes request, Consumer<@Nullable Bytes> callback) -> {
             if (request.equals(QUESTION)) {
                 callback.accept(port == null ? Bytes.EMPTY : Bytes.utf8(port.address()));

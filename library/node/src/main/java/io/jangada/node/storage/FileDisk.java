@@ -4,9 +4,9 @@ import io.jangada.node.internal.disk.DirectReader;
 import io.jangada.node.internal.disk.DirectoryEntries;
 import io.jangada.node.internal.disk.DirectoryLocks;
 import io.jangada.node.internal.disk.DiskErrors;
+import io.jangada.node.internal.disk.DurableText;
 import io.jangada.node.internal.disk.FilePermissions;
 import io.jangada.node.internal.disk.UninterruptibleFile;
-import io.jangada.node.internal.disk.DurableText;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package io.jangada.node.support;
 
-import io.jangada.node.internal.recorder.FlightRecorderFormat;
 import io.jangada.node.internal.lineage.BootFile;
+import io.jangada.node.internal.recorder.FlightRecorderFormat;
 import io.jangada.node.storage.Disk;
 
 import java.io.IOException;

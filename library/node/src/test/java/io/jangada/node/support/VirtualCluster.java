@@ -1,5 +1,4 @@
 package io.jangada.node.support;
-import io.jangada.node.internal.observe.Instruments;
 
 import io.jangada.node.Config;
 import io.jangada.node.Frame;
@@ -12,12 +11,13 @@ import io.jangada.node.VersionSupport;
 import io.jangada.node.internal.boot.BootGuard;
 import io.jangada.node.internal.budget.HostBudget;
 import io.jangada.node.internal.member.Member;
-import io.jangada.node.internal.runtime.RandomSource;
+import io.jangada.node.internal.observe.Instruments;
 import io.jangada.node.internal.runtime.Clock;
-import io.jangada.node.internal.wal.Lane;
+import io.jangada.node.internal.runtime.RandomSource;
 import io.jangada.node.internal.storage.NewCluster;
-import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.internal.storage.Recovery;
+import io.jangada.node.internal.storage.RecoveryResult;
+import io.jangada.node.internal.wal.Lane;
 import io.jangada.node.internal.wire.PeerCodec;
 import io.jangada.node.internal.wire.PeerMessage;
 import io.jangada.node.session.ResultCodec;

@@ -1,10 +1,9 @@
 package io.jangada.raft.internal;
 
-import io.jangada.raft.internal.check.Check;
-
 import io.jangada.raft.Malformed;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Settings;
+import io.jangada.raft.internal.check.Check;
 
 /**
  * The leader's replication state for one follower: how far its log matches and what is in flight to

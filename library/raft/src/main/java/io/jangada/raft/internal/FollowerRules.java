@@ -1,13 +1,12 @@
 package io.jangada.raft.internal;
 
-import io.jangada.raft.internal.check.Check;
-
 import io.jangada.raft.Entries;
 import io.jangada.raft.Message;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Snapshot;
 import io.jangada.raft.internal.RoleState.Follower;
 import io.jangada.raft.internal.RoleState.Leader;
+import io.jangada.raft.internal.check.Check;
 
 /**
  * The follower's side of log replication: handles the leader's appends, heartbeats and snapshot

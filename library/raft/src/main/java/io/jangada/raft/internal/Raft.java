@@ -1,7 +1,5 @@
 package io.jangada.raft.internal;
 
-import io.jangada.raft.internal.check.Check;
-
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Malformed;
 import io.jangada.raft.Members;
@@ -15,6 +13,7 @@ import io.jangada.raft.Status;
 import io.jangada.raft.internal.RoleState.Candidate;
 import io.jangada.raft.internal.RoleState.Follower;
 import io.jangada.raft.internal.RoleState.Leader;
+import io.jangada.raft.internal.check.Check;
 
 import org.jspecify.annotations.Nullable;
 

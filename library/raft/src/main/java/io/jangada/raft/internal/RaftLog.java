@@ -1,13 +1,12 @@
 package io.jangada.raft.internal;
 
-import io.jangada.raft.internal.check.Check;
-
 import io.jangada.raft.Entries;
 import io.jangada.raft.Malformed;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Sizes;
 import io.jangada.raft.Snapshot;
+import io.jangada.raft.internal.check.Check;
 
 import org.jspecify.annotations.Nullable;
 
@@ -26,8 +25,8 @@ import java.util.TreeMap;
  * covers, and truncation lowers that index. The completion of a write whose entries have since been
  * overwritten therefore proves nothing, even if the same index holds an entry again.
  *
- * <p>Suspect entries (see {@link RecoveredState}) count towards the last index and term, but are not durable
- * until a leader has resent them.
+ * <p>Suspect entries (see {@link RecoveredState}) count towards the last index and term, but are
+ * not durable until a leader has resent them.
  *
  * <p>Compaction drops a prefix that a snapshot covers. Only the index and term of the last dropped
  * entry, the <em>base</em>, are kept.

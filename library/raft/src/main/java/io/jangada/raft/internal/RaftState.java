@@ -1,7 +1,5 @@
 package io.jangada.raft.internal;
 
-import io.jangada.raft.internal.check.Check;
-
 import io.jangada.raft.Entries;
 import io.jangada.raft.Malformed;
 import io.jangada.raft.Members;
@@ -12,6 +10,7 @@ import io.jangada.raft.Settings;
 import io.jangada.raft.Snapshot;
 import io.jangada.raft.Standing;
 import io.jangada.raft.Status;
+import io.jangada.raft.internal.check.Check;
 
 import org.jspecify.annotations.Nullable;
 
@@ -127,7 +126,11 @@ final class RaftState {
         this.self = recovered.self();
         this.snapshot = recovered.snapshot();
         this.log =
-                new RaftLog(snapshot.members(), recovered.prevTerm(), recovered.log(), recovered.suspectFrom());
+                new RaftLog(
+                        snapshot.members(),
+                        recovered.prevTerm(),
+                        recovered.log(),
+                        recovered.suspectFrom());
         this.members = log.members();
         this.settings = settings;
         this.probes = probes;
@@ -490,7 +493,8 @@ final class RaftState {
         ServerId self = from.readServerId();
         Snapshot snapshot = from.readSnapshot();
         HardState hardState = from.readHardState();
-        RecoveredState recovered = RecoveredState.of(self, snapshot.members(), hardState, Entries.none(1), 1, 0);
+        RecoveredState recovered =
+                RecoveredState.of(self, snapshot.members(), hardState, Entries.none(1), 1, 0);
         RaftState state = new RaftState(recovered, settings, timeouts, probes);
         state.snapshot = snapshot;
         state.durableHardState = from.readHardState();

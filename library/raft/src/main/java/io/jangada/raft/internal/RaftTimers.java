@@ -1,9 +1,8 @@
 package io.jangada.raft.internal;
 
-import io.jangada.raft.internal.check.Check;
-
 import io.jangada.raft.Malformed;
 import io.jangada.raft.Settings;
+import io.jangada.raft.internal.check.Check;
 
 import java.util.Arrays;
 

@@ -1,9 +1,8 @@
 package io.jangada.raft.internal;
 
-import io.jangada.raft.internal.check.Check;
-
 import io.jangada.raft.Malformed;
 import io.jangada.raft.ServerId;
+import io.jangada.raft.internal.check.Check;
 
 import org.jspecify.annotations.Nullable;
 

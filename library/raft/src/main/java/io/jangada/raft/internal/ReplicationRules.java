@@ -1,7 +1,5 @@
 package io.jangada.raft.internal;
 
-import io.jangada.raft.internal.check.Check;
-
 import io.jangada.raft.Entries;
 import io.jangada.raft.Members;
 import io.jangada.raft.Message;
@@ -9,6 +7,7 @@ import io.jangada.raft.Settings;
 import io.jangada.raft.Sizes;
 import io.jangada.raft.Snapshot;
 import io.jangada.raft.internal.RoleState.Leader;
+import io.jangada.raft.internal.check.Check;
 
 import org.jspecify.annotations.Nullable;
 

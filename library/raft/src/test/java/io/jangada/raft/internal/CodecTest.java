@@ -228,7 +228,8 @@ final class CodecTest {
         ServerId self = new ServerId(1);
         Members members = Members.of(self, new ServerId(2), new ServerId(3));
         Entries log = Entries.of(1, new long[] {1, 1, 2}, Sizes.of(1, 2, 3));
-        RecoveredState recovered = RecoveredState.of(self, members, new HardState(2, null), log, 3, 99);
+        RecoveredState recovered =
+                RecoveredState.of(self, members, new HardState(2, null), log, 3, 99);
         Raft raft = new Raft(recovered, settings, (min, _) -> min, Probes.NONE);
         raft.step(new Input.Tick(5));
         raft.step(

@@ -1,7 +1,5 @@
 package io.jangada.raft.internal;
 
-import io.jangada.raft.internal.check.Check;
-
 import static io.jangada.raft.internal.TestServer.S1;
 import static io.jangada.raft.internal.TestServer.S2;
 import static io.jangada.raft.internal.TestServer.S3;
@@ -17,6 +15,7 @@ import io.jangada.raft.ServerId;
 import io.jangada.raft.Sizes;
 import io.jangada.raft.Standing;
 import io.jangada.raft.internal.TestCluster.Envelope;
+import io.jangada.raft.internal.check.Check;
 
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;

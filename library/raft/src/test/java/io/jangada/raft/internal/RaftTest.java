@@ -36,7 +36,8 @@ final class RaftTest {
             }
             for (ServerId id : ids) {
                 RecoveredState recovered =
-                        RecoveredState.of(id, Members.of(ids), HardState.INITIAL, Entries.none(1), 1, 1000);
+                        RecoveredState.of(
+                                id, Members.of(ids), HardState.INITIAL, Entries.none(1), 1, 1000);
                 servers.put(id, new Raft(recovered, SETTINGS, (min, _) -> min, Probes.NONE));
             }
         }

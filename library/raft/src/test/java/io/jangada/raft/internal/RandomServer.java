@@ -1,7 +1,5 @@
 package io.jangada.raft.internal;
 
-import io.jangada.raft.internal.check.Check;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.raft.Bytes;
@@ -13,6 +11,7 @@ import io.jangada.raft.ServerId;
 import io.jangada.raft.Snapshot;
 import io.jangada.raft.Standing;
 import io.jangada.raft.Status;
+import io.jangada.raft.internal.check.Check;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -63,7 +62,8 @@ final class RandomServer {
         configurations.put(snapshot.lastIncludedIndex(), snapshot.members());
         configurations.putAll(log.configurations());
         return new Raft(
-                new RecoveredState(self, snapshot, durableState, prevTerm, log, suspect, boot << 32),
+                new RecoveredState(
+                        self, snapshot, durableState, prevTerm, log, suspect, boot << 32),
                 RandomSimulation.SETTINGS,
                 world::timeout,
                 world::hit);

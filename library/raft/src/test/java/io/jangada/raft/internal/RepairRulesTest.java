@@ -34,7 +34,9 @@ final class RepairRulesTest {
     }
 
     private static Raft server(Entries log, long suspectFrom) {
-        RecoveredState recovered = RecoveredState.of(new ServerId(1), THREE, new HardState(1, null), log, suspectFrom, 1);
+        RecoveredState recovered =
+                RecoveredState.of(
+                        new ServerId(1), THREE, new HardState(1, null), log, suspectFrom, 1);
         return new Raft(recovered, Settings.of(30, 150), (min, _) -> min, Probes.NONE);
     }
 

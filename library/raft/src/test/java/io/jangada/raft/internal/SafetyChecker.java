@@ -1,12 +1,11 @@
 package io.jangada.raft.internal;
 
-import io.jangada.raft.internal.check.Check;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Snapshot;
+import io.jangada.raft.internal.check.Check;
 
 import org.jspecify.annotations.Nullable;
 

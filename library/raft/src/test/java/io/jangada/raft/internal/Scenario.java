@@ -1,13 +1,12 @@
 package io.jangada.raft.internal;
 
-import io.jangada.raft.internal.check.Check;
-
 import io.jangada.raft.Message;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Settings;
 import io.jangada.raft.Sizes;
 import io.jangada.raft.Standing;
 import io.jangada.raft.internal.TestCluster.Envelope;
+import io.jangada.raft.internal.check.Check;
 import io.jangada.sim.internal.trace.RaftTraceFormatter;
 
 import java.util.ArrayList;
@@ -189,7 +188,8 @@ final class Scenario {
         long vote = number(list, "vote", 0);
         HardState hardState =
                 new HardState(number(list, "term", 0), vote == 0 ? null : new ServerId(vote));
-        RecoveredState whole = TestServer.start(id(words[0]), (int) number(list, "of", 0), hardState, log);
+        RecoveredState whole =
+                TestServer.start(id(words[0]), (int) number(list, "of", 0), hardState, log);
         RecoveredState recovered =
                 RecoveredState.of(
                         whole.self(),

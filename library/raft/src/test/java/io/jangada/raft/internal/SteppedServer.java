@@ -40,7 +40,8 @@ final class SteppedServer {
         Snapshot snapshot = new Snapshot(index, 1, MEMBERS);
         HardState state = new HardState(1, null);
         return new SteppedServer(
-                new RecoveredState(SELF, snapshot, state, 1, log, index, 500), Settings.of(100, 1000));
+                new RecoveredState(SELF, snapshot, state, 1, log, index, 500),
+                Settings.of(100, 1000));
     }
 
     SteppedServer() {

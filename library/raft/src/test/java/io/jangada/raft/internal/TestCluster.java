@@ -1,9 +1,8 @@
 package io.jangada.raft.internal;
 
-import io.jangada.raft.internal.check.Check;
-
 import io.jangada.raft.Message;
 import io.jangada.raft.ServerId;
+import io.jangada.raft.internal.check.Check;
 
 import java.util.ArrayList;
 import java.util.List;

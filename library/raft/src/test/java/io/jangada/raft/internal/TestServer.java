@@ -1,7 +1,5 @@
 package io.jangada.raft.internal;
 
-import io.jangada.raft.internal.check.Check;
-
 import io.jangada.raft.Entries;
 import io.jangada.raft.Members;
 import io.jangada.raft.Message;
@@ -10,6 +8,7 @@ import io.jangada.raft.Settings;
 import io.jangada.raft.Sizes;
 import io.jangada.raft.Standing;
 import io.jangada.raft.Status;
+import io.jangada.raft.internal.check.Check;
 
 import org.jspecify.annotations.Nullable;
 
@@ -141,7 +140,8 @@ public final class TestServer {
         return of(start(S1, servers, hardState, log), SETTINGS, SHORTEST);
     }
 
-    public static RecoveredState start(ServerId self, int servers, HardState hardState, long... log) {
+    public static RecoveredState start(
+            ServerId self, int servers, HardState hardState, long... log) {
         return RecoveredState.of(
                 self, voters(servers), hardState, entries(1, log), log.length + 1L, self.value());
     }

@@ -170,7 +170,8 @@ class CommitPaperTest {
         TreeSet<ServerId> learners = new TreeSet<>();
         learners.add(S4);
         Members members = new Members(TestServer.voters(3).voters(), new TreeSet<>(), learners);
-        RecoveredState recovered = RecoveredState.of(TestServer.S1, members, HardState.INITIAL, Entries.none(1), 1, 1);
+        RecoveredState recovered =
+                RecoveredState.of(TestServer.S1, members, HardState.INITIAL, Entries.none(1), 1, 1);
         TestServer leader =
                 TestServer.of(recovered, TestServer.SETTINGS, TestServer.SHORTEST).lead().persist();
 
@@ -188,7 +189,8 @@ class CommitPaperTest {
         outgoing.add(S4);
         outgoing.add(S5);
         Members members = new Members(TestServer.voters(3).voters(), outgoing, new TreeSet<>());
-        RecoveredState recovered = RecoveredState.of(TestServer.S1, members, HardState.INITIAL, Entries.none(1), 1, 1);
+        RecoveredState recovered =
+                RecoveredState.of(TestServer.S1, members, HardState.INITIAL, Entries.none(1), 1, 1);
         TestServer leader =
                 TestServer.of(recovered, TestServer.SETTINGS, TestServer.SHORTEST).campaign();
         leader.receive(S2, new Message.RequestVoteReply(1, true));

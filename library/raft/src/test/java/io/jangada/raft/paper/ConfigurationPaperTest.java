@@ -325,7 +325,8 @@ class ConfigurationPaperTest {
                     TestServer.entries(1, 1, 1, 1, 1, 1, 1)
                             .with(new TreeMap<>(Map.of(2L, FOUR, 5L, TWO)));
             Snapshot snapshot = new Snapshot(3, 1, FOUR);
-            RecoveredState recovered = new RecoveredState(S1, snapshot, new HardState(1, null), 0, log, 7, 1);
+            RecoveredState recovered =
+                    new RecoveredState(S1, snapshot, new HardState(1, null), 0, log, 7, 1);
             TestServer server = TestServer.of(recovered, TestServer.SETTINGS, TestServer.SHORTEST);
 
             assertThat(server.members()).isEqualTo(TWO);
@@ -338,7 +339,8 @@ class ConfigurationPaperTest {
         void usesSnapshotConfigurationIfTheLogHasNone() {
             Snapshot snapshot = new Snapshot(3, 1, FOUR);
             RecoveredState recovered =
-                    new RecoveredState(S1, snapshot, new HardState(1, null), 1, TestServer.entries(4), 4, 1);
+                    new RecoveredState(
+                            S1, snapshot, new HardState(1, null), 1, TestServer.entries(4), 4, 1);
             Raft raft = new Raft(recovered, TestServer.SETTINGS, TestServer.SHORTEST, Probes.NONE);
 
             assertThat(raft.members()).isEqualTo(FOUR);

@@ -196,7 +196,8 @@ class ReadPaperTest {
         TreeSet<ServerId> learners = new TreeSet<>();
         learners.add(S4);
         Members members = new Members(TestServer.voters(3).voters(), new TreeSet<>(), learners);
-        RecoveredState recovered = RecoveredState.of(S1, members, HardState.INITIAL, Entries.none(1), 1, 1);
+        RecoveredState recovered =
+                RecoveredState.of(S1, members, HardState.INITIAL, Entries.none(1), 1, 1);
         TestServer leader =
                 TestServer.of(recovered, TestServer.SETTINGS, TestServer.SHORTEST).leadAndCommit();
         long round = round(read(leader, 7), S2);

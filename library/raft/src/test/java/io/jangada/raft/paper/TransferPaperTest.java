@@ -172,7 +172,8 @@ class TransferPaperTest {
         TreeSet<ServerId> learners = new TreeSet<>();
         learners.add(S1);
         Members members = new Members(voters, new TreeSet<>(), learners);
-        RecoveredState recovered = RecoveredState.of(S1, members, HardState.INITIAL, Entries.none(1), 1, 1);
+        RecoveredState recovered =
+                RecoveredState.of(S1, members, HardState.INITIAL, Entries.none(1), 1, 1);
         return TestServer.of(recovered, TestServer.SETTINGS, TestServer.SHORTEST);
     }
 
@@ -227,7 +228,8 @@ class TransferPaperTest {
         TreeSet<ServerId> learners = new TreeSet<>();
         learners.add(S4);
         Members members = new Members(TestServer.voters(3).voters(), new TreeSet<>(), learners);
-        RecoveredState recovered = RecoveredState.of(S1, members, HardState.INITIAL, Entries.none(1), 1, 1);
+        RecoveredState recovered =
+                RecoveredState.of(S1, members, HardState.INITIAL, Entries.none(1), 1, 1);
         TestServer leader = TestServer.of(recovered, TestServer.SETTINGS, TestServer.SHORTEST);
         assertThat(refusal(transfer(leader.leadAndCommit(), S4))).isEqualTo(Refusal.BAD_TRANSFEREE);
     }

@@ -6,8 +6,8 @@ import io.jangada.raft.Settings;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.chance.KeyedRandom;
 import io.jangada.sim.internal.disk.SimDisk;
-import io.jangada.sim.internal.world.Setup;
 import io.jangada.sim.internal.world.Fault;
+import io.jangada.sim.internal.world.Setup;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -87,8 +87,7 @@ record Scenario(long seed, Setup setup, List<Fault> faults) {
                 voters + 1, voters, RAFT, limits, 5_000, 1024, nanos, false, snapshots, pace);
     }
 
-    private static Fault fault(
-            Episode episode, long at, long length, Setup setup, Choice random) {
+    private static Fault fault(Episode episode, long at, long length, Setup setup, Choice random) {
         int leader = 0;
         int voter = 1 + random.below(setup.voters());
         int target = random.happens(0.5) ? leader : voter;

@@ -4,8 +4,8 @@ import io.jangada.backup.archive.BackupFailures.Task;
 import io.jangada.backup.archive.TimelineSelector.Continuation;
 import io.jangada.backup.archive.TimelineWriter.Uploaded;
 import io.jangada.backup.archive.WriterFence.Access;
-import io.jangada.node.internal.runtime.Clock;
 import io.jangada.node.internal.runtime.Agent;
+import io.jangada.node.internal.runtime.Clock;
 import io.jangada.transport.internal.text.ExceptionMessages;
 
 import org.jspecify.annotations.Nullable;

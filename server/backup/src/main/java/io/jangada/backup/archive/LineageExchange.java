@@ -1,7 +1,7 @@
 package io.jangada.backup.archive;
 
-import io.jangada.node.internal.runtime.Clock;
 import io.jangada.node.internal.runtime.Agent;
+import io.jangada.node.internal.runtime.Clock;
 
 import org.jspecify.annotations.Nullable;
 

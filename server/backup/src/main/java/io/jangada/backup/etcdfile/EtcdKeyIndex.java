@@ -24,8 +24,8 @@ import java.util.zip.CRC32C;
  * snapshot. It holds the key and the file offset of each version, but no value, and spills them to
  * temporary files.
  *
- * <p>It applies the rules of {@link io.jangada.kv.store.StoreBuilder}, so that an error has an offset and
- * comes before anything is written.
+ * <p>It applies the rules of {@link io.jangada.kv.store.StoreBuilder}, so that an error has an
+ * offset and comes before anything is written.
  */
 final class EtcdKeyIndex implements AutoCloseable {
     /** The same limit as that of {@code --bump-revision}. */

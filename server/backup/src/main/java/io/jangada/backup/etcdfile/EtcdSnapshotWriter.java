@@ -15,9 +15,9 @@ import io.jangada.backup.bbolt.BboltFormat;
 import io.jangada.backup.bbolt.BboltWriter;
 import io.jangada.backup.bbolt.BboltWriter.Bucket;
 import io.jangada.backup.bbolt.BboltWriter.Entry;
-import io.jangada.kv.store.StoreSnapshot;
 import io.jangada.kv.Lease;
 import io.jangada.kv.auth.AuthStore;
+import io.jangada.kv.store.StoreSnapshot;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

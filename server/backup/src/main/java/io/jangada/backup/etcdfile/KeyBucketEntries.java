@@ -5,9 +5,9 @@ import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.WireFormat;
 
 import io.jangada.backup.bbolt.BboltWriter.Entry;
-import io.jangada.kv.store.StoreSnapshot;
 import io.jangada.kv.Key;
 import io.jangada.kv.KeyValue;
+import io.jangada.kv.store.StoreSnapshot;
 
 import org.jspecify.annotations.Nullable;
 

@@ -16,14 +16,14 @@ import io.jangada.backup.bbolt.BboltFormat;
 import io.jangada.backup.bbolt.DamagedFileException;
 import io.jangada.backup.etcdfile.EtcdSnapshotFile.HashCheck;
 import io.jangada.database.RaisedImage;
-import io.jangada.kv.store.StoreSnapshot;
 import io.jangada.kv.Key;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Lease;
-import io.jangada.kv.KeyRange;
-import io.jangada.kv.store.Store;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.kv.auth.Permission;
+import io.jangada.kv.store.Store;
+import io.jangada.kv.store.StoreSnapshot;
 import io.jangada.testing.backup.EtcdFileBuilder;
 
 import org.junit.jupiter.api.Test;
@@ -185,7 +185,8 @@ final class EtcdSnapshotFileTest {
                         .state()
                         .auth();
         assertThat(auth.permissions().get("n"))
-                .containsExactly(new Permission(KeyRange.of(Key.of("n")), Permission.Type.READWRITE));
+                .containsExactly(
+                        new Permission(KeyRange.of(Key.of("n")), Permission.Type.READWRITE));
         assertThat(auth.users().values()).extracting(AuthStore.User::hash).containsExactly("");
     }
 

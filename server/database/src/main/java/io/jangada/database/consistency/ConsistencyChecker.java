@@ -1,10 +1,10 @@
 package io.jangada.database.consistency;
 
-import io.jangada.database.internal.codec.MalformedCommand;
 import io.jangada.database.StoreImage;
 import io.jangada.database.consistency.CheckCommand.Disarm;
 import io.jangada.database.consistency.CheckCommand.Report;
 import io.jangada.database.consistency.CheckCommand.Request;
+import io.jangada.database.internal.codec.MalformedCommand;
 import io.jangada.kv.engine.EngineException;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Members;

@@ -3,14 +3,14 @@ package io.jangada.database.lock;
 import io.jangada.kv.Compare;
 import io.jangada.kv.DeleteRange;
 import io.jangada.kv.Key;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Put;
 import io.jangada.kv.Range;
 import io.jangada.kv.Result;
-import io.jangada.kv.KeyRange;
-import io.jangada.kv.store.Store;
 import io.jangada.kv.Txn;
 import io.jangada.kv.Value;
+import io.jangada.kv.store.Store;
 
 import org.jspecify.annotations.Nullable;
 
@@ -274,6 +274,7 @@ public final class LockProtocol {
     }
 
     private Compare createdAt(long revision) {
-        return Compare.of(KeyRange.of(key), Compare.Target.CREATE, Compare.Relation.EQUAL, revision);
+        return Compare.of(
+                KeyRange.of(key), Compare.Target.CREATE, Compare.Relation.EQUAL, revision);
     }
 }

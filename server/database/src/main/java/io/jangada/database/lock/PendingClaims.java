@@ -2,8 +2,8 @@ package io.jangada.database.lock;
 
 import io.jangada.database.Commands;
 import io.jangada.kv.Compare;
-import io.jangada.kv.Result;
 import io.jangada.kv.KeyRange;
+import io.jangada.kv.Result;
 import io.jangada.kv.Txn;
 import io.jangada.raft.Bytes;
 

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.database.Database;
-import io.jangada.database.internal.codec.MalformedCommand;
 import io.jangada.database.consistency.CheckCommand.Disarm;
 import io.jangada.database.consistency.CheckCommand.Report;
 import io.jangada.database.consistency.CheckCommand.Request;
+import io.jangada.database.internal.codec.MalformedCommand;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
 

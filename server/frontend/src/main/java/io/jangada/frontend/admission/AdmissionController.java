@@ -1,8 +1,8 @@
 package io.jangada.frontend.admission;
 
 import io.jangada.frontend.memory.CallMemory;
-import io.jangada.node.internal.runtime.Clock;
 import io.jangada.node.internal.runtime.Agent;
+import io.jangada.node.internal.runtime.Clock;
 import io.netty.util.concurrent.EventExecutor;
 
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package io.jangada.frontend.admission;
 
-import io.jangada.node.internal.runtime.Clock;
 import io.jangada.node.internal.runtime.Agent;
+import io.jangada.node.internal.runtime.Clock;
 import io.jangada.node.internal.thread.CoalescingTimer;
 import io.netty.util.concurrent.EventExecutor;
 

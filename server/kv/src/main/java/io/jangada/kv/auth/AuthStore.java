@@ -1,8 +1,8 @@
 package io.jangada.kv.auth;
 
 import io.jangada.kv.Key;
-import io.jangada.kv.Refusal;
 import io.jangada.kv.KeyRange;
+import io.jangada.kv.Refusal;
 
 import org.jspecify.annotations.Nullable;
 
@@ -292,7 +292,8 @@ public final class AuthStore {
                 case AuthCommand.DeleteRole(String role) -> deleteRole(role);
                 case AuthCommand.GrantPermission(String role, Permission permission) ->
                         grant(role, permission);
-                case AuthCommand.RevokePermission(String role, KeyRange keyRange) -> revoke(role, keyRange);
+                case AuthCommand.RevokePermission(String role, KeyRange keyRange) ->
+                        revoke(role, keyRange);
             };
         }
 
@@ -360,7 +361,9 @@ public final class AuthStore {
             }
             KeyRange keyRange = permission.keyRange();
             boolean emptyRange =
-                    !keyRange.isSingleKey() && !keyRange.isOpen() && keyRange.end().compareTo(keyRange.key()) <= 0;
+                    !keyRange.isSingleKey()
+                            && !keyRange.isOpen()
+                            && keyRange.end().compareTo(keyRange.key()) <= 0;
             if (emptyRange || keyRange.key().isEmpty()) {
                 return Refusal.INVALID_AUTH_MANAGEMENT;
             }
@@ -385,7 +388,8 @@ public final class AuthStore {
         }
 
         private static List<Permission> without(Collection<Permission> all, KeyRange keyRange) {
-            return new ArrayList<>(all.stream().filter(one -> !one.keyRange().equals(keyRange)).toList());
+            return new ArrayList<>(
+                    all.stream().filter(one -> !one.keyRange().equals(keyRange)).toList());
         }
     }
 }

@@ -72,7 +72,8 @@ final class KeyRangeSet {
     }
 
     /**
-     * Whether every key of {@code keyRange} is covered. For an empty range, its start key is checked.
+     * Whether every key of {@code keyRange} is covered. For an empty range, its start key is
+     * checked.
      */
     boolean covers(KeyRange keyRange) {
         Interval wanted = Interval.of(keyRange);

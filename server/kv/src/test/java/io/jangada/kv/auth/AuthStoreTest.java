@@ -7,15 +7,15 @@ import io.jangada.kv.Compact;
 import io.jangada.kv.Compare;
 import io.jangada.kv.DeleteRange;
 import io.jangada.kv.Key;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.LeaseGrant;
 import io.jangada.kv.LeaseRevoke;
 import io.jangada.kv.Put;
 import io.jangada.kv.Range;
 import io.jangada.kv.Refusal;
-import io.jangada.kv.KeyRange;
-import io.jangada.kv.store.Store;
 import io.jangada.kv.Txn;
 import io.jangada.kv.Value;
+import io.jangada.kv.store.Store;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -85,7 +85,8 @@ final class AuthStoreTest {
         assertThat(check("ann", DeleteRange.of(keyRange("b", "d")))).isNull();
         assertThat(check("ann", DeleteRange.of(keyRange("b", "e")))).isNotNull();
         assertThat(check("ann", new DeleteRange(keyRange("b", "d"), true))).isNotNull();
-        assertThat(authorizer.checkOperation(caller("ann"), Range.of(keyRange("a", "c")), store)).isNull();
+        assertThat(authorizer.checkOperation(caller("ann"), Range.of(keyRange("a", "c")), store))
+                .isNull();
         assertThat(authorizer.checkOperation(caller("ann"), Range.of(keyRange("a", "d")), store))
                 .isNotNull();
         assertThat(authorizer.checkWatch(caller("ann"), keyRange("a", "d"))).isNotNull();
@@ -193,7 +194,8 @@ final class AuthStoreTest {
                 .isEqualTo(Refusal.ROLE_NOT_FOUND);
         assertThat(auth.apply(new AuthCommand.RevokePermission("some", KeyRange.ALL)))
                 .isEqualTo(Refusal.PERMISSION_NOT_GRANTED);
-        for (KeyRange none : List.of(keyRange("b", "a"), KeyRange.of(Key.EMPTY), KeyRange.from(Key.EMPTY))) {
+        for (KeyRange none :
+                List.of(keyRange("b", "a"), KeyRange.of(Key.EMPTY), KeyRange.from(Key.EMPTY))) {
             Permission permission = new Permission(none, Permission.Type.READ);
             assertThat(auth.apply(new AuthCommand.GrantPermission("some", permission)))
                     .as("%s", none)
@@ -216,7 +218,8 @@ final class AuthStoreTest {
                 new AuthCommand.GrantPermission(
                         "some", new Permission(keyRange("b", "d"), Permission.Type.READ)));
         assertThat(check("ann", put("b"))).isEqualTo(Refusal.PERMISSION_DENIED);
-        assertThat(authorizer.checkOperation(caller("ann"), Range.of(keyRange("a", "d")), store)).isNull();
+        assertThat(authorizer.checkOperation(caller("ann"), Range.of(keyRange("a", "d")), store))
+                .isNull();
         assertThat(auth.state().permissions().get("some")).hasSize(2);
     }
 

@@ -50,7 +50,8 @@ final class LeasePermissionTest {
             keys.add(Key.of("c/" + i));
         }
         KeyRangeSet allowed =
-                new KeyRangeSet(List.of(KeyRange.prefix(Key.of("a/")), KeyRange.prefix(Key.of("c/"))));
+                new KeyRangeSet(
+                        List.of(KeyRange.prefix(Key.of("a/")), KeyRange.prefix(Key.of("c/"))));
         List<Key> lookUps = new ArrayList<>();
         boolean covered =
                 allowed.coversAll(from -> {

@@ -78,7 +78,8 @@ final class BackupPairsCommand implements Callable<Integer> {
     }
 
     @SuppressWarnings("SystemOut")
-    private void copyFromDirectory(Path directory, RestorePoint point, KeyRange keyRange, OutputStream out)
+    private void copyFromDirectory(
+            Path directory, RestorePoint point, KeyRange keyRange, OutputStream out)
             throws StartupException, IOException {
         if (point instanceof RestorePoint.AtTime) {
             throw new StartupException(
@@ -155,7 +156,8 @@ final class BackupPairsCommand implements Callable<Integer> {
             long revision = revisionAt(point, backup.revision(), backup.histories());
             long clusterId = backup instanceof BackupFile own ? own.header().clusterId() : 0;
             try (Image snapshot = backup.openSnapshot(_ -> {})) {
-                PrefixReader.copy(snapshot, keyRange, new PairStream.Header(clusterId, revision), out);
+                PrefixReader.copy(
+                        snapshot, keyRange, new PairStream.Header(clusterId, revision), out);
             }
         } catch (IOException failed) {
             throw new StartupException("cannot read " + from, failed);

@@ -3,8 +3,8 @@ package io.jangada.server.cli;
 import io.jangada.api.internal.PairStream;
 import io.jangada.database.internal.snapshot.StoreSnapshotHeader;
 import io.jangada.database.internal.snapshot.StoreSnapshotReader;
-import io.jangada.kv.KeyValue;
 import io.jangada.kv.KeyRange;
+import io.jangada.kv.KeyValue;
 import io.jangada.node.Image;
 import io.jangada.raft.Bytes;
 

@@ -63,7 +63,9 @@ record CallerAccess(
                 .distinct()
                 .limit(RANGES_MAX)
                 .map(keyRange ->
-                        new KeyRange(Base64Keys.encode(keyRange.key()), Base64Keys.encode(keyRange.end())))
+                        new KeyRange(
+                                Base64Keys.encode(keyRange.key()),
+                                Base64Keys.encode(keyRange.end())))
                 .toList();
     }
 }

@@ -7,13 +7,13 @@ import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.jangada.frontend.call.CallContext;
 import io.jangada.kv.Key;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Page;
-import io.jangada.kv.store.Pin;
 import io.jangada.kv.Range;
-import io.jangada.kv.KeyRange;
-import io.jangada.kv.store.Store;
 import io.jangada.kv.auth.Caller;
+import io.jangada.kv.store.Pin;
+import io.jangada.kv.store.Store;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.state.EtcdError;
 
@@ -77,7 +77,8 @@ record KeyPager(RequestExecutor executor) {
 
     private KeyPage page(Caller caller, KeyRange keyRange, int foldersAfter) {
         Store store = executor.replica().store();
-        EtcdError.throwIfRefused(executor.guard().checkOperation(caller, Range.of(keyRange), store));
+        EtcdError.throwIfRefused(
+                executor.guard().checkOperation(caller, Range.of(keyRange), store));
         try (Pin pin = store.pin()) {
             return page(pin, keyRange, foldersAfter);
         }

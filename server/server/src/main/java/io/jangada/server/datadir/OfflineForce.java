@@ -11,8 +11,8 @@ import io.jangada.kv.engine.EngineException;
 import io.jangada.node.internal.offline.UnconfirmedTail;
 import io.jangada.node.internal.runtime.RandomSource;
 import io.jangada.node.internal.storage.NewCluster;
-import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.internal.storage.Recovery;
+import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.storage.Disk;
 import io.jangada.server.config.StartupException;
 

@@ -4,9 +4,9 @@ import io.jangada.database.ForkRequest;
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.host.ClusterRecord.Mode;
 import io.jangada.embedded.internal.host.DataDirectory;
-import io.jangada.embedded.internal.host.MemberLifecycle;
-import io.jangada.embedded.internal.host.MemberApplication;
 import io.jangada.embedded.internal.host.LifecycleEnvironment;
+import io.jangada.embedded.internal.host.MemberApplication;
+import io.jangada.embedded.internal.host.MemberLifecycle;
 import io.jangada.embedded.internal.host.RecoveryPlan;
 import io.jangada.embedded.internal.host.SeedClient;
 import io.jangada.embedded.internal.offline.ForcedCluster;
@@ -41,7 +41,9 @@ import java.util.Objects;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/** Checks the server's flags and store against the directory that a {@link MemberLifecycle} opens. */
+/**
+ * Checks the server's flags and store against the directory that a {@link MemberLifecycle} opens.
+ */
 public final class ServerBootstrap implements MemberApplication<StartupException> {
     private static final System.Logger LOG = System.getLogger(ServerBootstrap.class.getName());
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(2);
@@ -110,7 +112,8 @@ public final class ServerBootstrap implements MemberApplication<StartupException
             pod.makeRoom(join);
             admitted = join.record();
         }
-        MemberLifecycle<?> host = open(new ServerBootstrap(config, budget, log, store, admitted), environment);
+        MemberLifecycle<?> host =
+                open(new ServerBootstrap(config, budget, log, store, admitted), environment);
         if (decision instanceof EntryDecision.Found) {
             try {
                 PodVolume.Data opened = pod.readOpened();
@@ -124,8 +127,8 @@ public final class ServerBootstrap implements MemberApplication<StartupException
         return host;
     }
 
-    private static MemberLifecycle<?> open(ServerBootstrap bootstrap, LifecycleEnvironment environment)
-            throws StartupException {
+    private static MemberLifecycle<?> open(
+            ServerBootstrap bootstrap, LifecycleEnvironment environment) throws StartupException {
         ServerConfig config = bootstrap.config;
         MemberLifecycle<StartupException> host =
                 new MemberLifecycle<>(

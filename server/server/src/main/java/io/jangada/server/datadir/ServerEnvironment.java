@@ -13,6 +13,7 @@ import io.jangada.server.peer.NettyPeerSockets;
 public record ServerEnvironment(LifecycleEnvironment host, Limits logLimits) {
     /** The environment of the shipped server. */
     public static ServerEnvironment system() {
-        return new ServerEnvironment(LifecycleEnvironment.system(NettyPeerSockets::new), Limits.DEFAULT);
+        return new ServerEnvironment(
+                LifecycleEnvironment.system(NettyPeerSockets::new), Limits.DEFAULT);
     }
 }

@@ -11,8 +11,8 @@ import io.jangada.kubernetes.PodMember;
 import io.jangada.kubernetes.StatefulSetApi;
 import io.jangada.kubernetes.StatefulSetConfig;
 import io.jangada.kubernetes.WaitLog;
-import io.jangada.node.internal.runtime.Clock;
 import io.jangada.node.internal.runtime.Agent;
+import io.jangada.node.internal.runtime.Clock;
 import io.jangada.raft.ServerId;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
@@ -33,7 +33,8 @@ public final class PodLifecycle {
     private final ClusterExit exit;
     private final WaitLog log;
 
-    public PodLifecycle(StatefulSetConfig set, ServerConfig config, LifecycleEnvironment environment) {
+    public PodLifecycle(
+            StatefulSetConfig set, ServerConfig config, LifecycleEnvironment environment) {
         this.set = set;
         this.environment = environment;
         SeedClient seeds =
@@ -67,7 +68,8 @@ public final class PodLifecycle {
     public static void awaitExit(ServerConfig config) {
         StatefulSetConfig set = config.statefulSet();
         if (set != null) {
-            new PodLifecycle(set, config, LifecycleEnvironment.system(NettyPeerSockets::new)).pollExit();
+            new PodLifecycle(set, config, LifecycleEnvironment.system(NettyPeerSockets::new))
+                    .pollExit();
         }
     }
 

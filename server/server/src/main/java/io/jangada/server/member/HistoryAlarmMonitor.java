@@ -1,8 +1,8 @@
 package io.jangada.server.member;
 
 import io.jangada.node.internal.protocol.admission.Divergence;
-import io.jangada.node.internal.runtime.Clock;
 import io.jangada.node.internal.runtime.Agent;
+import io.jangada.node.internal.runtime.Clock;
 import io.jangada.server.etcd.state.HistoryAlarms;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.transport.internal.connection.PeerTransport;

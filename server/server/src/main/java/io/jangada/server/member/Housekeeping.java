@@ -10,8 +10,8 @@ import io.jangada.kubernetes.StatefulSetConfig;
 import io.jangada.node.Stop;
 import io.jangada.node.internal.boot.ForkGate;
 import io.jangada.node.internal.member.NodeRuntime;
-import io.jangada.node.internal.runtime.Clock;
 import io.jangada.node.internal.runtime.Agent;
+import io.jangada.node.internal.runtime.Clock;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.datadir.PodDirectory;
 import io.jangada.server.datadir.RootPasswordFile;
@@ -152,7 +152,8 @@ final class Housekeeping implements AutoCloseable {
             return;
         }
         publisherSlot.start(publisher.start());
-        Agent versionLog = new ClusterVersionLog(node, state.attributes, config.maxClusterVersion());
+        Agent versionLog =
+                new ClusterVersionLog(node, state.attributes, config.maxClusterVersion());
         versionLog.doWork(); // The version precedes "ready" in the log.
         background.newSlot("logging the cluster version").start(versionLog);
         if (!config.scrubInterval().isZero()) {

@@ -55,8 +55,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * Runs etcd's services on a {@link MemberLifecycle}. It opens the host first, then starts the Raft node on it,
- * then the client frontend. It stops them in reverse order, after transferring leadership.
+ * Runs etcd's services on a {@link MemberLifecycle}. It opens the host first, then starts the Raft
+ * node on it, then the client frontend. It stops them in reverse order, after transferring
+ * leadership.
  */
 public final class MemberServer implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(MemberServer.class.getName());
@@ -80,7 +81,11 @@ public final class MemberServer implements AutoCloseable {
     private final CountDownLatch closed = new CountDownLatch(1);
 
     private MemberServer(
-            ServerConfig config, MemoryBudget budget, Stop stop, StoreDirectory store, MemberLifecycle<?> lifecycle)
+            ServerConfig config,
+            MemoryBudget budget,
+            Stop stop,
+            StoreDirectory store,
+            MemberLifecycle<?> lifecycle)
             throws StartupException {
         this.lifecycle = lifecycle;
         this.store = store;
@@ -112,7 +117,8 @@ public final class MemberServer implements AutoCloseable {
         VersionSupport versions =
                 VersionSupport.of(
                         ReportedVersions.JANGADA,
-                        ForkRequests.allowedVersion(lifecycle.record(), config.maxClusterVersion()));
+                        ForkRequests.allowedVersion(
+                                lifecycle.record(), config.maxClusterVersion()));
         try {
             node =
                     lifecycle.start(
@@ -141,7 +147,9 @@ public final class MemberServer implements AutoCloseable {
                         ForkRequests.of(lifecycle.record()));
         Duration timeout = Duration.ofNanos(nodeConfig.requestTimeout());
         ForkGate forkGate = new ForkGate(lifecycle.bootGuard().rivals(), state.clock, expectsCalls);
-        services = new MemberServices(config, lifecycle, state, replica, timeout, timed, forkGate, stop);
+        services =
+                new MemberServices(
+                        config, lifecycle, state, replica, timeout, timed, forkGate, stop);
     }
 
     /**
@@ -184,7 +192,10 @@ public final class MemberServer implements AutoCloseable {
     }
 
     private static PeerTransport connect(
-            ServerConfig config, MemoryBudget budget, MemberLifecycle<?> lifecycle, PeerEndpoints endpoints)
+            ServerConfig config,
+            MemoryBudget budget,
+            MemberLifecycle<?> lifecycle,
+            PeerEndpoints endpoints)
             throws StartupException {
         JdkTls.ignoreServerNames();
         List<Address> listen = new ArrayList<>();
@@ -196,7 +207,8 @@ public final class MemberServer implements AutoCloseable {
                         .withConnections(FileDescriptorBudget.peerConnectionsMax());
         String initialCluster = lifecycle.storage().identity().initialCluster();
         PeerTransport transport =
-                lifecycle.connect(listen, initialCluster, limits, () -> new NettyPeerSockets(endpoints));
+                lifecycle.connect(
+                        listen, initialCluster, limits, () -> new NettyPeerSockets(endpoints));
         MemberCertificateRule rule = config.security().memberRule();
         if (rule != null) {
             rule.readHostsFrom(transport::memberHosts);
@@ -205,7 +217,10 @@ public final class MemberServer implements AutoCloseable {
     }
 
     private static Config nodeConfig(
-            ServerConfig config, MemoryBudget budget, MemberLifecycle<?> lifecycle, MemberAttributes attributes) {
+            ServerConfig config,
+            MemoryBudget budget,
+            MemberLifecycle<?> lifecycle,
+            MemberAttributes attributes) {
         ClusterRecord bootstrap = lifecycle.record();
         Settings core = Settings.of(config.heartbeatMillis(), config.electionMillis());
         Config defaults = Config.of(bootstrap.memberId(), bootstrap.initialConfiguration(), core);

@@ -134,7 +134,8 @@ final class MemberServices implements AutoCloseable {
                         Duration.ofMillis(config.electionMillis()));
         PeerReports peerReports =
                 new PeerReports(replica, transport::ask, state.clock::now, this::backupStatus);
-        StopCheck stopCheck = new StopCheck(replica.node(), lifecycle, replica.readiness()::current);
+        StopCheck stopCheck =
+                new StopCheck(replica.node(), lifecycle, replica.readiness()::current);
         StandbyLeaderCalls standbyLeader = new StandbyLeaderCalls(replica, transport::ask);
         transport.setRequestHandler(
                 stopCheck.answerBefore(
@@ -237,7 +238,8 @@ final class MemberServices implements AutoCloseable {
                                                 storeDir)),
                                 ServiceMethods.cluster(cluster),
                                 ServiceMethods.admin(
-                                        new ReadmissionService(executor, cluster, lifecycle.bootGuard()),
+                                        new ReadmissionService(
+                                                executor, cluster, lifecycle.bootGuard()),
                                         new BackupNowService(executor, this::backupUploader)),
                                 ServiceMethods.watch(
                                         new WatchService(

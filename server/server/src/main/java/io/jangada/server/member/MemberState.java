@@ -136,7 +136,9 @@ final class MemberState {
 
         watches =
                 new WatchDispatcher(
-                        database::store, new Authorizer(database::auth)::readRestrictedRevision, memory);
+                        database::store,
+                        new Authorizer(database::auth)::readRestrictedRevision,
+                        memory);
         tokens = new AuthTokens(database::auth, config.signedTokens(), config.tokenTtl());
         Manifest snapshot = storage.snapshot();
         counters.snapshotLoad().expect(snapshot == null ? 0 : snapshot.bytes());

@@ -14,8 +14,8 @@ import io.jangada.node.ClusterVersion;
 import io.jangada.node.ImageOutcome;
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.internal.member.NodeRuntime;
-import io.jangada.node.internal.runtime.Clock;
 import io.jangada.node.internal.runtime.Agent;
+import io.jangada.node.internal.runtime.Clock;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Snapshot;
 import io.jangada.raft.Status;
@@ -71,8 +71,8 @@ final class ReplicaBackupSource implements BackupSource {
     }
 
     /**
-     * Returns an agent that closes a snapshot which keeps too much compacted history. The thread that
-     * writes the snapshot cannot, since it may be stuck in the target.
+     * Returns an agent that closes a snapshot which keeps too much compacted history. The thread
+     * that writes the snapshot cannot, since it may be stuck in the target.
      */
     Agent snapshotLimit(Runnable wake) {
         onSnapshotTaken = wake;

@@ -19,7 +19,10 @@ final class StartSummary {
     private StartSummary() {}
 
     static void log(
-            ServerConfig config, MemoryBudget budget, RecoveryResult.Recovered storage, long quotaBytes) {
+            ServerConfig config,
+            MemoryBudget budget,
+            RecoveryResult.Recovered storage,
+            long quotaBytes) {
         Manifest snapshot = storage.snapshot();
         List<String> fields =
                 List.of(

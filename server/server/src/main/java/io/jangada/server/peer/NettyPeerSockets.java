@@ -1,11 +1,11 @@
 package io.jangada.server.peer;
-import io.jangada.transport.internal.codec.FrameBatch;
 
 import io.jangada.frontend.http.EventLoops;
 import io.jangada.frontend.tls.SslHandlerFactory;
 import io.jangada.transport.Address;
 import io.jangada.transport.PeerTls;
 import io.jangada.transport.TransportSettings;
+import io.jangada.transport.internal.codec.FrameBatch;
 import io.jangada.transport.internal.socket.GrpcSockets;
 import io.jangada.transport.internal.socket.HostResolver;
 import io.jangada.transport.internal.socket.PeerConnection;

@@ -17,8 +17,8 @@ import java.util.concurrent.TimeoutException;
 
 /**
  * The {@link Agent}s of a member whose failure does not stop it. A turn that throws is logged and
- * retried, and an agent is closed after its last turn. An agent that states no idle time sleeps until
- * it is woken.
+ * retried, and an agent is closed after its last turn. An agent that states no idle time sleeps
+ * until it is woken.
  *
  * <p>All agents that never block share one thread. One that may block borrows a thread for each
  * turn, so it delays no other agent.

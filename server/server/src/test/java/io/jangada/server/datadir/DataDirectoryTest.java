@@ -41,7 +41,8 @@ final class DataDirectoryTest {
         return ConfigLoader.load(Flags.read(arguments, Map.of()));
     }
 
-    private static MemberLifecycle<?> open(ServerConfig config) throws StartupException, IOException {
+    private static MemberLifecycle<?> open(ServerConfig config)
+            throws StartupException, IOException {
         MemberLifecycle<?> data = TestHosts.open(config);
         data.storage().wal().close();
         return data;

@@ -78,7 +78,9 @@ public final class GuardedEngine implements AutoCloseable {
             if (value == null) {
                 continue;
             }
-            if (value.getClass().getPackageName().matches("io.jangada.kv(.store|.watch|.internal.*)?")) {
+            if (value.getClass()
+                    .getPackageName()
+                    .matches("io.jangada.kv(.store|.watch|.internal.*)?")) {
                 if (!value.getClass().isHidden() && seen.add(value)) {
                     wrapReaders(value, seen);
                 }

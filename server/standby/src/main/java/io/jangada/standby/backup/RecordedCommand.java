@@ -1,8 +1,8 @@
 package io.jangada.standby.backup;
 
-import io.jangada.database.internal.codec.MalformedCommand;
 import io.jangada.database.internal.codec.FieldDecoder;
 import io.jangada.database.internal.codec.FieldEncoder;
+import io.jangada.database.internal.codec.MalformedCommand;
 import io.jangada.raft.Bytes;
 
 import java.util.List;

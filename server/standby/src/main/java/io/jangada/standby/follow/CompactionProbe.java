@@ -14,7 +14,8 @@ final class CompactionProbe {
     private CompactionProbe() {}
 
     /** Yields no count if the revision is compacted. */
-    static CompletableFuture<OptionalLong> countIfKept(SessionLink link, KeyRange keyRange, long revision) {
+    static CompletableFuture<OptionalLong> countIfKept(
+            SessionLink link, KeyRange keyRange, long revision) {
         return link.ask(source -> source.count(keyRange, revision))
                 .handle((count, thrown) -> {
                     if (thrown == null) {

@@ -2,12 +2,12 @@ package io.jangada.standby.follow;
 
 import io.jangada.kv.Histories;
 import io.jangada.kv.Key;
-import io.jangada.kv.KeyValue;
-import io.jangada.kv.store.Pin;
 import io.jangada.kv.KeyRange;
-import io.jangada.kv.store.Store;
+import io.jangada.kv.KeyValue;
 import io.jangada.kv.KeyVersion;
 import io.jangada.kv.internal.mvcc.StoreHistory;
+import io.jangada.kv.store.Pin;
+import io.jangada.kv.store.Store;
 import io.jangada.standby.source.StandbyException;
 import io.jangada.standby.state.KeyText;
 

@@ -1,8 +1,8 @@
 package io.jangada.standby.follow;
 
 import io.jangada.database.internal.codec.FieldEncoder;
-import io.jangada.kv.KeyValue;
 import io.jangada.kv.KeyRange;
+import io.jangada.kv.KeyValue;
 import io.jangada.raft.Bytes;
 import io.jangada.standby.follow.WatchReader.Boundary;
 import io.jangada.standby.source.StandbyException;

@@ -1,10 +1,10 @@
 package io.jangada.standby.follow;
 
 import io.jangada.kv.Key;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Page;
 import io.jangada.kv.store.Pin;
-import io.jangada.kv.KeyRange;
 import io.jangada.standby.source.SourceConnection;
 import io.jangada.standby.source.StandbyException;
 import io.jangada.standby.state.KeyText;

@@ -1,7 +1,7 @@
 package io.jangada.standby.follow;
 
-import io.jangada.node.internal.runtime.Clock;
 import io.jangada.node.internal.runtime.Agent;
+import io.jangada.node.internal.runtime.Clock;
 
 import java.util.PriorityQueue;
 import java.util.Queue;

@@ -1,10 +1,10 @@
 package io.jangada.standby.follow;
 
 import io.jangada.kv.Key;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Range;
 import io.jangada.kv.Result;
-import io.jangada.kv.KeyRange;
 import io.jangada.kv.store.Store;
 
 import org.jspecify.annotations.Nullable;

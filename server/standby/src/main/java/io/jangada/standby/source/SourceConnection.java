@@ -1,7 +1,7 @@
 package io.jangada.standby.source;
 
-import io.jangada.kv.KeyValue;
 import io.jangada.kv.KeyRange;
+import io.jangada.kv.KeyValue;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.raft.Bytes;
 

@@ -1,8 +1,8 @@
 package io.jangada.standby.state;
 
-import io.jangada.database.internal.codec.MalformedCommand;
 import io.jangada.database.internal.codec.FieldDecoder;
 import io.jangada.database.internal.codec.FieldEncoder;
+import io.jangada.database.internal.codec.MalformedCommand;
 import io.jangada.kv.Key;
 import io.jangada.kv.KeyValue;
 import io.jangada.raft.Bytes;

@@ -1,10 +1,10 @@
 package io.jangada.standby.state;
 
 import io.jangada.database.ForkRequest;
-import io.jangada.database.internal.codec.MalformedCommand;
 import io.jangada.database.internal.codec.AuthCodec;
 import io.jangada.database.internal.codec.FieldDecoder;
 import io.jangada.database.internal.codec.FieldEncoder;
+import io.jangada.database.internal.codec.MalformedCommand;
 import io.jangada.kv.Fork;
 import io.jangada.kv.Histories;
 import io.jangada.kv.History;

@@ -1,10 +1,10 @@
 package io.jangada.bench.micro;
-import io.jangada.node.internal.wal.WalListener;
 
+import io.jangada.node.internal.storage.Recovery;
+import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.internal.storage.WriteAheadLog;
 import io.jangada.node.internal.wal.Lane;
-import io.jangada.node.internal.storage.RecoveryResult;
-import io.jangada.node.internal.storage.Recovery;
+import io.jangada.node.internal.wal.WalListener;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Limits;

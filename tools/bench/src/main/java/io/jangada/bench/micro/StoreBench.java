@@ -2,12 +2,12 @@ package io.jangada.bench.micro;
 
 import io.jangada.kv.Compact;
 import io.jangada.kv.Key;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Put;
 import io.jangada.kv.Range;
 import io.jangada.kv.Result;
-import io.jangada.kv.KeyRange;
-import io.jangada.kv.store.Store;
 import io.jangada.kv.Value;
+import io.jangada.kv.store.Store;
 
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;

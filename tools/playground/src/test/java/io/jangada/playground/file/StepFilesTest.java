@@ -1,5 +1,4 @@
 package io.jangada.playground.file;
-import io.jangada.sim.internal.run.ConfiguredWorld;
 
 import static io.jangada.playground.file.StepFile.STEP;
 
@@ -19,6 +18,7 @@ import io.jangada.raft.ServerId;
 import io.jangada.raft.internal.Codec;
 import io.jangada.raft.internal.Input;
 import io.jangada.sim.check.Violation;
+import io.jangada.sim.internal.run.ConfiguredWorld;
 import io.jangada.sim.internal.script.FailureTrace;
 import io.jangada.sim.internal.script.FailureTrace.Sent;
 import io.jangada.sim.internal.script.FailureTrace.Step;
@@ -38,7 +38,12 @@ final class StepFilesTest {
     private static final Scene SCENE = SceneGenerator.scene(Family.of("crash"), 1, 10_000_000_000L);
     private static final Violation VIOLATION = new Violation("L1", "the cluster did not heal");
     private static final FailureTrace TRACE =
-            FailureTraceRecorder.ofWorld("Seed 1", new ConfiguredWorld<>(SCENE.seed(), SCENE.setup(), SCENE.troubles(), new NoClients()), SCENE.setup().core(), VIOLATION);
+            FailureTraceRecorder.ofWorld(
+                    "Seed 1",
+                    new ConfiguredWorld<>(
+                            SCENE.seed(), SCENE.setup(), SCENE.troubles(), new NoClients()),
+                    SCENE.setup().core(),
+                    VIOLATION);
 
     /** Any encoded message. */
     private static final String MESSAGE =

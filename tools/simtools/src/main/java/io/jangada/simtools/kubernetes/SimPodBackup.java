@@ -75,7 +75,8 @@ final class SimPodBackup implements BackupSource {
                 new BackupUploader.Environment(
                         release::now, wallClock, () -> (int) release.choice.bits(), jobs::add);
         uploader = new BackupUploader(service.target, this, spool, service.schedule, environment);
-        idle.add(new CatchUpProbe(() -> member.read(ReadMode.READ_INDEX), spool, wallClock)::doWork);
+        idle.add(
+                new CatchUpProbe(() -> member.read(ReadMode.READ_INDEX), spool, wallClock)::doWork);
         idle.add(new LineageExchange(this, spool, release::now)::doWork);
         idle.add(this::upload);
         idle.add(this::runJobs);

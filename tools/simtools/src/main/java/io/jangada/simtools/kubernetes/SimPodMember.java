@@ -1,5 +1,4 @@
 package io.jangada.simtools.kubernetes;
-import io.jangada.node.internal.observe.Instruments;
 
 import io.jangada.backup.archive.ChangeRecorder;
 import io.jangada.backup.archive.ChangeSpool;
@@ -22,9 +21,10 @@ import io.jangada.node.VersionSupport;
 import io.jangada.node.internal.disk.FileLayout;
 import io.jangada.node.internal.handshake.MembershipView;
 import io.jangada.node.internal.member.Member;
+import io.jangada.node.internal.observe.Instruments;
 import io.jangada.node.internal.runtime.Agent;
-import io.jangada.node.internal.wal.Lane;
 import io.jangada.node.internal.storage.RecoveryResult;
+import io.jangada.node.internal.wal.Lane;
 import io.jangada.raft.Malformed;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
@@ -32,8 +32,8 @@ import io.jangada.raft.Settings;
 import io.jangada.raft.Status;
 import io.jangada.sim.internal.chance.MemberRandomSource;
 import io.jangada.sim.internal.cluster.Handshakes;
-import io.jangada.simtools.load.SimThread;
 import io.jangada.simtools.backup.BackupLoad;
+import io.jangada.simtools.load.SimThread;
 import io.jangada.transport.Addresses;
 import io.jangada.transport.internal.codec.JoinInfo;
 

@@ -3,9 +3,9 @@ package io.jangada.simtools.locks;
 import io.jangada.kv.Compare;
 import io.jangada.kv.DeleteRange;
 import io.jangada.kv.Key;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.LeaseGrant;
 import io.jangada.kv.LeaseRevoke;
-import io.jangada.kv.KeyRange;
 import io.jangada.kv.Txn;
 import io.jangada.raft.ServerId;
 

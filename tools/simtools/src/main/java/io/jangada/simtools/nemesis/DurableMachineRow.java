@@ -1,11 +1,11 @@
 package io.jangada.simtools.nemesis;
 
 import io.jangada.sim.internal.seed.SceneGenerator;
-import io.jangada.simtools.seed.SeedRunner;
-import io.jangada.simtools.seed.WorkloadKind;
 import io.jangada.sim.internal.world.DurableCase;
 import io.jangada.sim.seed.Family;
 import io.jangada.sim.world.World;
+import io.jangada.simtools.seed.SeedRunner;
+import io.jangada.simtools.seed.WorkloadKind;
 import io.jangada.simtools.storage.RowTally;
 import io.jangada.simtools.storage.SeededRow;
 

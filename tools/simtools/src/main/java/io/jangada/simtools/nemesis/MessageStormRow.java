@@ -1,11 +1,11 @@
 package io.jangada.simtools.nemesis;
-import io.jangada.sim.internal.seed.LoadSize;
 
 import static io.jangada.simtools.nemesis.FaultScenarioRun.MS;
 import static io.jangada.simtools.nemesis.FaultScenarioRun.SECOND;
 
-import io.jangada.sim.internal.world.Setup;
+import io.jangada.sim.internal.seed.LoadSize;
 import io.jangada.sim.internal.world.Fault;
+import io.jangada.sim.internal.world.Setup;
 import io.jangada.simtools.storage.RowTally;
 import io.jangada.simtools.storage.SeededRow;
 

@@ -5,8 +5,8 @@ import static io.jangada.simtools.nemesis.FaultScenarioRun.SECOND;
 import static io.jangada.simtools.nemesis.FaultScenarioRun.SETTLED;
 
 import io.jangada.sim.internal.chance.KeyedRandom;
-import io.jangada.sim.internal.world.Setup;
 import io.jangada.sim.internal.world.Fault;
+import io.jangada.sim.internal.world.Setup;
 import io.jangada.simtools.storage.RowTally;
 import io.jangada.simtools.storage.SeededRow;
 

@@ -1,15 +1,15 @@
 package io.jangada.simtools.nemesis;
-import io.jangada.sim.internal.seed.LoadSize;
 
 import static io.jangada.simtools.nemesis.FaultScenarioRun.SECOND;
 
 import io.jangada.node.SnapshotPolicy;
-import io.jangada.simtools.load.KeyValueLoad;
+import io.jangada.sim.internal.seed.LoadSize;
 import io.jangada.sim.internal.seed.Scene;
+import io.jangada.sim.internal.world.Fault;
 import io.jangada.sim.internal.world.Setup;
 import io.jangada.sim.internal.world.Setups;
-import io.jangada.sim.internal.world.Fault;
 import io.jangada.sim.world.World;
+import io.jangada.simtools.load.KeyValueLoad;
 import io.jangada.simtools.storage.RowTally;
 import io.jangada.simtools.storage.SeededRow;
 
@@ -48,7 +48,8 @@ public final class RollingUpgradeRow extends SeededRow {
         Setup setup = Setups.withSnapshots(MessageStormRow.setup(seed, LENGTH_NANOS), SNAPSHOTS);
         List<Fault> faults = List.of(MessageStormRow.storm(LENGTH_NANOS));
         LoadSize load = new LoadSize(3, 4, SECOND / 2, 256);
-        World.Run run = KeyValueLoad.world(new Scene(seed, setup, load, faults)).withRollingUpgrade().run();
+        World.Run run =
+                KeyValueLoad.world(new Scene(seed, setup, load, faults)).withRollingUpgrade().run();
         tally.count(RUNS);
         if (run.violation() != null) {
             tally.recordViolation("seed %d: %s".formatted(seed, run.violation()));

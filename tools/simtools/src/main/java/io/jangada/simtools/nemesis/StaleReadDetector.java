@@ -5,11 +5,11 @@ import static io.jangada.simtools.nemesis.FaultScenarioRun.MS;
 import io.jangada.kv.Result;
 import io.jangada.sim.internal.history.ClientOperation;
 import io.jangada.sim.internal.history.Response;
-import io.jangada.simtools.load.KeyValueLoad;
 import io.jangada.sim.internal.run.Features;
-import io.jangada.sim.internal.world.Setup;
 import io.jangada.sim.internal.world.Fault;
+import io.jangada.sim.internal.world.Setup;
 import io.jangada.sim.world.Cluster;
+import io.jangada.simtools.load.KeyValueLoad;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -3,10 +3,10 @@ package io.jangada.simtools.operator;
 import io.jangada.database.StoreImage;
 import io.jangada.kv.Histories;
 import io.jangada.kv.History;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Range;
 import io.jangada.kv.Result;
-import io.jangada.kv.KeyRange;
 import io.jangada.kv.store.Store;
 import io.jangada.simtools.backup.StoreBytes;
 

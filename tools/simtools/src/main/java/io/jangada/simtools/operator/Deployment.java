@@ -3,10 +3,10 @@ package io.jangada.simtools.operator;
 import io.jangada.kv.Result;
 import io.jangada.node.StateMachine;
 import io.jangada.sim.chance.Choice;
+import io.jangada.sim.internal.cluster.MachineStorage;
 import io.jangada.sim.internal.cluster.SimHost;
 import io.jangada.sim.internal.cluster.SimWorld;
 import io.jangada.sim.internal.extension.DurableMachines;
-import io.jangada.sim.internal.cluster.MachineStorage;
 import io.jangada.sim.world.Cluster;
 import io.jangada.sim.world.Workload;
 

@@ -10,8 +10,8 @@ import io.jangada.node.Seed;
 import io.jangada.node.boot.LogPosition;
 import io.jangada.node.internal.offline.UnconfirmedTail;
 import io.jangada.node.internal.storage.NewCluster;
-import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.internal.storage.Recovery;
+import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Limits;
 import io.jangada.raft.Members;
@@ -91,7 +91,9 @@ record DirectoryCopy(SimDisk disk, MemoryEngineDirectory engines, @Nullable Fork
                         "an intact directory cannot be forced: " + recovery);
                 long unconfirmed =
                         tail.count(
-                                (RecoveryResult.Recovered) recovery, founders, database.position().index());
+                                (RecoveryResult.Recovered) recovery,
+                                founders,
+                                database.position().index());
                 return new DirectoryCopy(
                         forced.copy(),
                         engines,

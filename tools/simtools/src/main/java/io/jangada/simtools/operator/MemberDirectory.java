@@ -5,11 +5,11 @@ import io.jangada.database.ForkRequest;
 import io.jangada.kv.Result;
 import io.jangada.kv.engine.MemoryEngineDirectory;
 import io.jangada.node.DurableStateMachine;
+import io.jangada.sim.internal.cluster.HostProcess;
+import io.jangada.sim.internal.cluster.MachineStorage;
 import io.jangada.sim.internal.cluster.SeparateClusters;
 import io.jangada.sim.internal.cluster.SimHost;
 import io.jangada.simtools.load.EngineDatabase;
-import io.jangada.sim.internal.cluster.HostProcess;
-import io.jangada.sim.internal.cluster.MachineStorage;
 
 import org.jspecify.annotations.Nullable;
 

@@ -9,8 +9,8 @@ import io.jangada.database.internal.timer.TimerHost;
 import io.jangada.kv.Command;
 import io.jangada.kv.Fork;
 import io.jangada.kv.Result;
-import io.jangada.kv.store.Store;
 import io.jangada.kv.auth.Caller;
+import io.jangada.kv.store.Store;
 import io.jangada.node.Outcome;
 import io.jangada.node.internal.boot.BootGuard;
 import io.jangada.node.internal.boot.ForkGate;
@@ -22,10 +22,10 @@ import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Status;
 import io.jangada.sim.chance.Choice;
+import io.jangada.sim.internal.cluster.HostProcess;
 import io.jangada.sim.internal.cluster.SimHost;
 import io.jangada.simtools.load.EngineDatabase;
 import io.jangada.simtools.load.SimThread;
-import io.jangada.sim.internal.cluster.HostProcess;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,8 @@
 package io.jangada.simtools.standby;
 
 import io.jangada.client.Watch;
-import io.jangada.kv.KeyValue;
 import io.jangada.kv.KeyRange;
+import io.jangada.kv.KeyValue;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Snapshot;

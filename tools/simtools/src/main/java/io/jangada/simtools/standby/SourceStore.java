@@ -3,15 +3,15 @@ package io.jangada.simtools.standby;
 import io.jangada.database.internal.snapshot.StoreSnapshotHeader;
 import io.jangada.database.internal.snapshot.StoreSnapshotWriter;
 import io.jangada.kv.Command;
-import io.jangada.kv.store.StoreSnapshot;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Lease;
 import io.jangada.kv.Range;
 import io.jangada.kv.Result;
-import io.jangada.kv.KeyRange;
-import io.jangada.kv.store.Store;
 import io.jangada.kv.auth.AuthCommand;
 import io.jangada.kv.auth.AuthStore;
+import io.jangada.kv.store.Store;
+import io.jangada.kv.store.StoreSnapshot;
 import io.jangada.raft.Bytes;
 
 import java.util.ArrayList;

@@ -3,12 +3,12 @@ package io.jangada.simtools.standby;
 import io.jangada.kv.Compact;
 import io.jangada.kv.DeleteRange;
 import io.jangada.kv.Key;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Lease;
 import io.jangada.kv.LeaseGrant;
 import io.jangada.kv.LeaseRevoke;
 import io.jangada.kv.Operation;
 import io.jangada.kv.Put;
-import io.jangada.kv.KeyRange;
 import io.jangada.kv.Txn;
 import io.jangada.kv.Value;
 import io.jangada.kv.auth.AuthCommand;
@@ -66,7 +66,8 @@ record SourceWriter(SourceStore source, Choice choice, String prefix) {
         int first = choice.below(KEYS);
         for (int left = 2 + choice.below(4); left > 0; left--) {
             Key key = key((first + 5 * left) % KEYS);
-            operations.add(choice.happens(0.4) ? new DeleteRange(KeyRange.of(key), false) : put(key));
+            operations.add(
+                    choice.happens(0.4) ? new DeleteRange(KeyRange.of(key), false) : put(key));
         }
         return new Txn(List.of(), operations, List.of());
     }

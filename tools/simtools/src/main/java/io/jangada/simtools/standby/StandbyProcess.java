@@ -3,9 +3,9 @@ package io.jangada.simtools.standby;
 import io.jangada.database.DurableDatabase;
 import io.jangada.database.internal.engine.MirrorRecords;
 import io.jangada.kv.Event;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Result;
 import io.jangada.kv.store.ResultBudget;
-import io.jangada.kv.KeyRange;
 import io.jangada.kv.store.Store;
 import io.jangada.kv.watch.Watcher;
 import io.jangada.kv.watch.Watches;
@@ -14,9 +14,9 @@ import io.jangada.node.internal.runtime.Agent;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Standing;
 import io.jangada.sim.chance.Choice;
+import io.jangada.sim.internal.cluster.HostProcess;
 import io.jangada.simtools.load.EngineDatabase;
 import io.jangada.simtools.load.SimThread;
-import io.jangada.sim.internal.cluster.HostProcess;
 import io.jangada.standby.follow.FollowContext;
 import io.jangada.standby.follow.SourceFollower;
 import io.jangada.standby.follow.SourceReadBarrier;
@@ -243,7 +243,8 @@ final class StandbyProcess implements EngineDatabase.Checker, StandbyHost {
     /** A watcher that has all events so far. */
     private final class OpenWatch implements Watcher.Listener {
         private final Watches watches = new Watches(machine::store);
-        private final Watcher watcher = new Watcher(KeyRange.ALL, machine.store().revision() + 1, this);
+        private final Watcher watcher =
+                new Watcher(KeyRange.ALL, machine.store().revision() + 1, this);
         private boolean isCompacted;
 
         OpenWatch() {

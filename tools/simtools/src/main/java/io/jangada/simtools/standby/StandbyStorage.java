@@ -3,10 +3,10 @@ package io.jangada.simtools.standby;
 import io.jangada.kv.Result;
 import io.jangada.node.DurableStateMachine;
 import io.jangada.sim.chance.Choice;
-import io.jangada.simtools.load.EngineDatabase;
-import io.jangada.simtools.load.EngineStorage;
 import io.jangada.sim.internal.cluster.HostProcess;
 import io.jangada.sim.internal.cluster.MachineStorage;
+import io.jangada.simtools.load.EngineDatabase;
+import io.jangada.simtools.load.EngineStorage;
 
 /**
  * An engine whose snapshots for followers are always its files, which carry the standby's record.

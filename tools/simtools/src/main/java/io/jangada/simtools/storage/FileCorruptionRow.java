@@ -1,8 +1,8 @@
 package io.jangada.simtools.storage;
 
 import io.jangada.node.internal.storage.RecoveryResult;
-import io.jangada.raft.internal.check.Check;
 import io.jangada.raft.internal.HardState;
+import io.jangada.raft.internal.check.Check;
 import io.jangada.sim.internal.disk.Landing;
 import io.jangada.sim.internal.disk.SimDisk;
 import io.jangada.sim.internal.disk.SimDisk.Fault;
@@ -74,7 +74,8 @@ public final class FileCorruptionRow extends ScoreboardRow {
             int warningCount) {
         static StoredDirectory of(String name, SimDisk disk, boolean singleMember) {
             SimDisk copy = disk.copy();
-            if (!(WalHarness.open(copy, singleMember) instanceof RecoveryResult.Recovered recovered)) {
+            if (!(WalHarness.open(copy, singleMember)
+                    instanceof RecoveryResult.Recovered recovered)) {
                 throw new IllegalStateException("recovery refused the uncorrupted data directory");
             }
             WalModel found = new WalModel();

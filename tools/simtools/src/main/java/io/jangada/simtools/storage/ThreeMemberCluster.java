@@ -1,5 +1,4 @@
 package io.jangada.simtools.storage;
-import io.jangada.sim.internal.seed.LoadSize;
 
 import io.jangada.kv.Key;
 import io.jangada.kv.Result;
@@ -18,9 +17,10 @@ import io.jangada.sim.internal.cluster.Extension;
 import io.jangada.sim.internal.cluster.Release;
 import io.jangada.sim.internal.cluster.SimHost;
 import io.jangada.sim.internal.cluster.SimWorld;
-import io.jangada.simtools.load.KeyValueLoad;
+import io.jangada.sim.internal.seed.LoadSize;
 import io.jangada.sim.internal.world.Setup;
 import io.jangada.simtools.backup.BackupLoad;
+import io.jangada.simtools.load.KeyValueLoad;
 import io.jangada.simtools.storage.RepairRow.Ending;
 
 import java.time.Duration;

@@ -1,13 +1,13 @@
 package io.jangada.simtools.subsystem;
 
 import io.jangada.sim.internal.cluster.SimRun;
-import io.jangada.simtools.seed.SeedRunner;
 import io.jangada.sim.world.World;
 import io.jangada.simtools.backup.BackupSimulation;
 import io.jangada.simtools.hosts.HostOperator;
 import io.jangada.simtools.kubernetes.ReleaseOperator;
 import io.jangada.simtools.locks.LockLoad;
 import io.jangada.simtools.operator.OperatorSimulation;
+import io.jangada.simtools.seed.SeedRunner;
 import io.jangada.simtools.standby.StandbyLoad;
 import io.jangada.simtools.switchover.SwitchoverSimulation;
 

@@ -1,12 +1,12 @@
 package io.jangada.simtools.switchover;
 
 import io.jangada.kv.Histories;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Range;
 import io.jangada.kv.Result;
-import io.jangada.kv.KeyRange;
-import io.jangada.kv.store.Store;
 import io.jangada.kv.auth.AuthStore;
+import io.jangada.kv.store.Store;
 import io.jangada.standby.state.StandbyMachine;
 
 import java.util.List;

@@ -2,13 +2,13 @@ package io.jangada.simtools.switchover;
 
 import io.jangada.database.StoreImage;
 import io.jangada.kv.Event;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Lease;
 import io.jangada.kv.Range;
 import io.jangada.kv.Result;
-import io.jangada.kv.KeyRange;
-import io.jangada.kv.store.Store;
 import io.jangada.kv.auth.AuthStore;
+import io.jangada.kv.store.Store;
 import io.jangada.raft.Bytes;
 import io.jangada.simtools.operator.ResumedWatch;
 import io.jangada.simtools.standby.SimSpool;

@@ -11,9 +11,9 @@ import io.jangada.node.internal.member.Member;
 import io.jangada.node.internal.runtime.Agent;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Standing;
+import io.jangada.sim.internal.cluster.HostProcess;
 import io.jangada.simtools.load.EngineDatabase;
 import io.jangada.simtools.load.SimThread;
-import io.jangada.sim.internal.cluster.HostProcess;
 import io.jangada.simtools.standby.BackupShadow;
 import io.jangada.standby.follow.FollowContext;
 import io.jangada.standby.follow.SourceFollower;
@@ -63,7 +63,8 @@ final class PairedMember implements EngineDatabase.Checker, StandbyHost {
                             () -> START_OF_RUN.plusNanos(cluster.pair.nowNanos()),
                             cluster.choice::bits,
                             cluster.pieceBytes);
-            followerThread = new SimThread(process, cluster.choice, () -> doWork(agents().follower));
+            followerThread =
+                    new SimThread(process, cluster.choice, () -> doWork(agents().follower));
             SimThread barrierThread =
                     new SimThread(process, cluster.choice, () -> doWork(agents().barrier));
             follower = new SourceFollower(context, followerThread::wake);

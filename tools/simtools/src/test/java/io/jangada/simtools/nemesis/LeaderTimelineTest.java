@@ -25,7 +25,8 @@ final class LeaderTimelineTest {
     private final LeaderTimeline leaders = new LeaderTimeline();
     private final Raft any =
             new Raft(
-                    RecoveredState.of(ONE, Members.of(ONE, TWO), HardState.INITIAL, Entries.none(1), 1, 0),
+                    RecoveredState.of(
+                            ONE, Members.of(ONE, TWO), HardState.INITIAL, Entries.none(1), 1, 0),
                     FaultScenarioRun.CORE,
                     (min, _) -> min,
                     Probes.NONE);

@@ -2,11 +2,11 @@ package io.jangada.simtools.nemesis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.sim.internal.run.ConfiguredWorld;
 import io.jangada.sim.internal.seed.Scene;
 import io.jangada.sim.internal.seed.SceneGenerator;
-import io.jangada.simtools.seed.SeedRunner;
-import io.jangada.sim.internal.run.ConfiguredWorld;
 import io.jangada.sim.seed.Family;
+import io.jangada.simtools.seed.SeedRunner;
 import io.jangada.simtools.storage.RowTally;
 
 import org.junit.jupiter.api.Tag;

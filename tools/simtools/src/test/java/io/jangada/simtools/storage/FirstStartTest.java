@@ -3,8 +3,8 @@ package io.jangada.simtools.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.node.internal.boot.BootGuard;
-import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.internal.storage.Recovery;
+import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Limits;
 import io.jangada.raft.ServerId;

@@ -1,9 +1,9 @@
 package io.jangada.embedded.internal.group;
 
 import io.jangada.embedded.internal.host.ClusterRecord;
-import io.jangada.embedded.internal.host.MemberLifecycle;
-import io.jangada.embedded.internal.host.MemberApplication;
 import io.jangada.embedded.internal.host.LifecycleEnvironment;
+import io.jangada.embedded.internal.host.MemberApplication;
+import io.jangada.embedded.internal.host.MemberLifecycle;
 import io.jangada.embedded.internal.host.RecoveryPlan;
 import io.jangada.embedded.internal.host.SeedClient;
 import io.jangada.embedded.internal.member.MemberBootstrap;
@@ -62,15 +62,14 @@ record ReplicaBootstrap(
     }
 
     @Override
-    public void checkStorage(ClusterRecord stored, RecoveryResult.Recovered storage) throws IOException {
+    public void checkStorage(ClusterRecord stored, RecoveryResult.Recovered storage)
+            throws IOException {
         if (openMachine == null && storage.wal().recoveredFromCheckpoint()) {
             throw directory.refusal(
                     "it belongs to a DurableStateMachine, but this state machine is none");
         }
         directory.copyEntry(
-                storage.wal().disk(),
-                stored.withClusterId(storage.identity().clusterId()),
-                log);
+                storage.wal().disk(), stored.withClusterId(storage.identity().clusterId()), log);
         directory.syncIfNew();
         storage.warnings().forEach(warning -> log.log(Level.WARNING, warning));
     }

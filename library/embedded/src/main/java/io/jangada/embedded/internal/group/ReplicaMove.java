@@ -120,7 +120,8 @@ public final class ReplicaMove {
             return reconcile(members, members);
         }
         ServerId id =
-                plan.newId(members, host, calls.gate().environment().clock().newRandomSource()::bits);
+                plan.newId(
+                        members, host, calls.gate().environment().clock().newRandomSource()::bits);
         Members next = plan.withNewMember(members, host, id);
         CatalogEntry wanted = CatalogEntry.wanted(own.group(), entry.key(), recordOf(id, next));
         return calls.call(host, Step.CHECK, wanted)

@@ -3,8 +3,8 @@ package io.jangada.embedded.internal.host;
 import io.jangada.node.internal.advice.StartRefusedException;
 import io.jangada.node.internal.runtime.RandomSource;
 import io.jangada.node.internal.storage.NewCluster;
-import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.internal.storage.Recovery;
+import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Limits;
 import io.jangada.node.storage.MachinePosition;
@@ -30,7 +30,8 @@ public record RecoveryPlan(
      *
      * @throws IOException if recovery refuses; see {@link StartRefusedException#refusalOf}
      */
-    public RecoveryResult.Recovered run(ClusterRecord record, RandomSource random) throws IOException {
+    public RecoveryResult.Recovered run(ClusterRecord record, RandomSource random)
+            throws IOException {
         return Recovery.openOrThrow(
                 disk,
                 record.expectedIdentity(random),

@@ -8,10 +8,10 @@ import io.jangada.embedded.internal.LibraryRecords;
 import io.jangada.embedded.internal.PeerUrls;
 import io.jangada.embedded.internal.TlsSource;
 import io.jangada.embedded.internal.host.ClusterRecord;
-import io.jangada.embedded.internal.host.MemberLifecycle;
-import io.jangada.embedded.internal.host.MemberApplication;
 import io.jangada.embedded.internal.host.LifecycleEnvironment;
 import io.jangada.embedded.internal.host.ListenProbe;
+import io.jangada.embedded.internal.host.MemberApplication;
+import io.jangada.embedded.internal.host.MemberLifecycle;
 import io.jangada.embedded.internal.host.RecoveryPlan;
 import io.jangada.embedded.internal.host.SeedClient;
 import io.jangada.node.DurableStateMachine.Position;
@@ -35,7 +35,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
 
-/** Holds a {@link RaftNodeBuilder}'s settings against the directory that a {@link MemberLifecycle} opens. */
+/**
+ * Holds a {@link RaftNodeBuilder}'s settings against the directory that a {@link MemberLifecycle}
+ * opens.
+ */
 public final class LibraryBootstrap implements MemberBootstrap, MemberApplication<IOException> {
     private static final System.Logger LOG = System.getLogger(RaftNode.class.getName());
     private static final SeedClient.Query ANY_CLUSTER =
@@ -104,7 +107,8 @@ public final class LibraryBootstrap implements MemberBootstrap, MemberApplicatio
     }
 
     @Override
-    public void checkStorage(ClusterRecord record, RecoveryResult.Recovered storage) throws IOException {
+    public void checkStorage(ClusterRecord record, RecoveryResult.Recovered storage)
+            throws IOException {
         if (openMachine == null && storage.wal().recoveredFromCheckpoint()) {
             throw refusal("belongs to a DurableStateMachine, but this state machine is none");
         }
@@ -226,8 +230,8 @@ public final class LibraryBootstrap implements MemberBootstrap, MemberApplicatio
     }
 
     /** A founder's own URLs. The builder or the log may know of a move that the other lacks. */
-    private @Nullable List<String> currentUrls(ClusterRecord stored, RecoveryResult.Recovered recovered)
-            throws IOException {
+    private @Nullable List<String> currentUrls(
+            ClusterRecord stored, RecoveryResult.Recovered recovered) throws IOException {
         List<String> founded = stored.addresses().urls().get(self);
         List<String> configured = settings.founders().urls().getOrDefault(self, founded);
         List<String> logged;

@@ -2,8 +2,8 @@ package io.jangada.embedded.internal.member;
 
 import io.jangada.embedded.RaftHost;
 import io.jangada.embedded.RaftNode;
-import io.jangada.embedded.internal.host.MemberLifecycle;
 import io.jangada.embedded.internal.host.LifecycleEnvironment;
+import io.jangada.embedded.internal.host.MemberLifecycle;
 import io.jangada.node.DurableStateMachine;
 
 import org.jspecify.annotations.Nullable;
@@ -11,7 +11,9 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.util.function.Supplier;
 
-/** Prepares the {@link MemberLifecycle} of a {@link RaftNode}, alone or within a {@link RaftHost}. */
+/**
+ * Prepares the {@link MemberLifecycle} of a {@link RaftNode}, alone or within a {@link RaftHost}.
+ */
 public interface MemberBootstrap {
     interface Factory {
         /** {@code openMachine} is null unless the state machine is durable. */

@@ -37,7 +37,9 @@ public final class RequestGate implements RetryLoop.Policy {
      * @param stopReason why the member takes no requests, or null if it does
      */
     public RequestGate(
-            LifecycleEnvironment environment, Executor executor, Supplier<@Nullable String> stopReason) {
+            LifecycleEnvironment environment,
+            Executor executor,
+            Supplier<@Nullable String> stopReason) {
         this.environment = environment;
         this.executor = executor;
         this.stopReason = stopReason;

@@ -103,7 +103,8 @@ public final class RunningMember<R> {
                                 settings.clientPort(), comparer.answerBefore(transfers))));
         this.clientRequests = new ClientRequests<>(node, proposals, machine, settings.queries());
         this.clientPolls =
-                new ClientPolls(clientRequests, settings.topics(), clusterId, lifecycle.environment());
+                new ClientPolls(
+                        clientRequests, settings.topics(), clusterId, lifecycle.environment());
         this.backups = new BackupSource(node, gate, settings, clusterId);
         settings.listeners().forEach(events::addListener);
         node.addListener(events);
@@ -240,7 +241,8 @@ public final class RunningMember<R> {
             return founding != null
                     ? founding
                     : "the peers refuse the directory of member %s, which is an older or a second copy; run %s"
-                            .formatted(member, new Advice(lifecycle.wording()).readmitCommand(member));
+                            .formatted(
+                                    member, new Advice(lifecycle.wording()).readmitCommand(member));
         }
         return reason;
     }
@@ -282,7 +284,8 @@ public final class RunningMember<R> {
 
     /** Allows for the three election timeouts that another caller may spend before it closes. */
     private void awaitClosed() {
-        lifecycle.environment()
+        lifecycle
+                .environment()
                 .await(closed, settings.closeTimeout().toNanos() + 3 * electionTimeoutNanos);
         if (!closed.isDone()) {
             throw new UncheckedIOException(

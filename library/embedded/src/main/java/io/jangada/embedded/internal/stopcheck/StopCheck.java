@@ -42,7 +42,8 @@ public final class StopCheck {
      * @param lifecycle has started {@code node}
      * @param readiness this member's, as its product defines it
      */
-    public StopCheck(NodeRuntime<?> node, MemberLifecycle<?> lifecycle, Supplier<Readiness> readiness) {
+    public StopCheck(
+            NodeRuntime<?> node, MemberLifecycle<?> lifecycle, Supplier<Readiness> readiness) {
         this.context = new CheckContext(node, lifecycle, readiness);
         this.lastStartNanos = context.now() - SURVEY_INTERVAL_NANOS;
     }

@@ -25,7 +25,9 @@ class RequestGateTest {
         Queue<Runnable> tasks = new ArrayDeque<>();
         RequestGate gate =
                 new RequestGate(
-                        LifecycleEnvironment.system(ShadedPeerSockets::new), tasks::add, () -> null);
+                        LifecycleEnvironment.system(ShadedPeerSockets::new),
+                        tasks::add,
+                        () -> null);
         CompletableFuture<Integer> done = CompletableFuture.completedFuture(1);
         for (int request = 0; request < RequestGate.PENDING_MAX; request++) {
             var _ = gate.submit(() -> done);

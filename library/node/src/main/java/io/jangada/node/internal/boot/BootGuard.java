@@ -1,14 +1,14 @@
 package io.jangada.node.internal.boot;
 
-import io.jangada.node.internal.lineage.BootClaim;
-import io.jangada.node.internal.lineage.Readmission;
-import io.jangada.node.internal.lineage.ReadmissionPlan;
-import io.jangada.node.internal.lineage.Ruling;
-
 import io.jangada.node.boot.LogPosition;
 import io.jangada.node.internal.advice.ServerWording;
 import io.jangada.node.internal.advice.Wording;
 import io.jangada.node.internal.disk.NoSpaceBackoff;
+import io.jangada.node.internal.lineage.BootClaim;
+import io.jangada.node.internal.lineage.BootFile;
+import io.jangada.node.internal.lineage.Readmission;
+import io.jangada.node.internal.lineage.ReadmissionPlan;
+import io.jangada.node.internal.lineage.Ruling;
 import io.jangada.node.internal.protocol.admission.BootRules;
 import io.jangada.node.internal.protocol.admission.BootRules.Committed;
 import io.jangada.node.internal.protocol.admission.BootRules.ConnectedBoot;
@@ -16,9 +16,8 @@ import io.jangada.node.internal.protocol.admission.BootRules.RefusedDirectory;
 import io.jangada.node.internal.protocol.admission.BootState;
 import io.jangada.node.internal.protocol.admission.CloneDetector;
 import io.jangada.node.internal.protocol.admission.Divergence;
-import io.jangada.node.internal.runtime.RandomSource;
 import io.jangada.node.internal.runtime.Clock;
-import io.jangada.node.internal.lineage.BootFile;
+import io.jangada.node.internal.runtime.RandomSource;
 import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Identity;

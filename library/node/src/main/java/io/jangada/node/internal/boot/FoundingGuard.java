@@ -1,8 +1,7 @@
 package io.jangada.node.internal.boot;
 
-import io.jangada.node.internal.lineage.BootClaim;
-
 import io.jangada.node.internal.advice.Advice;
+import io.jangada.node.internal.lineage.BootClaim;
 import io.jangada.node.internal.protocol.admission.Admission;
 import io.jangada.node.internal.protocol.admission.BootState;
 import io.jangada.node.internal.protocol.admission.Founders;

@@ -1,7 +1,6 @@
 package io.jangada.node.internal.boot;
 
 import io.jangada.node.internal.lineage.Readmission;
-
 import io.jangada.node.internal.wire.ReadmissionCodec;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Members;

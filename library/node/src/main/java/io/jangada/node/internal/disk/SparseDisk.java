@@ -8,8 +8,8 @@ import java.io.IOException;
 
 /**
  * A disk that does not allocate a file's blocks when it creates the file. A new segment then says
- * nothing about the free space, so the WAL asks. A shared log makes its submitted writes
- * durable, and completes them in the files after a crash. Only {@link #writeAndWait} blocks.
+ * nothing about the free space, so the WAL asks. A shared log makes its submitted writes durable,
+ * and completes them in the files after a crash. Only {@link #writeAndWait} blocks.
  */
 public interface SparseDisk extends Disk {
     /** Whether the member should report a full disk. Its queued appends may still fit. */

@@ -1,5 +1,4 @@
 package io.jangada.node.internal.driver;
-import io.jangada.node.internal.observe.Instruments;
 
 import io.jangada.node.Config;
 import io.jangada.node.DurableStateMachine.Position;
@@ -17,6 +16,7 @@ import io.jangada.node.internal.leadership.LeadershipCoordinator;
 import io.jangada.node.internal.membership.MembershipChanges;
 import io.jangada.node.internal.membership.MembershipCoordinator;
 import io.jangada.node.internal.membership.VersionTracker;
+import io.jangada.node.internal.observe.Instruments;
 import io.jangada.node.internal.progress.DiskStage;
 import io.jangada.node.internal.progress.ProgressMonitor;
 import io.jangada.node.internal.proposal.ProposalCoordinator;
@@ -33,13 +33,13 @@ import io.jangada.node.internal.queue.RequestQueue;
 import io.jangada.node.internal.read.ReadDispatcher;
 import io.jangada.node.internal.recorder.FlightRecorder;
 import io.jangada.node.internal.repair.RepairCoordinator;
-import io.jangada.node.internal.runtime.RandomSource;
 import io.jangada.node.internal.runtime.Agent;
+import io.jangada.node.internal.runtime.RandomSource;
 import io.jangada.node.internal.snapshot.SnapshotContext;
 import io.jangada.node.internal.snapshot.SnapshotCoordinator;
 import io.jangada.node.internal.snapshot.SnapshotSaver;
-import io.jangada.node.internal.storage.WriteAheadLog;
 import io.jangada.node.internal.storage.RecoveryResult;
+import io.jangada.node.internal.storage.WriteAheadLog;
 import io.jangada.node.internal.wire.PeerCodec;
 import io.jangada.node.internal.wire.PeerMessage;
 import io.jangada.node.storage.Payload;
@@ -599,8 +599,7 @@ public final class Driver<R> implements Agent, ProtocolRunner {
             case Output.SaveHardState(var hardState) -> member.wal().save(hardState);
             case Output.Append append -> {
                 List<Payload> payloads = input.payloadsFor(append);
-                member.wal()
-                        .append(append.write(), append.entries(), payloads, append.truncates());
+                member.wal().append(append.write(), append.entries(), payloads, append.truncates());
                 proposals.forwarder().onAppended();
                 published.latencies().onAppended(append.entries().last(), raft);
                 proposals.phases().onAppended(append, payloads);

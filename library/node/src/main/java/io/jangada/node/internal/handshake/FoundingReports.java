@@ -2,11 +2,11 @@ package io.jangada.node.internal.handshake;
 
 import io.jangada.node.internal.advice.Advice;
 import io.jangada.node.internal.advice.LogText;
-import io.jangada.node.internal.lineage.BootClaim;
 import io.jangada.node.internal.boot.BootGuard;
 import io.jangada.node.internal.boot.FoundingGuard;
 import io.jangada.node.internal.boot.RivalClusters.Kind;
 import io.jangada.node.internal.boot.RivalClusters.Sign;
+import io.jangada.node.internal.lineage.BootClaim;
 import io.jangada.raft.ServerId;
 
 import java.util.Collection;

@@ -1,8 +1,8 @@
 package io.jangada.node.internal.handshake;
 
 import io.jangada.node.VersionSupport;
-import io.jangada.node.internal.lineage.BootClaim;
 import io.jangada.node.internal.codec.CodecSupport;
+import io.jangada.node.internal.lineage.BootClaim;
 import io.jangada.raft.ServerId;
 
 import org.jspecify.annotations.Nullable;

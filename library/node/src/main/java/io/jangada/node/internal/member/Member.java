@@ -1,5 +1,4 @@
 package io.jangada.node.internal.member;
-import io.jangada.node.internal.observe.Instruments;
 
 import io.jangada.node.ChangeOutcome;
 import io.jangada.node.CloseSessionOutcome;
@@ -39,10 +38,11 @@ import io.jangada.node.internal.context.MemberContext;
 import io.jangada.node.internal.driver.CatchUpWorker;
 import io.jangada.node.internal.driver.CommitHint;
 import io.jangada.node.internal.driver.Driver;
-import io.jangada.node.internal.driver.WalEvents;
 import io.jangada.node.internal.driver.LatencyReporter;
 import io.jangada.node.internal.driver.ReadinessRules;
 import io.jangada.node.internal.driver.StartupGate;
+import io.jangada.node.internal.driver.WalEvents;
+import io.jangada.node.internal.observe.Instruments;
 import io.jangada.node.internal.observe.QueueDepths;
 import io.jangada.node.internal.observe.SessionObserver;
 import io.jangada.node.internal.progress.FollowerTracker;
@@ -54,16 +54,16 @@ import io.jangada.node.internal.queue.PendingProposals;
 import io.jangada.node.internal.queue.PendingReads;
 import io.jangada.node.internal.queue.ProposalCompletion;
 import io.jangada.node.internal.queue.SnapshotImport;
-import io.jangada.node.internal.runtime.RandomSource;
-import io.jangada.node.internal.runtime.Clock;
 import io.jangada.node.internal.runtime.Agent;
+import io.jangada.node.internal.runtime.Clock;
+import io.jangada.node.internal.runtime.RandomSource;
 import io.jangada.node.internal.session.ByteQueue;
 import io.jangada.node.internal.snapshot.SnapshotExporter;
 import io.jangada.node.internal.snapshot.SnapshotWorker;
-import io.jangada.node.internal.storage.WriteAheadLog;
-import io.jangada.node.internal.wal.Lane;
 import io.jangada.node.internal.storage.RecoveryResult;
+import io.jangada.node.internal.storage.WriteAheadLog;
 import io.jangada.node.internal.timing.PhaseListeners;
+import io.jangada.node.internal.wal.Lane;
 import io.jangada.node.internal.wire.Fragment;
 import io.jangada.node.internal.wire.ProposalId;
 import io.jangada.node.internal.wire.SessionCommand;
@@ -94,8 +94,8 @@ import java.util.function.Supplier;
 
 /**
  * One Raft member without threads: a set of passive {@link Agent}s that do nothing until their
- * {@code doWork()} is called. {@link Node} runs each agent on its own thread, and the simulator runs
- * them one at a time on virtual time. Most applications should use {@link Node}.
+ * {@code doWork()} is called. {@link Node} runs each agent on its own thread, and the simulator
+ * runs them one at a time on virtual time. Most applications should use {@link Node}.
  *
  * <p>The request methods are thread-safe. Each agent must be run by one thread at a time.
  *
@@ -103,14 +103,13 @@ import java.util.function.Supplier;
  */
 public final class Member<R> {
     /**
-     * Callbacks that wake the thread of an {@link Agent} after work was queued for it. Any thread may
-     * call them, and they must not block.
+     * Callbacks that wake the thread of an {@link Agent} after work was queued for it. Any thread
+     * may call them, and they must not block.
      */
     public record Wakes(Runnable driver, Runnable apply, Runnable snapshot, Consumer<Lane> disk) {
         /** No callbacks, for a caller that polls all agents. */
         public static final Wakes NONE = new Wakes(() -> {}, () -> {}, () -> {}, ignored -> {});
     }
-
 
     /** A larger command is split if the cluster version allows it, even if it fits an entry. */
     private static final int UNSPLIT_BYTES_MAX = 4 << 20;
@@ -672,7 +671,9 @@ public final class Member<R> {
         };
     }
 
-    /** Returns the agent that applies committed entries. It makes all calls to the state machine. */
+    /**
+     * Returns the agent that applies committed entries. It makes all calls to the state machine.
+     */
     public Agent applier() {
         return new Agent() {
             @Override

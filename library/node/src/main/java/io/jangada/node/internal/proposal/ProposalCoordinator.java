@@ -161,8 +161,7 @@ public final class ProposalCoordinator<R> {
 
     /** A leader's own proposals can wait, whereas it drops forwarded ones at a full queue. */
     private boolean leavesRoomForForwards() {
-        return wal.queuedBytes()
-                        <= Math.max(ForwardWindow.BYTES_MIN, wal.queueBytesMax() / 2)
+        return wal.queuedBytes() <= Math.max(ForwardWindow.BYTES_MIN, wal.queueBytesMax() / 2)
                 || !leader.isSelf();
     }
 

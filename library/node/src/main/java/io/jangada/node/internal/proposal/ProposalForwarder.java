@@ -56,9 +56,7 @@ public final class ProposalForwarder<R> {
         this.condition = condition;
         this.fragments =
                 new FragmentSender(
-                        config.core(),
-                        member.wal(),
-                        member.applier().entries()::assembledBytes);
+                        config.core(), member.wal(), member.applier().entries()::assembledBytes);
         this.window = new ForwardWindow(member.wal().queueBytesMax());
     }
 

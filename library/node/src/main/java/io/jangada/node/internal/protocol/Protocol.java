@@ -13,12 +13,12 @@ import io.jangada.raft.ServerId;
 import io.jangada.raft.Snapshot;
 import io.jangada.raft.Standing;
 import io.jangada.raft.Status;
-import io.jangada.raft.internal.check.Check;
 import io.jangada.raft.internal.Input;
 import io.jangada.raft.internal.PeerStatus;
 import io.jangada.raft.internal.Raft;
-import io.jangada.raft.internal.RepairInput;
 import io.jangada.raft.internal.RecoveredState;
+import io.jangada.raft.internal.RepairInput;
+import io.jangada.raft.internal.check.Check;
 
 import org.jspecify.annotations.Nullable;
 
@@ -62,7 +62,8 @@ public final class Protocol {
 
     /** Creates a follower from its recovered state. Its timers run from its first step. */
     public static Protocol start(RecoveredState recovered, ProtocolSettings settings) {
-        boolean forced = SoleVoterRule.endsWithForcedConfiguration(recovered.log(), recovered.prevTerm());
+        boolean forced =
+                SoleVoterRule.endsWithForcedConfiguration(recovered.log(), recovered.prevTerm());
         Raft raft = new Raft(recovered, settings.core(), settings.timeouts(), settings.probes());
         raft.disableAutomaticPromotion();
         Protocol protocol = new Protocol(raft, settings, forced);

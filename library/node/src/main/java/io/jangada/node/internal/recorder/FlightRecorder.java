@@ -7,13 +7,13 @@ import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Settings;
-import io.jangada.raft.internal.check.Check;
 import io.jangada.raft.internal.CodecBuffer;
 import io.jangada.raft.internal.Input;
 import io.jangada.raft.internal.Output;
 import io.jangada.raft.internal.Raft;
 import io.jangada.raft.internal.RepairInput;
 import io.jangada.raft.internal.Timeouts;
+import io.jangada.raft.internal.check.Check;
 
 import org.jspecify.annotations.Nullable;
 
@@ -324,8 +324,9 @@ public final class FlightRecorder implements Agent {
     }
 
     /**
-     * Returns an agent that writes every 50 ms while the member's state changes, and otherwise after
-     * its default idle time. The driver calls {@code wake} at the first change after such a pause.
+     * Returns an agent that writes every 50 ms while the member's state changes, and otherwise
+     * after its default idle time. The driver calls {@code wake} at the first change after such a
+     * pause.
      */
     public Agent paced(Runnable wake) {
         return new Agent() {

@@ -1,8 +1,8 @@
 package io.jangada.node.internal.recovery;
 
 import io.jangada.node.internal.disk.RecoveryException;
-import io.jangada.node.internal.wal.DamagedEntry;
 import io.jangada.node.internal.snapshotfile.Manifest;
+import io.jangada.node.internal.wal.DamagedEntry;
 import io.jangada.node.internal.wal.WalRecordMetadata;
 import io.jangada.node.internal.wal.WalRecordType;
 import io.jangada.raft.Members;

@@ -15,9 +15,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * A redo log below the WALs of many groups. A write that a group {@linkplain Disk#submit
- * submits} is durable once this log has it, and reaches the group's own file at a checkpoint. The
- * log starts no threads, and any thread may call it.
+ * A redo log below the WALs of many groups. A write that a group {@linkplain Disk#submit submits}
+ * is durable once this log has it, and reaches the group's own file at a checkpoint. The log starts
+ * no threads, and any thread may call it.
  */
 public final class SharedLog implements AutoCloseable {
 
@@ -187,8 +187,9 @@ public final class SharedLog implements AutoCloseable {
     }
 
     /**
-     * Starts the agents {@code append} and {@code checkpoint}, which both block. The first calls the
-     * completions, so it must share its thread with the groups' {@code append} and {@code vote}.
+     * Starts the agents {@code append} and {@code checkpoint}, which both block. The first calls
+     * the completions, so it must share its thread with the groups' {@code append} and {@code
+     * vote}.
      */
     public void start(Starter runner) {
         waiter.start(null);
@@ -222,9 +223,9 @@ public final class SharedLog implements AutoCloseable {
     }
 
     /**
-     * Returns the disk for a replica's WAL. Closing it closes {@code files} and drops the
-     * writes in flight, without calling their completions. The log then never changes the directory
-     * again, unless the log or the directory had failed. The replica may be attached again.
+     * Returns the disk for a replica's WAL. Closing it closes {@code files} and drops the writes in
+     * flight, without calling their completions. The log then never changes the directory again,
+     * unless the log or the directory had failed. The replica may be attached again.
      *
      * @throws IOException if the replica is attached, the log has failed, or {@code files} still
      *     fail to take the writes that they failed to take earlier, as on a full disk. Closes

@@ -3,9 +3,9 @@ package io.jangada.node.internal.sharedlog;
 import io.jangada.node.internal.disk.DirectReader;
 import io.jangada.node.internal.disk.DirectoryEntries;
 import io.jangada.node.internal.disk.DiskErrors;
+import io.jangada.node.internal.disk.DurableText;
 import io.jangada.node.internal.disk.UninterruptibleFile;
 import io.jangada.node.internal.lineage.BootFile;
-import io.jangada.node.internal.disk.DurableText;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.FileDisk;
 

@@ -73,8 +73,7 @@ final class DiskSpacePolicy {
      * That segment takes its own size, and its entries may add as much to the snapshot.
      */
     boolean isSpaceLow(long estimatedBytes) {
-        return wal.isDiskFull()
-                || wal.usableBytes() - 2 * wal.segmentBytes() < estimatedBytes;
+        return wal.isDiskFull() || wal.usableBytes() - 2 * wal.segmentBytes() < estimatedBytes;
     }
 
     /**

@@ -2,8 +2,8 @@ package io.jangada.node.internal.snapshot;
 
 import io.jangada.node.internal.queue.SnapshotChunkQueue;
 import io.jangada.node.internal.queue.SnapshotImport;
-import io.jangada.node.internal.snapshotfile.ManifestCodec;
 import io.jangada.node.internal.snapshotfile.Manifest;
+import io.jangada.node.internal.snapshotfile.ManifestCodec;
 import io.jangada.node.internal.storage.Snapshots;
 import io.jangada.node.internal.storage.Snapshots.Outcome;
 import io.jangada.node.storage.Payload;

@@ -153,8 +153,7 @@ public final class SnapshotInstaller {
         }
         long write = output.write();
         if (write > 0) {
-            context.wal()
-                    .reset(write, snapshot.lastIncludedIndex(), snapshot.lastIncludedTerm());
+            context.wal().reset(write, snapshot.lastIncludedIndex(), snapshot.lastIncludedTerm());
         }
         restoreState(snapshot);
     }

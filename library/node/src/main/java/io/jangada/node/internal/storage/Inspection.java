@@ -1,7 +1,5 @@
 package io.jangada.node.internal.storage;
 
-import io.jangada.node.internal.snapshotfile.Manifest;
-
 import io.jangada.node.internal.disk.DiskErrors;
 import io.jangada.node.internal.disk.FileLayout;
 import io.jangada.node.internal.disk.FindingCollector;
@@ -13,6 +11,7 @@ import io.jangada.node.internal.recovery.RecoveredLog;
 import io.jangada.node.internal.recovery.RecoveryReader;
 import io.jangada.node.internal.recovery.RecoverySource;
 import io.jangada.node.internal.recovery.WalCommandScanner;
+import io.jangada.node.internal.snapshotfile.Manifest;
 import io.jangada.node.internal.snapshotfile.SnapshotFiles;
 import io.jangada.node.internal.wal.IdentityFile;
 import io.jangada.node.internal.wal.VoteFile;

@@ -1,9 +1,8 @@
 package io.jangada.node.internal.storage;
 
-import io.jangada.node.internal.lineage.BootFile;
-
 import io.jangada.node.internal.disk.FindingCollector;
 import io.jangada.node.internal.disk.SparseDisk;
+import io.jangada.node.internal.lineage.BootFile;
 import io.jangada.node.internal.recovery.KeptRecord;
 import io.jangada.node.internal.recovery.RecoveredLog;
 import io.jangada.node.internal.recovery.RecoveryReader;

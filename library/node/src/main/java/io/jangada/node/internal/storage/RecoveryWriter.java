@@ -1,7 +1,5 @@
 package io.jangada.node.internal.storage;
 
-import io.jangada.node.internal.snapshotfile.Manifest;
-
 import io.jangada.node.internal.disk.FileLayout;
 import io.jangada.node.internal.disk.FindingCollector;
 import io.jangada.node.internal.disk.RecoveryException;
@@ -13,6 +11,7 @@ import io.jangada.node.internal.recovery.RecoverySource;
 import io.jangada.node.internal.recovery.RecoveryTailWriter;
 import io.jangada.node.internal.recovery.RecoveryTailWriter.TailRecord;
 import io.jangada.node.internal.recovery.WalSegmentScan;
+import io.jangada.node.internal.snapshotfile.Manifest;
 import io.jangada.node.internal.wal.ChainPosition;
 import io.jangada.node.internal.wal.ForcedClusterRecord;
 import io.jangada.node.internal.wal.IdentityFile;
@@ -98,7 +97,8 @@ final class RecoveryWriter {
                 last != null && last.segment.number > identity.content().lastSegment();
     }
 
-    RecoveryResult.Recovered recover(FindingCollector findings) throws IOException, RecoveryException {
+    RecoveryResult.Recovered recover(FindingCollector findings)
+            throws IOException, RecoveryException {
         VoteFile.Content vote = found.vote();
         boolean lost = source == RecoverySource.LOST;
         reconcileWithSnapshot();

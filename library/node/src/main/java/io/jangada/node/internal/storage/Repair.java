@@ -1,16 +1,15 @@
 package io.jangada.node.internal.storage;
 
-import io.jangada.node.internal.lineage.BootFile;
-import io.jangada.node.internal.snapshotfile.Manifest;
-
 import io.jangada.node.internal.disk.DualCopyFile;
 import io.jangada.node.internal.disk.FileLayout;
 import io.jangada.node.internal.disk.FindingCollector;
 import io.jangada.node.internal.disk.MetadataBlock;
 import io.jangada.node.internal.disk.RecoveryException;
+import io.jangada.node.internal.lineage.BootFile;
 import io.jangada.node.internal.recovery.LostRecordScanner;
 import io.jangada.node.internal.recovery.RecoveryReader;
 import io.jangada.node.internal.recovery.WalSegmentScan;
+import io.jangada.node.internal.snapshotfile.Manifest;
 import io.jangada.node.internal.wal.IdentityFile;
 import io.jangada.node.internal.wal.VoteFile;
 import io.jangada.node.internal.wal.WalBase;
@@ -19,8 +18,8 @@ import io.jangada.node.internal.wal.WalRecordIdentifier;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.MachinePosition;
-import io.jangada.raft.internal.check.Check;
 import io.jangada.raft.internal.HardState;
+import io.jangada.raft.internal.check.Check;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,9 +1,8 @@
 package io.jangada.node.internal.storage;
 
-import io.jangada.node.internal.snapshotfile.Manifest;
-
 import io.jangada.node.internal.disk.DirectoryChanges;
 import io.jangada.node.internal.snapshotfile.AbandonedSnapshots;
+import io.jangada.node.internal.snapshotfile.Manifest;
 import io.jangada.node.internal.snapshotfile.SnapshotDraft;
 import io.jangada.node.internal.snapshotfile.SnapshotFiles;
 import io.jangada.node.internal.snapshotfile.SnapshotInventory;
@@ -20,8 +19,8 @@ import java.util.BitSet;
 import java.util.List;
 
 /**
- * The snapshot store of a member, in the directory of its WAL. Owned by one thread. Each call
- * does about one chunk of I/O, and {@link #doWork} does the remaining work in small steps.
+ * The snapshot store of a member, in the directory of its WAL. Owned by one thread. Each call does
+ * about one chunk of I/O, and {@link #doWork} does the remaining work in small steps.
  *
  * <p>At most one snapshot is in progress at a time, either local or received from a peer. It exists
  * once its data has been fsynced and verified and its manifest has been fsynced and renamed; until

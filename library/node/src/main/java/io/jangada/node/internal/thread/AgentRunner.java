@@ -9,8 +9,8 @@ import java.util.function.Supplier;
 /** Gives turns to the agents of one member. Turns of one agent never overlap. */
 public interface AgentRunner {
     /**
-     * Runs {@code agent} until {@link #stop}. After a turn without work, the next is due when {@code
-     * signal} is raised, or after the agent's {@linkplain Agent#patience idle time}.
+     * Runs {@code agent} until {@link #stop}. After a turn without work, the next is due when
+     * {@code signal} is raised, or after the agent's {@linkplain Agent#patience idle time}.
      */
     void start(String agentName, Agent agent, WakeSignal signal, long idleNanosMax);
 
@@ -49,7 +49,9 @@ public interface AgentRunner {
      */
     TimeoutException describeStuck();
 
-    /** Whether the caller is in the turn of an agent on the event loop, and so holds the loop up. */
+    /**
+     * Whether the caller is in the turn of an agent on the event loop, and so holds the loop up.
+     */
     default boolean isInTurn() {
         return false;
     }

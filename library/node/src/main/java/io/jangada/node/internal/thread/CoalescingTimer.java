@@ -1,13 +1,13 @@
 package io.jangada.node.internal.thread;
 
-import io.jangada.node.internal.runtime.Clock;
 import io.jangada.node.internal.runtime.Agent;
+import io.jangada.node.internal.runtime.Clock;
 
 import java.time.Duration;
 
 /**
- * An agent that runs an action one delay after a request. Further requests during the delay cost only
- * a volatile read.
+ * An agent that runs an action one delay after a request. Further requests during the delay cost
+ * only a volatile read.
  */
 public final class CoalescingTimer implements Agent {
     private final Clock clock;

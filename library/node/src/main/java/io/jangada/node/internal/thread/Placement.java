@@ -11,8 +11,9 @@ import java.util.stream.Stream;
  *
  * @param byName the places of the agents that may block
  * @param blocking the place of the other agents that may block
- * @param nonBlocking the place of the agents that never block, if their member has no event loop. On
- *     a loop, an agent that would have its own thread gets its own tasks, and the others share passes
+ * @param nonBlocking the place of the agents that never block, if their member has no event loop.
+ *     On a loop, an agent that would have its own thread gets its own tasks, and the others share
+ *     passes
  * @param wokenAfterPass the pools whose threads are woken only at the end of such a pass
  * @param timerThreadName the name of the thread that times the agents on shared threads
  */

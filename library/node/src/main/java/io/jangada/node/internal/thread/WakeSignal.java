@@ -16,7 +16,9 @@ public final class WakeSignal implements Runnable {
     private volatile boolean deferred;
     private volatile @Nullable Runnable waiter;
 
-    /** Raises the signal. The agent's next turn sees everything that was queued before this call. */
+    /**
+     * Raises the signal. The agent's next turn sees everything that was queued before this call.
+     */
     @Override
     public void run() {
         if (!raised) {

@@ -1,8 +1,8 @@
 package io.jangada.node.internal.wal;
 
 import io.jangada.node.internal.disk.StorageId;
-import io.jangada.node.internal.snapshotfile.SnapshotInventory;
 import io.jangada.node.internal.snapshotfile.Manifest;
+import io.jangada.node.internal.snapshotfile.SnapshotInventory;
 import io.jangada.node.storage.MachinePosition;
 
 import org.jspecify.annotations.Nullable;

@@ -15,8 +15,7 @@ public interface WalListener {
      * truncated or compacted there since.
      *
      * @param where the file and the offset
-     * @return true if the listener sees to their repair. Otherwise
-     *     a fetch of them fails the WAL
+     * @return true if the listener sees to their repair. Otherwise a fetch of them fails the WAL
      */
     default boolean damaged(long first, long last, String where) {
         return false;
@@ -33,8 +32,8 @@ public interface WalListener {
     void failed(String what, Throwable cause);
 
     /**
-     * {@code lane} has work, so its thread should be woken. May be called on any thread,
-     * including the Raft thread.
+     * {@code lane} has work, so its thread should be woken. May be called on any thread, including
+     * the Raft thread.
      */
     default void due(Lane lane) {}
 }

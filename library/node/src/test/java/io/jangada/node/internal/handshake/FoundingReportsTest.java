@@ -3,8 +3,8 @@ package io.jangada.node.internal.handshake;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.node.boot.LogPosition;
-import io.jangada.node.internal.lineage.Boot;
 import io.jangada.node.internal.boot.BootGuard;
+import io.jangada.node.internal.lineage.Boot;
 import io.jangada.node.internal.lineage.Readmission;
 import io.jangada.node.internal.lineage.Ruling;
 import io.jangada.node.storage.Disk;

@@ -7,8 +7,8 @@ import io.jangada.node.LocalNetwork;
 import io.jangada.node.Node;
 import io.jangada.node.Outcome;
 import io.jangada.node.SnapshotPolicy;
-import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.internal.storage.Recovery;
+import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.FileDisk;
 import io.jangada.node.storage.Identity;
@@ -181,7 +181,8 @@ final class RaftEventLoggerTest {
         Node<Long> node =
                 TestNodes.start(
                         config,
-                        (RecoveryResult.Recovered) Recovery.open(disk, identity, false, Limits.DEFAULT),
+                        (RecoveryResult.Recovered)
+                                Recovery.open(disk, identity, false, Limits.DEFAULT),
                         new Counter(),
                         network.transport(self),
                         () -> System.nanoTime() + skippedNanos.get(),

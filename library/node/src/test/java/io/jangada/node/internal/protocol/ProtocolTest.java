@@ -51,7 +51,8 @@ class ProtocolTest {
     private static Protocol follower() {
         Entries log = Entries.of(1, 1, Sizes.of(30, 30));
         return Protocol.start(
-                RecoveredState.of(SELF, Members.of(SELF, LEADER, OTHER), new HardState(1, null), log, 3, 0),
+                RecoveredState.of(
+                        SELF, Members.of(SELF, LEADER, OTHER), new HardState(1, null), log, 3, 0),
                 SETTINGS);
     }
 
@@ -220,7 +221,8 @@ class ProtocolTest {
         Entries log = Entries.of(1, 1, Sizes.of(30, 30));
         protocol =
                 Protocol.start(
-                        RecoveredState.of(SELF, Members.of(SELF), new HardState(1, SELF), log, 3, 0),
+                        RecoveredState.of(
+                                SELF, Members.of(SELF), new HardState(1, SELF), log, 3, 0),
                         SETTINGS);
     }
 

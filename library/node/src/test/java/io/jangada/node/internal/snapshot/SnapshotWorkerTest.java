@@ -9,10 +9,10 @@ import io.jangada.node.internal.budget.MemberBudget;
 import io.jangada.node.internal.budget.MemoryShare;
 import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.internal.queue.SnapshotChunkQueue;
-import io.jangada.node.internal.storage.WriteAheadLog;
-import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.internal.storage.QuietListener;
 import io.jangada.node.internal.storage.Recovery;
+import io.jangada.node.internal.storage.RecoveryResult;
+import io.jangada.node.internal.storage.WriteAheadLog;
 import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Limits;
 import io.jangada.node.storage.Payload;
@@ -160,7 +160,8 @@ final class SnapshotWorkerTest {
 
     private WriteAheadLog wal(ServerId self, HeapDisk disk) {
         Identity identity = Identity.expected(7, self, self.value(), "test");
-        if (!(Recovery.open(disk, identity, false, LIMITS) instanceof RecoveryResult.Recovered found)) {
+        if (!(Recovery.open(disk, identity, false, LIMITS)
+                instanceof RecoveryResult.Recovered found)) {
             throw new AssertionError("a new directory opens");
         }
         found.wal().start(new QuietListener(), () -> now);

@@ -1,20 +1,19 @@
 package io.jangada.node.internal.storage;
 
-import io.jangada.node.internal.lineage.BootFile;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.node.boot.LogPosition;
-import io.jangada.node.internal.lineage.BootClaim;
 import io.jangada.node.internal.boot.BootGuard;
-import io.jangada.node.internal.lineage.BootHistory;
-import io.jangada.node.internal.lineage.ReadmissionPlan;
 import io.jangada.node.internal.boot.Readmissions;
-import io.jangada.node.internal.lineage.Ruling;
-import io.jangada.node.internal.lineage.Ruling.Cause;
 import io.jangada.node.internal.disk.DualCopyFile;
 import io.jangada.node.internal.disk.MetadataBlock;
+import io.jangada.node.internal.lineage.BootClaim;
+import io.jangada.node.internal.lineage.BootFile;
+import io.jangada.node.internal.lineage.BootHistory;
+import io.jangada.node.internal.lineage.ReadmissionPlan;
+import io.jangada.node.internal.lineage.Ruling;
+import io.jangada.node.internal.lineage.Ruling.Cause;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Identity;
 import io.jangada.raft.Bytes;

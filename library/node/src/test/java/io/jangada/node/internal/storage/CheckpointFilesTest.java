@@ -1,7 +1,5 @@
 package io.jangada.node.internal.storage;
 
-import io.jangada.node.internal.snapshotfile.Manifest;
-
 import static io.jangada.node.internal.storage.SnapshotsTest.begin;
 import static io.jangada.node.internal.storage.SnapshotsTest.files;
 import static io.jangada.node.internal.storage.SnapshotsTest.newest;
@@ -13,6 +11,7 @@ import static io.jangada.node.internal.storage.SnapshotsTest.write;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.node.internal.snapshotfile.Manifest;
 import io.jangada.node.internal.snapshotfile.ManifestCodec;
 import io.jangada.raft.Bytes;
 import io.jangada.testing.wal.WalHarness;

@@ -1,8 +1,5 @@
 package io.jangada.node.internal.storage;
 
-import io.jangada.node.internal.snapshotfile.Manifest;
-import io.jangada.node.internal.wal.DamagedEntry;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
@@ -11,6 +8,8 @@ import io.jangada.node.internal.disk.MetadataBlock;
 import io.jangada.node.internal.disk.RecoveryException;
 import io.jangada.node.internal.disk.StorageId;
 import io.jangada.node.internal.recovery.WalSegmentScan;
+import io.jangada.node.internal.snapshotfile.Manifest;
+import io.jangada.node.internal.wal.DamagedEntry;
 import io.jangada.node.internal.wal.RepairFiles;
 import io.jangada.node.internal.wal.WalRecordHeader;
 import io.jangada.node.internal.wal.WalRecordIdentifier;
@@ -102,8 +101,7 @@ final class DamagedLogTest {
     private void repair(long index, long term, Payload payload) {
         AtomicBoolean durable = new AtomicBoolean();
         Entries entry = Entries.of(index, term, Sizes.of(payload.size()));
-        assertThat(harness.wal.repair(entry, List.of(payload), () -> durable.set(true)))
-                .isTrue();
+        assertThat(harness.wal.repair(entry, List.of(payload), () -> durable.set(true))).isTrue();
         harness.drain();
         assertThat(durable).isTrue();
     }
@@ -401,7 +399,6 @@ final class DamagedLogTest {
             assertThat(harness.wal.scrubbedBytes()).isLessThanOrEqualTo(allowed);
             harness.now += SECOND / 2;
         }
-        assertThat(harness.wal.scrubbedBytes())
-                .isGreaterThan(2 * WalHarness.LIMITS.segmentBytes());
+        assertThat(harness.wal.scrubbedBytes()).isGreaterThan(2 * WalHarness.LIMITS.segmentBytes());
     }
 }

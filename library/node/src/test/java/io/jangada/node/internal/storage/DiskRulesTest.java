@@ -1,12 +1,11 @@
 package io.jangada.node.internal.storage;
 
-import io.jangada.node.internal.wal.Lane;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.node.internal.disk.FileLayout;
 import io.jangada.node.internal.disk.MetadataBlock;
+import io.jangada.node.internal.wal.Lane;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.FileDisk;
 import io.jangada.node.storage.Identity;
@@ -155,7 +154,8 @@ final class DiskRulesTest {
             MemoryDisk disk = voted();
             int[] left = {nth};
             disk.failing = label -> --left[0] == 0;
-            RecoveryResult recovery = Recovery.open(disk, WalHarness.IDENTITY, false, WalHarness.LIMITS);
+            RecoveryResult recovery =
+                    Recovery.open(disk, WalHarness.IDENTITY, false, WalHarness.LIMITS);
             if (recovery instanceof RecoveryResult.Recovered) {
                 break;
             }

@@ -1,10 +1,9 @@
 package io.jangada.node.internal.storage;
 
-import io.jangada.node.internal.snapshotfile.Manifest;
-import io.jangada.node.internal.wal.Lane;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.node.internal.snapshotfile.Manifest;
+import io.jangada.node.internal.wal.Lane;
 import io.jangada.raft.Bytes;
 import io.jangada.testing.wal.WalHarness;
 import io.jangada.testing.wal.WalRecoveryChecker;
@@ -138,7 +137,8 @@ final class FullDiskRecoveryTest {
     private static void assertWhole(MemoryDisk disk, Snapshots snapshots) {
         for (MemoryDisk.SectorState state :
                 List.of(MemoryDisk.SectorState.OLD, MemoryDisk.SectorState.NEW)) {
-            RecoveryResult.Recovered found = WalHarness.recover(disk.afterPowerFailure(_ -> state), false);
+            RecoveryResult.Recovered found =
+                    WalHarness.recover(disk.afterPowerFailure(_ -> state), false);
             assertThat(found.warnings()).noneMatch(line -> line.contains("set aside"));
             Manifest newest = SnapshotsTest.newest(snapshots);
             if (newest.index() > 5) { // Recovery ignores a checkpoint without its state machine.

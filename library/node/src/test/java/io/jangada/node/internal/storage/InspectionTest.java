@@ -1,18 +1,17 @@
 package io.jangada.node.internal.storage;
 
-import io.jangada.node.internal.snapshotfile.Manifest;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.node.internal.snapshotfile.Manifest;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.FileDisk;
 import io.jangada.node.storage.Finding;
 import io.jangada.node.storage.Identity;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
-import io.jangada.testing.wal.WalHarness;
 import io.jangada.testing.Sampling;
+import io.jangada.testing.wal.WalHarness;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;

@@ -1,9 +1,8 @@
 package io.jangada.node.internal.storage;
 
-import io.jangada.node.internal.disk.DurableText;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.node.internal.disk.DurableText;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.FileDisk;
 

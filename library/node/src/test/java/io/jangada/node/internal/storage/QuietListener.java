@@ -1,6 +1,6 @@
 package io.jangada.node.internal.storage;
-import io.jangada.node.internal.wal.WalListener;
 
+import io.jangada.node.internal.wal.WalListener;
 import io.jangada.raft.internal.HardState;
 
 /** A WAL listener that ignores everything except a failure, which fails the test. */

@@ -1,19 +1,18 @@
 package io.jangada.node.internal.storage;
 
-import io.jangada.node.internal.lineage.BootFile;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.node.boot.LogPosition;
-import io.jangada.node.internal.lineage.BootClaim;
 import io.jangada.node.internal.boot.BootGuard;
-import io.jangada.node.internal.lineage.Readmission;
-import io.jangada.node.internal.lineage.Ruling;
 import io.jangada.node.internal.disk.DualCopyFile;
 import io.jangada.node.internal.disk.FileLayout;
 import io.jangada.node.internal.disk.MetadataBlock;
 import io.jangada.node.internal.disk.RecoveryException;
 import io.jangada.node.internal.disk.StorageId;
+import io.jangada.node.internal.lineage.BootClaim;
+import io.jangada.node.internal.lineage.BootFile;
+import io.jangada.node.internal.lineage.Readmission;
+import io.jangada.node.internal.lineage.Ruling;
 import io.jangada.node.internal.recovery.WalSegmentScan;
 import io.jangada.node.internal.wal.VoteFile;
 import io.jangada.node.storage.Disk;

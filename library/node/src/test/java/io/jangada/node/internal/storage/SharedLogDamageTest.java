@@ -204,7 +204,8 @@ class SharedLogDamageTest {
         return keys;
     }
 
-    private static RecoveryResult.Recovered recover(SharedLogHost started, long key) throws IOException {
+    private static RecoveryResult.Recovered recover(SharedLogHost started, long key)
+            throws IOException {
         try (Disk disk = started.attach(key)) {
             return WalHarness.recover(disk, false);
         }

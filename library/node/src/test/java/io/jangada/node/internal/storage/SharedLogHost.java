@@ -1,10 +1,9 @@
 package io.jangada.node.internal.storage;
 
-import io.jangada.node.internal.wal.Lane;
-
 import io.jangada.node.internal.runtime.Agent;
 import io.jangada.node.internal.sharedlog.SharedLog;
 import io.jangada.node.internal.thread.WakeSignal;
+import io.jangada.node.internal.wal.Lane;
 import io.jangada.node.storage.Disk;
 import io.jangada.testing.wal.WalHarness;
 
@@ -18,7 +17,9 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
-/** The directories of a host in memory, and a shared log whose agents run only when they are due. */
+/**
+ * The directories of a host in memory, and a shared log whose agents run only when they are due.
+ */
 final class SharedLogHost {
     static final int CAPACITY_BYTES = 32 << 10;
 

@@ -409,9 +409,7 @@ class SharedLogTest {
     private void assertIntactAfterPowerFailure(int key) throws IOException {
         SharedLogHost restarted = host.afterPowerFailure().open();
         restarted.attach(key).close();
-        assertThat(
-                        WalRecoveryChecker.check(
-                                restarted.files(key), false, host.wals.get(key).model))
+        assertThat(WalRecoveryChecker.check(restarted.files(key), false, host.wals.get(key).model))
                 .isEqualTo(new WalRecoveryChecker.Finding(true, false, null));
     }
 

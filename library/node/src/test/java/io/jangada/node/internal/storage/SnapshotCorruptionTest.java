@@ -1,7 +1,5 @@
 package io.jangada.node.internal.storage;
 
-import io.jangada.node.internal.snapshotfile.Manifest;
-
 import static io.jangada.node.internal.storage.SnapshotsTest.MEMBERS;
 import static io.jangada.node.internal.storage.SnapshotsTest.begin;
 import static io.jangada.node.internal.storage.SnapshotsTest.files;
@@ -15,6 +13,7 @@ import static io.jangada.node.internal.storage.SnapshotsTest.write;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.node.internal.snapshotfile.Manifest;
 import io.jangada.node.internal.snapshotfile.SnapshotFiles;
 import io.jangada.node.internal.storage.Snapshots.Outcome;
 import io.jangada.testing.wal.WalHarness;

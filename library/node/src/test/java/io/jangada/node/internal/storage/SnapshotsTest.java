@@ -1,10 +1,9 @@
 package io.jangada.node.internal.storage;
 
-import io.jangada.node.internal.snapshotfile.Manifest;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.node.internal.recovery.RecoverySource;
+import io.jangada.node.internal.snapshotfile.Manifest;
 import io.jangada.node.internal.snapshotfile.SnapshotDraft;
 import io.jangada.node.internal.snapshotfile.SnapshotFiles;
 import io.jangada.node.internal.storage.Snapshots.Outcome;

@@ -2,10 +2,10 @@ package io.jangada.node.internal.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.testing.Fuzz;
 import io.jangada.testing.wal.WalHarness;
 import io.jangada.testing.wal.WalModel;
 import io.jangada.testing.wal.WalModel.ModelEntry;
-import io.jangada.testing.Fuzz;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -1,11 +1,10 @@
 package io.jangada.node.internal.storage;
 
-import io.jangada.node.internal.snapshotfile.Manifest;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.node.internal.disk.MetadataBlock;
 import io.jangada.node.internal.disk.StorageId;
+import io.jangada.node.internal.snapshotfile.Manifest;
 import io.jangada.node.internal.snapshotfile.ManifestCodec;
 import io.jangada.node.internal.wal.IdentityFile;
 import io.jangada.node.internal.wal.WalRecordHeader;

@@ -1,11 +1,10 @@
 package io.jangada.node.internal.storage;
 
-import io.jangada.node.internal.wal.Lane;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.node.internal.disk.FileLayout;
+import io.jangada.node.internal.wal.Lane;
 import io.jangada.node.internal.wal.WalEntryIndex;
 import io.jangada.node.internal.wal.WalRecordHeader;
 import io.jangada.node.internal.wal.WalRecordType;
@@ -376,8 +375,7 @@ final class WalCompactionTest {
         WalHarness harness = withEightEntries(new MemoryDisk()).compact(6);
         assertThatThrownBy(() -> harness.append(6, 2, 1, 10))
                 .hasMessageContaining("compacted up to 6");
-        assertThatThrownBy(() -> harness.wal.compact(9))
-                .hasMessageContaining("the log ends at 8");
+        assertThatThrownBy(() -> harness.wal.compact(9)).hasMessageContaining("the log ends at 8");
         assertThatThrownBy(() -> harness.wal.reset(9, 6, 2))
                 .hasMessageContaining("an index above 6");
     }

@@ -1,18 +1,17 @@
 package io.jangada.node.internal.storage;
 
-import io.jangada.node.internal.wal.Lane;
-import io.jangada.node.internal.wal.WalListener;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.node.internal.budget.HostBudget;
 import io.jangada.node.internal.budget.MemberBudget;
 import io.jangada.node.internal.disk.FileLayout;
 import io.jangada.node.internal.disk.StorageId;
+import io.jangada.node.internal.wal.Lane;
 import io.jangada.node.internal.wal.WalAppender;
 import io.jangada.node.internal.wal.WalBase;
 import io.jangada.node.internal.wal.WalBatch;
 import io.jangada.node.internal.wal.WalEntryIndex;
+import io.jangada.node.internal.wal.WalListener;
 import io.jangada.node.internal.wal.WalRecordHeader;
 import io.jangada.node.internal.wal.WalRecordIdentifier;
 import io.jangada.node.internal.wal.WalRecordType;
@@ -263,9 +262,7 @@ final class WalRecordRulesTest {
         assertThat(disk.accesses).extracting(MemoryDisk.Access::kind).contains("force");
         disk.accesses.clear();
         harness.now += 10 * WalAppender.PROOF_DELAY_NANOS;
-        assertThat(harness.wal.doWork(Lane.APPEND))
-                .as("the record is written only once")
-                .isFalse();
+        assertThat(harness.wal.doWork(Lane.APPEND)).as("the record is written only once").isFalse();
         assertThat(disk.accesses).isEmpty();
         disk.close();
         return disk;

@@ -3,9 +3,9 @@ package io.jangada.node.internal.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.node.Frame;
+import io.jangada.node.internal.boot.Readmissions;
 import io.jangada.node.internal.lineage.Boot;
 import io.jangada.node.internal.lineage.Readmission;
-import io.jangada.node.internal.boot.Readmissions;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Members;

@@ -2,8 +2,8 @@ package io.jangada.sim.internal.cluster;
 
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.disk.SimDisk;
-import io.jangada.sim.internal.world.Setup;
 import io.jangada.sim.internal.world.Fault;
+import io.jangada.sim.internal.world.Setup;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,17 +1,17 @@
 package io.jangada.sim.internal.cluster;
 
 import io.jangada.node.Frame;
-import io.jangada.node.internal.lineage.BootClaim;
 import io.jangada.node.internal.boot.BootGuard;
-import io.jangada.node.internal.lineage.ReadmissionPlan;
 import io.jangada.node.internal.boot.Readmissions;
-import io.jangada.node.internal.lineage.Ruling;
 import io.jangada.node.internal.handshake.Handshake;
 import io.jangada.node.internal.handshake.HandshakeErrors;
 import io.jangada.node.internal.handshake.HandshakeLog;
 import io.jangada.node.internal.handshake.Hello;
 import io.jangada.node.internal.handshake.HelloRefusal;
 import io.jangada.node.internal.handshake.InboundConnection;
+import io.jangada.node.internal.lineage.BootClaim;
+import io.jangada.node.internal.lineage.ReadmissionPlan;
+import io.jangada.node.internal.lineage.Ruling;
 import io.jangada.node.internal.member.Member;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Identity;

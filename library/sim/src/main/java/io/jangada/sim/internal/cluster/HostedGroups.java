@@ -3,8 +3,8 @@ package io.jangada.sim.internal.cluster;
 import io.jangada.raft.ServerId;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.check.Violation;
-import io.jangada.sim.internal.world.HostCase;
 import io.jangada.sim.internal.world.Fault;
+import io.jangada.sim.internal.world.HostCase;
 import io.jangada.sim.world.Coverage;
 import io.jangada.sim.world.World;
 

@@ -11,8 +11,8 @@ import io.jangada.node.internal.thread.WakeSignal;
 import io.jangada.node.storage.Disk;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.disk.SimDisk;
-import io.jangada.sim.internal.world.HostCase;
 import io.jangada.sim.internal.world.Fault;
+import io.jangada.sim.internal.world.HostCase;
 
 import org.jspecify.annotations.Nullable;
 

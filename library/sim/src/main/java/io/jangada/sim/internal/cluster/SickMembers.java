@@ -72,7 +72,8 @@ public final class SickMembers implements Extension {
         }
         List<? extends SimHost<?>> leaders = world.leadingHosts();
         if (leaders.size() == 1
-                && (!isUndisturbed() || world.hosts().stream().allMatch(GrayFailureCheck::isReady))) {
+                && (!isUndisturbed()
+                        || world.hosts().stream().allMatch(GrayFailureCheck::isReady))) {
             inflict(targets.remove(), leaders.getFirst());
             world.after(EPISODE_NANOS + RECOVERY_NANOS, this::awaitNext);
         } else {

@@ -1,5 +1,4 @@
 package io.jangada.sim.internal.cluster;
-import io.jangada.node.internal.observe.Instruments;
 
 import io.jangada.node.Config;
 import io.jangada.node.DurableStateMachine;
@@ -13,12 +12,13 @@ import io.jangada.node.internal.boot.BootGuard;
 import io.jangada.node.internal.budget.HostBudget;
 import io.jangada.node.internal.handshake.MembershipView;
 import io.jangada.node.internal.member.Member;
-import io.jangada.node.internal.runtime.RandomSource;
-import io.jangada.node.internal.runtime.Clock;
+import io.jangada.node.internal.observe.Instruments;
 import io.jangada.node.internal.runtime.Agent;
-import io.jangada.node.internal.wal.Lane;
-import io.jangada.node.internal.storage.RecoveryResult;
+import io.jangada.node.internal.runtime.Clock;
+import io.jangada.node.internal.runtime.RandomSource;
 import io.jangada.node.internal.storage.Recovery;
+import io.jangada.node.internal.storage.RecoveryResult;
+import io.jangada.node.internal.wal.Lane;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Identity;
 import io.jangada.raft.Members;
@@ -204,7 +204,8 @@ public final class SimHost<R> {
             diskFaults.beginRecovery(interruptStartAfter);
             interruptStartAfter = -1;
             crashPoints.beginRecovery();
-            recovery = recordBoot(open(memberDisk(), durable == null ? null : durable::openMachine));
+            recovery =
+                    recordBoot(open(memberDisk(), durable == null ? null : durable::openMachine));
         } catch (DiskFaultModel.SimulatedCrash lost) {
             diskFaults.endRecovery();
             world.count("start cut off");
@@ -357,7 +358,8 @@ public final class SimHost<R> {
         }
     }
 
-    private Member<R> assemble(Config config, RecoveryResult.Recovered storage, StateMachine<R> watched) {
+    private Member<R> assemble(
+            Config config, RecoveryResult.Recovered storage, StateMachine<R> watched) {
         membership = world.newMembership(id);
         Transport transport = new SimTransport();
         Clock time =

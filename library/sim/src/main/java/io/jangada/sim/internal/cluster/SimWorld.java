@@ -14,9 +14,9 @@ import io.jangada.raft.internal.Output;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.check.Violation;
 import io.jangada.sim.internal.check.InvariantOracle;
+import io.jangada.sim.internal.world.Fault;
 import io.jangada.sim.internal.world.HealingGoal;
 import io.jangada.sim.internal.world.Setup;
-import io.jangada.sim.internal.world.Fault;
 import io.jangada.sim.internal.world.Witness;
 import io.jangada.sim.world.Workload;
 import io.jangada.sim.world.World;
@@ -113,8 +113,7 @@ public final class SimWorld<R> extends SimRun {
         return switch (fault) {
             case Fault.Leap ignored -> false;
             case Fault.Drift(var at, var member, double rate) ->
-                    rate >= LEASE_RATE_MIN
-                            && rate <= LEASE_RATE_MAX;
+                    rate >= LEASE_RATE_MIN && rate <= LEASE_RATE_MAX;
             default -> true;
         };
     }

@@ -1,6 +1,6 @@
 package io.jangada.sim.internal.cluster;
-import io.jangada.node.internal.observe.Instruments;
 
+import io.jangada.node.internal.observe.Instruments;
 import io.jangada.node.internal.observe.Observer;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.internal.Input;

@@ -1,13 +1,13 @@
 package io.jangada.sim.internal.extension;
 
 import io.jangada.node.Frame;
-import io.jangada.node.internal.lineage.BootClaim;
 import io.jangada.node.internal.boot.BootGuard;
+import io.jangada.node.internal.lineage.BootClaim;
 import io.jangada.node.internal.lineage.ReadmissionPlan;
 import io.jangada.node.internal.lineage.Ruling;
 import io.jangada.node.internal.member.Member;
-import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.internal.storage.Recovery;
+import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.storage.Identity;
 import io.jangada.raft.Message;
 import io.jangada.sim.chance.Choice;

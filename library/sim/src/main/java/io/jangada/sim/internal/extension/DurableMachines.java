@@ -6,9 +6,9 @@ import io.jangada.sim.internal.cluster.CoreStep;
 import io.jangada.sim.internal.cluster.DurabilityCheck;
 import io.jangada.sim.internal.cluster.DurableHost;
 import io.jangada.sim.internal.cluster.Extension;
+import io.jangada.sim.internal.cluster.MachineStorage;
 import io.jangada.sim.internal.cluster.SimHost;
 import io.jangada.sim.internal.cluster.SimWorld;
-import io.jangada.sim.internal.cluster.MachineStorage;
 
 import java.util.ArrayList;
 import java.util.List;

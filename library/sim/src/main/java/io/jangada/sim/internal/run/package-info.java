@@ -1,4 +1,7 @@
-/** Assembles one run: {@link ConfiguredWorld} adds the checks and the extensions of a {@link Variant} to a cluster. */
+/**
+ * Assembles one run: {@link ConfiguredWorld} adds the checks and the extensions of a {@link
+ * Variant} to a cluster.
+ */
 @NullMarked
 package io.jangada.sim.internal.run;
 

@@ -10,11 +10,11 @@ import io.jangada.raft.internal.Output;
 import io.jangada.raft.internal.Raft;
 import io.jangada.sim.check.Violation;
 import io.jangada.sim.internal.check.InvariantOracle;
+import io.jangada.sim.internal.run.ConfiguredWorld;
 import io.jangada.sim.internal.script.FailureTrace.Kind;
 import io.jangada.sim.internal.script.FailureTrace.Sent;
 import io.jangada.sim.internal.script.FailureTrace.Step;
 import io.jangada.sim.internal.trace.RaftTraceFormatter;
-import io.jangada.sim.internal.run.ConfiguredWorld;
 import io.jangada.sim.internal.world.Witness;
 
 import org.jspecify.annotations.Nullable;

@@ -74,7 +74,8 @@ final class ScriptedServer {
         Entries whole = entriesOf(durable);
         long suspect = suspectFrom == 0 ? whole.last() + 1 : suspectFrom;
         oracle.recovered(id, saved, whole, suspect);
-        RecoveredState recovered = RecoveredState.of(id, members, saved, whole, suspect, firstToken);
+        RecoveredState recovered =
+                RecoveredState.of(id, members, saved, whole, suspect, firstToken);
         Raft started = new Raft(recovered, settings, (min, ignored) -> min, Probes.NONE);
         if (trace != null) {
             trace.running(id, started);

@@ -4,8 +4,8 @@ import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.storage.Limits;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.chance.KeyedRandom;
-import io.jangada.sim.internal.world.Setup;
 import io.jangada.sim.internal.world.Fault;
+import io.jangada.sim.internal.world.Setup;
 import io.jangada.sim.seed.Family;
 
 import java.util.ArrayList;
@@ -44,8 +44,7 @@ final class GrowingClusterScene {
         long crashAt = 17 * SECOND;
         faults.add(new Fault.Crash(crashAt, behind, corruptAt + election - crashAt));
         faults.add(new Fault.Rot(corruptAt, FOUNDER));
-        faults.add(
-                new Fault.Cut(corruptAt, 3 * election, partitionLinks(behind), "founder apart"));
+        faults.add(new Fault.Cut(corruptAt, 3 * election, partitionLinks(behind), "founder apart"));
 
         int removed = 1 + choice.below(MEMBERS);
         faults.add(new Fault.Crash(47 * SECOND, removed, 7 * SECOND));

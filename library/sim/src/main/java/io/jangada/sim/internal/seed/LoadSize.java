@@ -1,6 +1,5 @@
 package io.jangada.sim.internal.seed;
 
-
 /**
  * The size of a workload.
  *

@@ -1,7 +1,7 @@
 package io.jangada.sim.internal.seed;
 
-import io.jangada.sim.internal.world.Setup;
 import io.jangada.sim.internal.world.Fault;
+import io.jangada.sim.internal.world.Setup;
 
 import java.util.List;
 
@@ -14,7 +14,6 @@ import java.util.List;
  * @param troubles the faults to inject, in order of time
  */
 public record Scene(long seed, Setup setup, LoadSize load, List<Fault> troubles) {
-
 
     public Scene with(List<Fault> others) {
         return new Scene(seed, setup, load, others);

@@ -1,14 +1,14 @@
 package io.jangada.sim.internal.seed;
-import io.jangada.sim.internal.cluster.SimWorld;
 
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.storage.Limits;
 import io.jangada.raft.Settings;
 import io.jangada.sim.internal.chance.KeyedRandom;
+import io.jangada.sim.internal.cluster.SimWorld;
 import io.jangada.sim.internal.disk.SimDisk;
 import io.jangada.sim.internal.run.ConfiguredWorld;
-import io.jangada.sim.internal.world.Setup;
 import io.jangada.sim.internal.world.Fault;
+import io.jangada.sim.internal.world.Setup;
 import io.jangada.sim.seed.Family;
 import io.jangada.sim.world.Workload;
 
@@ -255,8 +255,7 @@ public final class SceneGenerator {
         if (family == Family.SUCCESSION || family == Family.LEASE || family == Family.OUTDATED) {
             clients *= 3;
         }
-        return new LoadSize(
-                clients, 1 + choice.below(8), pause, drawLowLimit() ? 8 << 10 : 256);
+        return new LoadSize(clients, 1 + choice.below(8), pause, drawLowLimit() ? 8 << 10 : 256);
     }
 
     private void drawFaults() {
@@ -339,8 +338,7 @@ public final class SceneGenerator {
             case LEAP -> faults.add(new Fault.Leap(at, drawTarget(), drawDurationNanos()));
             case PARTITION -> addPartition(at, end);
             case CLOG ->
-                    addForPair(
-                            (one, other) -> new Fault.Clog(at, drawDurationNanos(), one, other));
+                    addForPair((one, other) -> new Fault.Clog(at, drawDurationNanos(), one, other));
             case RESET -> addForPair((one, other) -> new Fault.Reset(at, one, other));
             case STORM ->
                     faults.add(

@@ -1,10 +1,10 @@
 package io.jangada.sim.internal.seed;
-import io.jangada.sim.internal.cluster.SimWorld;
 
 import io.jangada.raft.Settings;
 import io.jangada.sim.chance.Choice;
-import io.jangada.sim.internal.world.Setup;
+import io.jangada.sim.internal.cluster.SimWorld;
 import io.jangada.sim.internal.world.Fault;
+import io.jangada.sim.internal.world.Setup;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -75,7 +75,8 @@ final class QueueLimitCheckTest {
 
     @Test
     void allowsSingleOversizedItem() {
-        QueueDepths alone = new QueueDepths(1, 1L << 40, 0, 0, 1, 1L << 40, 1, 1L << 40, 0, 0, 0, 0);
+        QueueDepths alone =
+                new QueueDepths(1, 1L << 40, 0, 0, 1, 1L << 40, 1, 1L << 40, 0, 0, 0, 0);
         assertThat(BOUNDS.exceeded(alone)).isNull();
     }
 }

@@ -1,13 +1,12 @@
 package io.jangada.transport.internal.codec;
 
-import io.jangada.transport.internal.protocol.PeerProtocol;
-
 import io.jangada.node.Frame;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Sizes;
-import io.jangada.raft.internal.check.Check;
 import io.jangada.raft.internal.Codec;
+import io.jangada.raft.internal.check.Check;
+import io.jangada.transport.internal.protocol.PeerProtocol;
 
 import java.util.List;
 

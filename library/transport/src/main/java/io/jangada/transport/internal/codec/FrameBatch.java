@@ -1,10 +1,9 @@
 package io.jangada.transport.internal.codec;
 
-import io.jangada.transport.internal.protocol.PeerProtocol;
-import io.jangada.transport.TransportLimits;
-
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.ServerId;
+import io.jangada.transport.TransportLimits;
+import io.jangada.transport.internal.protocol.PeerProtocol;
 
 import java.util.List;
 
@@ -49,6 +48,7 @@ public record FrameBatch(ServerId from, List<EncodedFrame> frames, int size)
 
     /** The size in bytes of the largest gRPC message. */
     public static int messageBytesMax(TransportLimits limits) {
-        return PeerProtocol.BATCH_HEADER_BYTES + Math.max(limits.frameBytesMax(), limits.batchBytesMax());
+        return PeerProtocol.BATCH_HEADER_BYTES
+                + Math.max(limits.frameBytesMax(), limits.batchBytesMax());
     }
 }

@@ -1,7 +1,5 @@
 package io.jangada.transport.internal.codec;
 
-import io.jangada.transport.internal.protocol.PeerProtocol;
-
 import io.jangada.node.Frame;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
@@ -11,6 +9,7 @@ import io.jangada.raft.ServerId;
 import io.jangada.raft.Sizes;
 import io.jangada.raft.internal.Codec;
 import io.jangada.transport.TransportLimits;
+import io.jangada.transport.internal.protocol.PeerProtocol;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -57,7 +57,8 @@ public final class PeerTransport implements Transport {
     // In the order of the connection types. Written once by start, read by every sender.
     private volatile List<ConnectionGroup> groups = List.of();
     private @Nullable PeerService service;
-    private volatile PeerRpcHandler requestHandler = (member, bytes, callback) -> callback.accept(null);
+    private volatile PeerRpcHandler requestHandler =
+            (member, bytes, callback) -> callback.accept(null);
     private volatile ObjLongConsumer<ServerId> roundTripListener = (member, value) -> {};
     private boolean closing;
     private @Nullable SocketHandle server;

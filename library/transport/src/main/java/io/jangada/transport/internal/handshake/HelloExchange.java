@@ -1,5 +1,4 @@
 package io.jangada.transport.internal.handshake;
-import io.jangada.transport.Addresses;
 
 import io.jangada.node.Transport.Receiver;
 import io.jangada.node.internal.handshake.Handshake;
@@ -12,6 +11,7 @@ import io.jangada.raft.Malformed;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.transport.Address;
+import io.jangada.transport.Addresses;
 import io.jangada.transport.Incarnations;
 import io.jangada.transport.PeerTls;
 import io.jangada.transport.TransportSettings;

@@ -2,19 +2,19 @@ package io.jangada.transport.internal.handshake;
 
 import io.jangada.node.ClusterVersion;
 import io.jangada.node.VersionSupport;
-import io.jangada.node.internal.lineage.BootClaim;
-import io.jangada.node.internal.lineage.BootHistory;
 import io.jangada.node.internal.codec.CodecSupport;
 import io.jangada.node.internal.handshake.HandshakeErrors;
 import io.jangada.node.internal.handshake.Hello;
+import io.jangada.node.internal.lineage.BootClaim;
+import io.jangada.node.internal.lineage.BootHistory;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Malformed;
 import io.jangada.raft.ServerId;
 import io.jangada.transport.internal.codec.ConnectionType;
 import io.jangada.transport.internal.codec.Headers;
-import io.jangada.transport.internal.protocol.PeerProtocol;
 import io.jangada.transport.internal.codec.ProtoReader;
 import io.jangada.transport.internal.codec.ProtoWriter;
+import io.jangada.transport.internal.protocol.PeerProtocol;
 
 import org.jspecify.annotations.Nullable;
 

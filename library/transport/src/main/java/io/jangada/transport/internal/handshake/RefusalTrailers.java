@@ -2,10 +2,10 @@ package io.jangada.transport.internal.handshake;
 
 import io.grpc.Status;
 import io.jangada.node.boot.LogPosition;
+import io.jangada.node.internal.handshake.HelloRefusal;
 import io.jangada.node.internal.lineage.Boot;
 import io.jangada.node.internal.lineage.Readmission;
 import io.jangada.node.internal.lineage.Ruling;
-import io.jangada.node.internal.handshake.HelloRefusal;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Malformed;
 import io.jangada.transport.internal.codec.Headers;

@@ -1,5 +1,4 @@
 package io.jangada.transport.internal.mux;
-import io.jangada.transport.internal.codec.FrameBatch;
 
 import io.grpc.Metadata;
 import io.grpc.Status;
@@ -7,6 +6,7 @@ import io.jangada.node.internal.advice.LogText;
 import io.jangada.raft.ServerId;
 import io.jangada.transport.TransportSettings;
 import io.jangada.transport.internal.codec.ConnectionType;
+import io.jangada.transport.internal.codec.FrameBatch;
 import io.jangada.transport.internal.handshake.RateLimitedLog;
 import io.jangada.transport.internal.socket.QueueBudget;
 import io.jangada.transport.internal.socket.ShadedPeerSockets;

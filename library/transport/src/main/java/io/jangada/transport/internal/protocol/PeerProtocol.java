@@ -1,11 +1,8 @@
 package io.jangada.transport.internal.protocol;
 
-
-
-
 /**
- * The constants and method names of the peer protocol. {@code transport/DESIGN.md} describes the wire
- * format.
+ * The constants and method names of the peer protocol. {@code transport/DESIGN.md} describes the
+ * wire format.
  */
 public final class PeerProtocol {
     /**
@@ -44,8 +41,5 @@ public final class PeerProtocol {
     /** The most bytes of UTF-8 in the initial cluster, which is sent in a header. */
     public static final int INITIAL_CLUSTER_BYTES_MAX = 16 << 10;
 
-
     private PeerProtocol() {}
-
-
 }

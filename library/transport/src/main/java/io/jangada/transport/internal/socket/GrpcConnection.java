@@ -7,8 +7,8 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.jangada.raft.Bytes;
 import io.jangada.transport.internal.codec.Headers;
-import io.jangada.transport.internal.protocol.PeerProtocol;
 import io.jangada.transport.internal.codec.StreamMessage;
+import io.jangada.transport.internal.protocol.PeerProtocol;
 
 import java.util.concurrent.TimeUnit;
 

@@ -6,8 +6,8 @@ import io.jangada.raft.Bytes;
 import io.jangada.transport.internal.codec.BytesMarshaller;
 import io.jangada.transport.internal.codec.DrainableMessage;
 import io.jangada.transport.internal.codec.Headers;
-import io.jangada.transport.internal.protocol.PeerProtocol;
 import io.jangada.transport.internal.codec.StreamMessage;
+import io.jangada.transport.internal.protocol.PeerProtocol;
 
 import java.io.InputStream;
 import java.util.Objects;

@@ -1,5 +1,4 @@
 package io.jangada.transport.internal.socket;
-import io.jangada.transport.internal.codec.FrameBatch;
 
 import io.grpc.CompressorRegistry;
 import io.grpc.DecompressorRegistry;
@@ -8,6 +7,7 @@ import io.grpc.ServerBuilder;
 import io.jangada.transport.Address;
 import io.jangada.transport.PeerTls;
 import io.jangada.transport.TransportSettings;
+import io.jangada.transport.internal.codec.FrameBatch;
 import io.jangada.transport.internal.protocol.PeerProtocol;
 
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,5 @@
 package io.jangada.transport.internal.codec;
 
-import io.jangada.transport.internal.protocol.PeerProtocol;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -16,6 +14,7 @@ import io.jangada.raft.Message;
 import io.jangada.testing.Fuzz;
 import io.jangada.transport.TestTransport;
 import io.jangada.transport.TransportLimits;
+import io.jangada.transport.internal.protocol.PeerProtocol;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -6,11 +6,11 @@ import static io.jangada.database.internal.codec.FieldEncoder.stringBytes;
 import io.jangada.kv.Command;
 import io.jangada.kv.Compare;
 import io.jangada.kv.DeleteRange;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Operation;
 import io.jangada.kv.Put;
 import io.jangada.kv.Range;
 import io.jangada.kv.RequestValidator;
-import io.jangada.kv.KeyRange;
 import io.jangada.kv.Txn;
 
 import java.util.List;

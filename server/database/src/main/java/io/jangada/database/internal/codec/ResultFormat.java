@@ -2,8 +2,8 @@ package io.jangada.database.internal.codec;
 
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Refusal;
-import io.jangada.kv.Result;
 import io.jangada.kv.RequestValidator;
+import io.jangada.kv.Result;
 import io.jangada.raft.Bytes;
 
 import java.util.List;

@@ -1,13 +1,13 @@
 package io.jangada.database.internal.engine;
-import java.util.function.Supplier;
 
-import io.jangada.kv.store.Store;
 import io.jangada.kv.engine.EngineDirectory;
+import io.jangada.kv.store.Store;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * What a database provides for a {@link StoreCopy} of its store.

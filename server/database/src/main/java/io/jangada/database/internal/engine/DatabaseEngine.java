@@ -3,12 +3,12 @@ package io.jangada.database.internal.engine;
 import io.jangada.database.internal.codec.AuthCodec;
 import io.jangada.database.internal.codec.FieldDecoder;
 import io.jangada.database.internal.codec.FieldEncoder;
-import io.jangada.kv.store.Store;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.kv.engine.EngineException;
 import io.jangada.kv.engine.StorageEngine;
 import io.jangada.kv.engine.Table;
 import io.jangada.kv.engine.WriteBatch;
+import io.jangada.kv.store.Store;
 import io.jangada.node.DurableStateMachine.Position;
 import io.jangada.raft.Bytes;
 

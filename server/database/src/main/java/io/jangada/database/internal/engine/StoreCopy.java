@@ -1,15 +1,15 @@
 package io.jangada.database.internal.engine;
 
 import io.jangada.database.internal.codec.DecodedCommand;
-import io.jangada.kv.store.StoreBuilder;
 import io.jangada.kv.EventOrder;
-import io.jangada.kv.store.StoreSnapshot;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Lease;
-import io.jangada.kv.store.ResultBudget;
-import io.jangada.kv.store.Store;
 import io.jangada.kv.engine.StorageEngine;
 import io.jangada.kv.engine.WriteBatch;
+import io.jangada.kv.store.ResultBudget;
+import io.jangada.kv.store.Store;
+import io.jangada.kv.store.StoreBuilder;
+import io.jangada.kv.store.StoreSnapshot;
 import io.jangada.raft.internal.check.Check;
 
 import org.jspecify.annotations.Nullable;

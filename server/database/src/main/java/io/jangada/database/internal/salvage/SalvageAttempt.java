@@ -2,12 +2,12 @@ package io.jangada.database.internal.salvage;
 
 import io.jangada.database.internal.engine.DatabaseEngine;
 import io.jangada.database.internal.engine.StoreCopy;
-import io.jangada.kv.store.StoreSnapshot;
 import io.jangada.kv.KeyValue;
-import io.jangada.kv.store.Store;
 import io.jangada.kv.engine.EngineDirectory;
 import io.jangada.kv.engine.StorageEngine;
 import io.jangada.kv.internal.salvage.DerivedKeyIndex;
+import io.jangada.kv.store.Store;
+import io.jangada.kv.store.StoreSnapshot;
 
 import org.jspecify.annotations.Nullable;
 

@@ -3,8 +3,8 @@ package io.jangada.database.internal.salvage;
 import io.jangada.database.internal.engine.CopyContext;
 import io.jangada.database.internal.engine.DatabaseEngine;
 import io.jangada.database.internal.salvage.SalvageAttempt.Source;
-import io.jangada.kv.store.Store;
 import io.jangada.kv.engine.EngineException;
+import io.jangada.kv.store.Store;
 import io.jangada.node.Patcher;
 import io.jangada.raft.Bytes;
 

@@ -2,14 +2,14 @@ package io.jangada.database.internal.salvage;
 
 import io.jangada.database.internal.codec.FieldDecoder;
 import io.jangada.database.internal.codec.FieldEncoder;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Range;
 import io.jangada.kv.Result;
-import io.jangada.kv.KeyRange;
-import io.jangada.kv.store.Store;
 import io.jangada.kv.Value;
 import io.jangada.kv.engine.EngineException;
 import io.jangada.kv.internal.salvage.UnreadableValues.ValueId;
+import io.jangada.kv.store.Store;
 import io.jangada.raft.Bytes;
 
 import org.jspecify.annotations.Nullable;

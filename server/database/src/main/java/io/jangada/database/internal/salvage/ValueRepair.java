@@ -1,11 +1,11 @@
 package io.jangada.database.internal.salvage;
 
 import io.jangada.database.internal.salvage.ValuePatches.Piece;
-import io.jangada.kv.store.Store;
 import io.jangada.kv.Value;
 import io.jangada.kv.engine.EngineException;
 import io.jangada.kv.internal.salvage.UnreadableValues;
 import io.jangada.kv.internal.salvage.UnreadableValues.ValueId;
+import io.jangada.kv.store.Store;
 import io.jangada.raft.Bytes;
 
 import org.jspecify.annotations.Nullable;

@@ -1,13 +1,13 @@
 package io.jangada.database.internal.snapshot;
 
 import io.jangada.database.StoreImage;
-import io.jangada.kv.store.StoreBuilder;
 import io.jangada.kv.EventOrder;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Lease;
-import io.jangada.kv.store.Store;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.kv.engine.StorageEngine;
+import io.jangada.kv.store.Store;
+import io.jangada.kv.store.StoreBuilder;
 import io.jangada.node.Loader;
 import io.jangada.raft.Bytes;
 

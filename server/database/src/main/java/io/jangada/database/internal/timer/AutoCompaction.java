@@ -4,11 +4,11 @@ import io.jangada.database.consistency.StoreTrust;
 import io.jangada.kv.Compact;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
-import io.jangada.kv.store.Store;
 import io.jangada.kv.auth.Caller;
+import io.jangada.kv.store.Store;
 import io.jangada.node.Outcome;
-import io.jangada.node.internal.runtime.Clock;
 import io.jangada.node.internal.runtime.Agent;
+import io.jangada.node.internal.runtime.Clock;
 
 import java.time.Duration;
 

@@ -2,8 +2,8 @@ package io.jangada.database.internal.timer;
 
 import io.jangada.database.internal.timer.LeaseExpirer.LeaseQuery;
 import io.jangada.node.NodeListener;
-import io.jangada.node.internal.runtime.Clock;
 import io.jangada.node.internal.runtime.Agent;
+import io.jangada.node.internal.runtime.Clock;
 
 import org.jspecify.annotations.Nullable;
 
@@ -14,9 +14,9 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * The agent that runs the {@link LeaseExpirer}, and the tasks that share its state. It ticks only on
- * a leader that has leases or has not fenced its predecessor. The thread that calls {@link #doWork}
- * is the timer thread.
+ * The agent that runs the {@link LeaseExpirer}, and the tasks that share its state. It ticks only
+ * on a leader that has leases or has not fenced its predecessor. The thread that calls {@link
+ * #doWork} is the timer thread.
  */
 public final class LeaseTimer implements Agent, NodeListener, AutoCloseable {
     private static final long TICK_NANOS = 500_000_000;

@@ -2,10 +2,10 @@ package io.jangada.database.internal.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.kv.store.Store;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.kv.engine.MemoryEngineDirectory;
 import io.jangada.kv.engine.StorageEngine;
+import io.jangada.kv.store.Store;
 import io.jangada.node.DurableStateMachine.Position;
 
 import org.junit.jupiter.api.Test;

@@ -54,8 +54,8 @@ final class DeletedRanges {
     }
 
     /**
-     * Notes a put. {@link RequestValidator} refuses a put into a deleted range, but the store still executes
-     * one in order, so a later delete has to find its key.
+     * Notes a put. {@link RequestValidator} refuses a put into a deleted range, but the store still
+     * executes one in order, so a later delete has to find its key.
      */
     void put(Key key) {
         Map.Entry<Key, KeyInterval> before = deleted.floorEntry(key);

@@ -3,10 +3,10 @@ package io.jangada.kv.internal.command;
 import io.jangada.kv.Compare;
 import io.jangada.kv.Key;
 import io.jangada.kv.KeyValue;
+import io.jangada.kv.KeyVersion;
 import io.jangada.kv.Operation;
 import io.jangada.kv.Txn;
 import io.jangada.kv.internal.mvcc.KeyInterval;
-import io.jangada.kv.KeyVersion;
 import io.jangada.kv.internal.mvcc.RevisionView;
 
 import java.util.ArrayList;

@@ -3,11 +3,11 @@ package io.jangada.kv.internal.command;
 import io.jangada.kv.History;
 import io.jangada.kv.Key;
 import io.jangada.kv.KeyValue;
+import io.jangada.kv.KeyVersion;
 import io.jangada.kv.Lease;
 import io.jangada.kv.RequestValidator;
 import io.jangada.kv.Value;
 import io.jangada.kv.internal.lease.LeaseTable;
-import io.jangada.kv.KeyVersion;
 import io.jangada.kv.internal.mvcc.StoreHistory;
 import io.jangada.kv.internal.mvcc.VersionStorage;
 

@@ -3,12 +3,12 @@ package io.jangada.kv.internal.command;
 import io.jangada.kv.DeleteRange;
 import io.jangada.kv.Key;
 import io.jangada.kv.KeyValue;
+import io.jangada.kv.KeyVersion;
 import io.jangada.kv.Put;
 import io.jangada.kv.Range;
 import io.jangada.kv.Result;
 import io.jangada.kv.internal.lease.LeaseTable;
 import io.jangada.kv.internal.mvcc.KeyInterval;
-import io.jangada.kv.KeyVersion;
 import io.jangada.kv.internal.mvcc.KeyVersions;
 import io.jangada.kv.internal.mvcc.PairCollector;
 import io.jangada.kv.internal.mvcc.ResultMeter;
@@ -83,7 +83,8 @@ final class RevisionWriter {
     }
 
     Result.DeleteResult delete(DeleteRange delete, ResultMeter budget) {
-        PairCollector prevs = versions.collector(budget, Range.of(delete.keyRange()), currentRevision);
+        PairCollector prevs =
+                versions.collector(budget, Range.of(delete.keyRange()), currentRevision);
         long keysBefore = sizes.keys();
         Consumer<KeyVersions> deleteKey =
                 history -> {

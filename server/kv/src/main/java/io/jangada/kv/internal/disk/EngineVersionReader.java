@@ -2,6 +2,7 @@ package io.jangada.kv.internal.disk;
 
 import io.jangada.kv.Key;
 import io.jangada.kv.KeyValue;
+import io.jangada.kv.KeyVersion;
 import io.jangada.kv.Range;
 import io.jangada.kv.Value;
 import io.jangada.kv.engine.EngineReader;
@@ -9,7 +10,6 @@ import io.jangada.kv.engine.Table;
 import io.jangada.kv.internal.mvcc.ChangeCursor;
 import io.jangada.kv.internal.mvcc.KeyCounter;
 import io.jangada.kv.internal.mvcc.KeyInterval;
-import io.jangada.kv.KeyVersion;
 import io.jangada.kv.internal.mvcc.KeyVersions;
 import io.jangada.kv.internal.mvcc.PairCollector;
 import io.jangada.kv.internal.mvcc.ResultMeter;

@@ -1,7 +1,7 @@
 package io.jangada.kv.internal.disk;
 
-import io.jangada.kv.Range;
 import io.jangada.kv.KeyVersion;
+import io.jangada.kv.Range;
 import io.jangada.kv.internal.mvcc.Ranges;
 import io.jangada.kv.internal.record.PackedVersions.Numbers;
 import io.jangada.kv.internal.record.StoredVersion;

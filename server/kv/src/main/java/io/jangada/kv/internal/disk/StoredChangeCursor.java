@@ -1,8 +1,8 @@
 package io.jangada.kv.internal.disk;
 
+import io.jangada.kv.KeyVersion;
 import io.jangada.kv.engine.Table;
 import io.jangada.kv.internal.mvcc.ChangeCursor;
-import io.jangada.kv.KeyVersion;
 import io.jangada.kv.internal.mvcc.StoreHistory;
 import io.jangada.kv.internal.record.RecordCursor;
 import io.jangada.kv.internal.record.Records;

@@ -1,7 +1,7 @@
 package io.jangada.kv.internal.disk;
 
-import io.jangada.kv.engine.Table;
 import io.jangada.kv.KeyVersion;
+import io.jangada.kv.engine.Table;
 import io.jangada.kv.internal.mvcc.KeyVersions;
 import io.jangada.kv.internal.record.RecordCursor;
 import io.jangada.kv.internal.record.Records;

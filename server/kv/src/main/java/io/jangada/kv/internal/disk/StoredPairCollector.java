@@ -3,9 +3,8 @@ package io.jangada.kv.internal.disk;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.kv.KeyValue;
-import io.jangada.kv.Range;
-import io.jangada.kv.internal.record.StoredPairs;
 import io.jangada.kv.KeyVersion;
+import io.jangada.kv.Range;
 import io.jangada.kv.internal.mvcc.PairCollector;
 import io.jangada.kv.internal.mvcc.Ranges;
 import io.jangada.kv.internal.mvcc.ResultMeter;
@@ -13,6 +12,7 @@ import io.jangada.kv.internal.mvcc.RevisionPin;
 import io.jangada.kv.internal.record.PackedKeys;
 import io.jangada.kv.internal.record.PackedVersions.Numbers;
 import io.jangada.kv.internal.record.PairSizes;
+import io.jangada.kv.internal.record.StoredPairs;
 import io.jangada.kv.internal.record.StoredVersion;
 import io.jangada.kv.internal.record.VersionIndex;
 

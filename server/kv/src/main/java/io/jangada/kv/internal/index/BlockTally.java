@@ -1,8 +1,8 @@
 package io.jangada.kv.internal.index;
 
 import io.jangada.kv.Key;
-import io.jangada.kv.internal.mvcc.KeyInterval;
 import io.jangada.kv.KeyVersion;
+import io.jangada.kv.internal.mvcc.KeyInterval;
 
 import org.jspecify.annotations.Nullable;
 

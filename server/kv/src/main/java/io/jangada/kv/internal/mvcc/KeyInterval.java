@@ -6,8 +6,8 @@ import io.jangada.kv.KeyRange;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys from {@code start} up to, but not including, {@code end}. Unlike in a {@link KeyRange}, no
- * key has a special meaning, so any two keys can bound an interval.
+ * The keys from {@code start} up to, but not including, {@code end}. Unlike in a {@link KeyRange},
+ * no key has a special meaning, so any two keys can bound an interval.
  *
  * @param end null if the interval has no upper bound
  */

@@ -1,11 +1,10 @@
 package io.jangada.kv.internal.mvcc;
 
-import io.jangada.kv.KeyVersion;
-
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.kv.EventOrder;
 import io.jangada.kv.Key;
+import io.jangada.kv.KeyVersion;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,7 @@
 package io.jangada.kv.internal.mvcc;
 
-import io.jangada.kv.KeyVersion;
-
 import io.jangada.kv.KeyValue;
+import io.jangada.kv.KeyVersion;
 import io.jangada.kv.Range;
 
 import java.util.List;

@@ -1,9 +1,8 @@
 package io.jangada.kv.internal.mvcc;
 
-import io.jangada.kv.KeyVersion;
-
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.kv.KeyVersion;
 import io.jangada.kv.Result;
 import io.jangada.kv.engine.EngineException;
 

@@ -1,13 +1,12 @@
 package io.jangada.kv.internal.mvcc;
 
-import io.jangada.kv.KeyVersion;
-
 import io.jangada.kv.Compare;
 import io.jangada.kv.Key;
+import io.jangada.kv.KeyRange;
+import io.jangada.kv.KeyVersion;
 import io.jangada.kv.Page;
 import io.jangada.kv.Range;
 import io.jangada.kv.Result;
-import io.jangada.kv.KeyRange;
 
 import org.jspecify.annotations.Nullable;
 

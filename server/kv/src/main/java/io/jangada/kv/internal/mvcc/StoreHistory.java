@@ -1,9 +1,8 @@
 package io.jangada.kv.internal.mvcc;
 
-import io.jangada.kv.KeyVersion;
-
 import io.jangada.kv.Histories;
 import io.jangada.kv.KeyValue;
+import io.jangada.kv.KeyVersion;
 import io.jangada.kv.Refusal;
 
 import org.jspecify.annotations.Nullable;

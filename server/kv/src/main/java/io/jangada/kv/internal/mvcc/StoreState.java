@@ -1,6 +1,5 @@
 package io.jangada.kv.internal.mvcc;
 
-
 /**
  * All of a store between two commands, except its versions and leases.
  *

@@ -1,11 +1,10 @@
 package io.jangada.kv.internal.mvcc;
 
-import io.jangada.kv.KeyVersion;
-
 import io.jangada.kv.Key;
-import io.jangada.kv.KeyValue;
-import io.jangada.kv.Range;
 import io.jangada.kv.KeyRange;
+import io.jangada.kv.KeyValue;
+import io.jangada.kv.KeyVersion;
+import io.jangada.kv.Range;
 
 import org.jspecify.annotations.Nullable;
 

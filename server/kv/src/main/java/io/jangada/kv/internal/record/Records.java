@@ -5,12 +5,12 @@ import static io.jangada.kv.internal.record.RecordOutput.varintBytes;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.kv.Key;
-import io.jangada.kv.KeyValue;
-import io.jangada.kv.Lease;
 import io.jangada.kv.KeyRange;
+import io.jangada.kv.KeyValue;
+import io.jangada.kv.KeyVersion;
+import io.jangada.kv.Lease;
 import io.jangada.kv.Value;
 import io.jangada.kv.engine.EngineException;
-import io.jangada.kv.KeyVersion;
 import io.jangada.kv.internal.mvcc.SizeAccounting;
 import io.jangada.kv.internal.mvcc.StoreHistory;
 import io.jangada.kv.internal.mvcc.StoreState;

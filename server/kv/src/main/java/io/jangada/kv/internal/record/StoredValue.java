@@ -1,7 +1,6 @@
 package io.jangada.kv.internal.record;
 
 import io.jangada.kv.ExternalValue;
-
 import io.jangada.kv.Value;
 import io.jangada.kv.internal.mvcc.RevisionPin;
 import io.jangada.kv.internal.mvcc.VersionReader;

@@ -1,8 +1,8 @@
 package io.jangada.kv.internal.record;
 
 import io.jangada.kv.Key;
-import io.jangada.kv.Value;
 import io.jangada.kv.KeyVersion;
+import io.jangada.kv.Value;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,5 @@
 package io.jangada.kv.internal.salvage;
 
-import io.jangada.kv.store.StoreSnapshot;
-import io.jangada.kv.store.Store;
 import io.jangada.kv.Value;
 import io.jangada.kv.engine.EngineReader;
 import io.jangada.kv.engine.StorageEngine;
@@ -15,6 +13,8 @@ import io.jangada.kv.internal.record.Records.Change;
 import io.jangada.kv.internal.record.Records.Position;
 import io.jangada.kv.internal.record.StoredVersion;
 import io.jangada.kv.internal.record.WriteBuffer;
+import io.jangada.kv.store.Store;
+import io.jangada.kv.store.StoreSnapshot;
 
 import org.jspecify.annotations.Nullable;
 

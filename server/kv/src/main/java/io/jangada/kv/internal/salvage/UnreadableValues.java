@@ -2,13 +2,13 @@ package io.jangada.kv.internal.salvage;
 
 import io.jangada.kv.Key;
 import io.jangada.kv.KeyRange;
-import io.jangada.kv.store.Store;
+import io.jangada.kv.KeyVersion;
 import io.jangada.kv.Value;
 import io.jangada.kv.engine.EngineException;
 import io.jangada.kv.internal.disk.EngineVersionStorage;
-import io.jangada.kv.KeyVersion;
 import io.jangada.kv.internal.mvcc.KeyVersions;
 import io.jangada.kv.internal.record.StoredVersion;
+import io.jangada.kv.store.Store;
 
 import org.jspecify.annotations.Nullable;
 

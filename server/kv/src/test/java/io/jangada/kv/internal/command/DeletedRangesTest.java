@@ -8,10 +8,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.kv.DeleteRange;
 import io.jangada.kv.Key;
-import io.jangada.kv.Result;
 import io.jangada.kv.KeyRange;
-import io.jangada.kv.store.Store;
+import io.jangada.kv.Result;
 import io.jangada.kv.internal.mvcc.KeyInterval;
+import io.jangada.kv.store.Store;
 
 import org.junit.jupiter.api.Test;
 

@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.kv.Compare;
 import io.jangada.kv.RandomRequests;
-import io.jangada.kv.store.Store;
 import io.jangada.kv.Txn;
 import io.jangada.kv.internal.mvcc.RevisionPin;
 import io.jangada.kv.internal.mvcc.RevisionView;
+import io.jangada.kv.store.Store;
 
 import org.junit.jupiter.api.Test;
 

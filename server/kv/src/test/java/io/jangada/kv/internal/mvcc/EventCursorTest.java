@@ -6,10 +6,10 @@ import io.jangada.kv.Key;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Operation;
 import io.jangada.kv.Put;
-import io.jangada.kv.store.Store;
 import io.jangada.kv.StoreFixtures;
 import io.jangada.kv.Txn;
 import io.jangada.kv.Value;
+import io.jangada.kv.store.Store;
 
 import org.junit.jupiter.api.Test;
 

@@ -57,7 +57,8 @@ public final class ActivitySampler {
     }
 
     /** Counts events that are sent to a watcher of {@code user}. */
-    public void recordEvents(CallContext call, String user, KeyRange keyRange, int events, long bytes) {
+    public void recordEvents(
+            CallContext call, String user, KeyRange keyRange, int events, long bytes) {
         ActivityWindow window = current;
         if (window != null) {
             window.addEvents(ClientName.of(call, user), keyRange, events, bytes);

@@ -41,8 +41,8 @@ import io.jangada.api.etcdserverpb.AuthenticateRequest;
 import io.jangada.api.etcdserverpb.AuthenticateResponse;
 import io.jangada.frontend.call.CallContext;
 import io.jangada.kv.Key;
-import io.jangada.kv.Refusal;
 import io.jangada.kv.KeyRange;
+import io.jangada.kv.Refusal;
 import io.jangada.kv.auth.AuthCommand;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.kv.auth.Caller;
@@ -263,9 +263,11 @@ public final class AuthService implements AuthGrpc.AsyncService {
         }
         AuthRoleGetResponse.Builder response = AuthRoleGetResponse.newBuilder();
         if (role.equals(AuthStore.ROOT)) {
-            response.addPerm(permission(KeyRange.from(Key.EMPTY), Permission.Type.READWRITE.name()));
+            response.addPerm(
+                    permission(KeyRange.from(Key.EMPTY), Permission.Type.READWRITE.name()));
         } else {
-            granted.forEach(each -> response.addPerm(permission(each.keyRange(), each.type().name())));
+            granted.forEach(
+                    each -> response.addPerm(permission(each.keyRange(), each.type().name())));
         }
         return response.build();
     }
@@ -301,7 +303,8 @@ public final class AuthService implements AuthGrpc.AsyncService {
                 new AuthCommand.GrantPermission(
                         request.getName(),
                         new io.jangada.kv.auth.Permission(
-                                RequestMapper.keyRange(wanted.getKey(), wanted.getRangeEnd()), type)),
+                                RequestMapper.keyRange(wanted.getKey(), wanted.getRangeEnd()),
+                                type)),
                 out,
                 AuthRoleGrantPermissionResponse.getDefaultInstance());
     }

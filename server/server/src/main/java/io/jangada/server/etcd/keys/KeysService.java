@@ -15,13 +15,13 @@ import io.jangada.api.jangadapb.KeyUsageResponse;
 import io.jangada.api.jangadapb.KeysGrpc;
 import io.jangada.frontend.call.CallContext;
 import io.jangada.kv.Key;
-import io.jangada.kv.store.KeyTree;
-import io.jangada.kv.store.KeyTreePage;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Refusal;
-import io.jangada.kv.KeyRange;
-import io.jangada.kv.store.Store;
 import io.jangada.kv.auth.Caller;
+import io.jangada.kv.store.KeyTree;
+import io.jangada.kv.store.KeyTreePage;
+import io.jangada.kv.store.Store;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.rpc.RequestMapper;
 import io.jangada.server.etcd.rpc.ResponseMapper;
@@ -119,7 +119,9 @@ public record KeysService(RequestExecutor executor) implements KeysGrpc.AsyncSer
     }
 
     private static KeyRange window(ByteString start, ByteString end) {
-        return end.isEmpty() ? KeyRange.from(RequestMapper.key(start)) : RequestMapper.keyRange(start, end);
+        return end.isEmpty()
+                ? KeyRange.from(RequestMapper.key(start))
+                : RequestMapper.keyRange(start, end);
     }
 
     private KeyListResponse listResponse(KeyTreePage page) {

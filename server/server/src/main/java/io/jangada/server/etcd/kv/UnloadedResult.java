@@ -1,12 +1,12 @@
 package io.jangada.server.etcd.kv;
 
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.KeyValue;
-import io.jangada.kv.store.Pin;
 import io.jangada.kv.Range;
 import io.jangada.kv.Result;
-import io.jangada.kv.KeyRange;
-import io.jangada.kv.store.Store;
 import io.jangada.kv.Value;
+import io.jangada.kv.store.Pin;
+import io.jangada.kv.store.Store;
 import io.jangada.server.etcd.state.ResultMemory;
 
 import org.jspecify.annotations.Nullable;

@@ -9,10 +9,10 @@ import io.jangada.frontend.encoding.MessageLayout;
 import io.jangada.frontend.encoding.MessagePart;
 import io.jangada.frontend.streaming.StreamedMessage;
 import io.jangada.kv.Key;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Page;
 import io.jangada.kv.store.Pin;
-import io.jangada.kv.KeyRange;
 import io.jangada.kv.store.Store;
 
 import org.jspecify.annotations.Nullable;

@@ -19,10 +19,10 @@ import io.jangada.database.lock.PendingClaims;
 import io.jangada.frontend.call.CallContext;
 import io.jangada.kv.Compare;
 import io.jangada.kv.DeleteRange;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Operation;
 import io.jangada.kv.Put;
 import io.jangada.kv.Result;
-import io.jangada.kv.KeyRange;
 import io.jangada.kv.Txn;
 import io.jangada.kv.Value;
 import io.jangada.kv.auth.Caller;
@@ -88,7 +88,8 @@ public record ElectionService(
         requireLeaderKey(request.hasLeader());
         LeaderKey leader = request.getLeader();
         executor.propose(
-                whileLeader(leader, DeleteRange.of(KeyRange.of(RequestMapper.key(leader.getKey())))),
+                whileLeader(
+                        leader, DeleteRange.of(KeyRange.of(RequestMapper.key(leader.getKey())))),
                 out,
                 ResignResponse.getDefaultInstance());
     }

@@ -36,6 +36,7 @@ public record EtcdLockService(
     @Override
     public void unlock(UnlockRequest request, StreamObserver<UnlockResponse> out) {
         Key key = Key.copyOf(request.getKey().asReadOnlyByteBuffer());
-        executor.propose(DeleteRange.of(KeyRange.of(key)), out, UnlockResponse.getDefaultInstance());
+        executor.propose(
+                DeleteRange.of(KeyRange.of(key)), out, UnlockResponse.getDefaultInstance());
     }
 }

@@ -9,14 +9,14 @@ import io.jangada.api.etcdserverpb.RequestOp;
 import io.jangada.api.etcdserverpb.TxnRequest;
 import io.jangada.kv.Compare;
 import io.jangada.kv.DeleteRange;
+import io.jangada.kv.ExternalValue;
 import io.jangada.kv.Key;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Operation;
 import io.jangada.kv.Put;
 import io.jangada.kv.Range;
-import io.jangada.kv.KeyRange;
 import io.jangada.kv.Txn;
 import io.jangada.kv.Value;
-import io.jangada.kv.ExternalValue;
 import io.jangada.server.etcd.state.EtcdError;
 
 import java.nio.ByteBuffer;
@@ -38,7 +38,8 @@ public final class RequestMapper {
     }
 
     public static DeleteRange delete(DeleteRangeRequest request) {
-        return new DeleteRange(keyRange(request.getKey(), request.getRangeEnd()), request.getPrevKv());
+        return new DeleteRange(
+                keyRange(request.getKey(), request.getRangeEnd()), request.getPrevKv());
     }
 
     public static Range range(RangeRequest request) {
@@ -115,8 +116,10 @@ public final class RequestMapper {
             case VERSION ->
                     Compare.of(keyRange, Compare.Target.VERSION, relation, request.getVersion());
             case CREATE ->
-                    Compare.of(keyRange, Compare.Target.CREATE, relation, request.getCreateRevision());
-            case MOD -> Compare.of(keyRange, Compare.Target.MOD, relation, request.getModRevision());
+                    Compare.of(
+                            keyRange, Compare.Target.CREATE, relation, request.getCreateRevision());
+            case MOD ->
+                    Compare.of(keyRange, Compare.Target.MOD, relation, request.getModRevision());
             case VALUE -> Compare.of(keyRange, relation, value(request.getValue()));
             case LEASE -> Compare.of(keyRange, Compare.Target.LEASE, relation, request.getLease());
             case UNRECOGNIZED -> throw EtcdError.INVALID_COMPARE.exception();

@@ -3,9 +3,9 @@ package io.jangada.server.etcd.state;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
-import io.jangada.kv.store.ResultBudget;
-import io.jangada.kv.internal.record.StoredPairs;
 import io.jangada.kv.Value;
+import io.jangada.kv.internal.record.StoredPairs;
+import io.jangada.kv.store.ResultBudget;
 
 import org.jspecify.annotations.Nullable;
 

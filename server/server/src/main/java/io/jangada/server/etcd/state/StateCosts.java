@@ -4,11 +4,11 @@ import io.jangada.kv.DeleteRange;
 import io.jangada.kv.Operation;
 import io.jangada.kv.Put;
 import io.jangada.kv.Range;
-import io.jangada.kv.store.Store;
 import io.jangada.kv.Txn;
 import io.jangada.kv.auth.AuthCommand;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.kv.auth.Permission;
+import io.jangada.kv.store.Store;
 import io.jangada.node.session.RequestId;
 import io.jangada.node.session.SessionLimits;
 import io.jangada.node.session.SessionStats;
@@ -127,7 +127,8 @@ public final class StateCosts {
     }
 
     private static long ofPermission(Permission permission) {
-        long keyBytes = (long) permission.keyRange().key().size() + permission.keyRange().end().size();
+        long keyBytes =
+                (long) permission.keyRange().key().size() + permission.keyRange().end().size();
         return AUTH_ENTRY_BYTES + AUTH_COPIES * keyBytes;
     }
 

@@ -3,9 +3,9 @@ package io.jangada.server.etcd.state;
 import io.jangada.database.Commands;
 import io.jangada.frontend.log.UserText;
 import io.jangada.kv.Result;
-import io.jangada.kv.store.Store;
 import io.jangada.kv.auth.AuthCommand;
 import io.jangada.kv.auth.Caller;
+import io.jangada.kv.store.Store;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
 

@@ -3,9 +3,9 @@ package io.jangada.server.etcd.watch;
 import io.jangada.frontend.call.CallContext;
 import io.jangada.frontend.memory.MemoryAccount;
 import io.jangada.frontend.memory.MemoryKind;
+import io.jangada.kv.engine.EngineException;
 import io.jangada.kv.store.Store;
 import io.jangada.kv.watch.Watches;
-import io.jangada.kv.engine.EngineException;
 import io.jangada.server.metrics.PrometheusWriter;
 
 import org.jspecify.annotations.Nullable;

@@ -14,10 +14,10 @@ import io.jangada.frontend.memory.MemoryKind;
 import io.jangada.frontend.streaming.MessageBatch;
 import io.jangada.kv.Event;
 import io.jangada.kv.Key;
-import io.jangada.kv.Refusal;
 import io.jangada.kv.KeyRange;
-import io.jangada.kv.watch.Watcher;
+import io.jangada.kv.Refusal;
 import io.jangada.kv.auth.Caller;
+import io.jangada.kv.watch.Watcher;
 import io.jangada.server.etcd.activity.ActivitySampler;
 import io.jangada.server.etcd.rpc.OpenCalls;
 import io.jangada.server.etcd.rpc.RequestExecutor;
@@ -172,7 +172,8 @@ final class WatchStream
         if (now != checkedAuthRevision
                 && subscriptions.values().stream()
                         .anyMatch(each ->
-                                executor.guard().checkExistingWatch(user, each.keyRange()) != null)) {
+                                executor.guard().checkExistingWatch(user, each.keyRange())
+                                        != null)) {
             abort(EtcdError.STOPPED.status());
         }
         checkedAuthRevision = now;
@@ -215,7 +216,9 @@ final class WatchStream
         String refusal = denialReason(keyRange);
         if (refusal != null) {
             // An unauthorized client learns nothing else about its request.
-        } else if (!keyRange.isSingleKey() && !keyRange.isOpen() && keyRange.end().compareTo(keyRange.key()) <= 0) {
+        } else if (!keyRange.isSingleKey()
+                && !keyRange.isOpen()
+                && keyRange.end().compareTo(keyRange.key()) <= 0) {
             refusal = "mvcc: watcher range is empty";
         } else if (request.getStartRevision() < 0) {
             refusal = EtcdError.COMPACTED.text();

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.frontend.memory.MemoryBudget;
 import io.jangada.kv.DeleteRange;
 import io.jangada.kv.Key;
-import io.jangada.kv.Put;
 import io.jangada.kv.KeyRange;
+import io.jangada.kv.Put;
 import io.jangada.kv.Txn;
 import io.jangada.kv.Value;
 

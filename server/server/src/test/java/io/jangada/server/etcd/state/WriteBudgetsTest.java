@@ -5,17 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.database.DatabaseResultCodec;
 import io.jangada.kv.DeleteRange;
 import io.jangada.kv.Key;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Operation;
 import io.jangada.kv.Put;
 import io.jangada.kv.Range;
 import io.jangada.kv.Result;
-import io.jangada.kv.store.ResultBudget;
-import io.jangada.kv.KeyRange;
-import io.jangada.kv.store.Store;
-import io.jangada.kv.internal.record.StoredPairs;
 import io.jangada.kv.Txn;
 import io.jangada.kv.Value;
 import io.jangada.kv.engine.MemoryEngineDirectory;
+import io.jangada.kv.internal.record.StoredPairs;
+import io.jangada.kv.store.ResultBudget;
+import io.jangada.kv.store.Store;
 
 import org.junit.jupiter.api.Test;
 

@@ -6,10 +6,10 @@ import io.jangada.kv.Command;
 import io.jangada.kv.Compact;
 import io.jangada.kv.Event;
 import io.jangada.kv.Key;
-import io.jangada.kv.Put;
 import io.jangada.kv.KeyRange;
-import io.jangada.kv.store.Store;
+import io.jangada.kv.Put;
 import io.jangada.kv.Value;
+import io.jangada.kv.store.Store;
 import io.jangada.kv.watch.Watcher;
 import io.jangada.testing.frontend.TestHttpServer;
 

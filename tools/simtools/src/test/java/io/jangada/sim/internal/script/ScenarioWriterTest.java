@@ -1,5 +1,4 @@
 package io.jangada.sim.internal.script;
-import io.jangada.simtools.load.KeyValueLoad;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,6 +10,7 @@ import io.jangada.sim.internal.chance.KeyedRandom;
 import io.jangada.sim.internal.seed.Scene;
 import io.jangada.sim.internal.seed.SceneGenerator;
 import io.jangada.sim.seed.Family;
+import io.jangada.simtools.load.KeyValueLoad;
 import io.jangada.simtools.mutants.InvalidMutantException;
 import io.jangada.simtools.mutants.Mutant;
 import io.jangada.simtools.mutants.MutantCatalogue;
