@@ -44,7 +44,7 @@ record FakeRepository(Path root, Path classes) {
 
     private static final String TRIAL_TEXT =
             """
-            package io.jangada.sim.internal.seed;
+            package io.jangada.simtools.seed;
 
             public class ENTRY_POINT {
                 public static int calls;
@@ -75,7 +75,7 @@ record FakeRepository(Path root, Path classes) {
         write(root.resolve("library/raft/src/main/java/demo/User.java"), USER_TEXT);
         String entry = MutantEngine.SIM.entryClassName();
         Path engine =
-                root.resolve("library/sim/src/main/java/" + entry.replace('.', '/') + ".java");
+                root.resolve("tools/simtools/src/main/java/" + entry.replace('.', '/') + ".java");
         write(
                 engine,
                 TRIAL_TEXT.replace("ENTRY_POINT", entry.substring(entry.lastIndexOf('.') + 1)));

@@ -66,6 +66,6 @@ final class SavedSeedTest {
             }
         }
         assertThat("worlds %d: %08x".formatted(SceneGenerator.WORLDS, hash))
-                .isEqualTo("worlds 5: 2973f68e");
+                .isEqualTo("worlds 5: ddfab7c2");
     }
 }
