@@ -11,7 +11,7 @@
   </parent>
   <artifactId>bench</artifactId>
   <name>Jangada bench</name>
-  <description>Benchmarks against etcd and jraft, and JMH microbenchmarks.</description>
+  <description>Benchmarks against etcd and jraft.</description>
   <properties>
     <!-- Clients that do not read buffer their responses, up to 1 GiB when members are slow. Direct memory has the same limit. -->
     <test.heap>3g</test.heap>
@@ -23,11 +23,8 @@
     <dependency><groupId>io.jangada</groupId><artifactId>client</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId></dependency>
     <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId></dependency>
-    <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId></dependency>
     <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
     <dependency><groupId>com.alipay.sofa</groupId><artifactId>jraft-core</artifactId></dependency>
-    <!-- OverloadIT publishes its result on the scoreboard. -->
-    <dependency><groupId>io.jangada</groupId><artifactId>simtools</artifactId><scope>test</scope></dependency>
   </dependencies>
   <build>
     <plugins>
@@ -58,16 +55,6 @@
           <systemPropertyVariables>
             <jangada.root>${repository.root}</jangada.root>
           </systemPropertyVariables>
-        </configuration>
-      </plugin>
-      <!-- JMH generates the classes that call the microbenchmarks. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <configuration>
-          <annotationProcessorPaths combine.children="append">
-            <path><groupId>org.openjdk.jmh</groupId><artifactId>jmh-generator-annprocess</artifactId><version>${jmh.version}</version></path>
-          </annotationProcessorPaths>
         </configuration>
       </plugin>
     </plugins>

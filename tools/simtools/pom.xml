@@ -11,7 +11,7 @@
   </parent>
   <artifactId>simtools</artifactId>
   <name>Jangada simtools</name>
-  <description>The commands of the simulator, the model checker, mutation testing and the scoreboard. Not published.</description>
+  <description>The commands of the simulator, the model checker and mutation testing, and the simulated fault tests. Not published.</description>
   <properties>
     <!-- Java21IT runs a seed with these commands on JDK 21. Only the backup's simulation needs JDK 25. -->
     <maven.compiler.release>21</maven.compiler.release>

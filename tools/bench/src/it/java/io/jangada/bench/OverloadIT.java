@@ -13,7 +13,6 @@ import io.jangada.bench.scenario.ControlledOverload;
 import io.jangada.bench.scenario.OverloadBench;
 import io.jangada.bench.scenario.OverloadResult;
 import io.jangada.bench.scenario.OverloadResult.LoadLevel;
-import io.jangada.simtools.RealProcessRow;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,10 +24,10 @@ import java.util.LongSummaryStatistics;
 import java.util.Map;
 
 /**
- * Scoreboard row 29: members that share one CPU and are offered ten times their capacity keep most
- * of their goodput and clearly reject the rest. Meanwhile other clients put maximum-size values or
- * never read responses, and 10,000 watches must miss no event. Goodput is judged after a correction
- * for the speed of the machine.
+ * Members that share one CPU and are offered ten times their capacity keep most of their goodput
+ * and clearly reject the rest. Meanwhile other clients put maximum-size values or never read
+ * responses, and 10,000 watches must miss no event. Goodput is judged after a correction for the
+ * speed of the machine.
  */
 @Tag("slow")
 class OverloadIT {
@@ -36,6 +35,9 @@ class OverloadIT {
     private static final double SECONDS = 20;
 
     private static final int ROUNDS = Integer.getInteger("it.rounds", 1);
+
+    /** The goodput of fewer rounds varies more than its limit allows. */
+    private static final int ROUNDS_TO_JUDGE_GOODPUT = 5;
 
     private static final double TWICE_THE_HEAP = 2.0 * (512 << 20);
 
@@ -45,7 +47,6 @@ class OverloadIT {
         OverloadBench bench = new OverloadBench(SECONDS, List.of(1.0, 4.0, 10.0), ROUNDS);
         GreedyClients greedy = new GreedyClients();
         WatchingClients watching = new WatchingClients();
-        long startNanos = System.nanoTime();
 
         ControlledOverload controlled =
                 bench.run(
@@ -67,9 +68,13 @@ class OverloadIT {
         assertThat(greedy.rejected()).isPositive();
         assertThat(watching.changes()).isPositive();
         assertThat(result.residentBytes()).isLessThan((long) TWICE_THE_HEAP);
-        RealProcessRow.OVERLOAD.publish(
-                System.nanoTime() - startNanos, counts(controlled, greedy, watching));
-        // This comes after the publication, so that the page shows a collapse and its control.
+        Map<String, Long> counts = counts(controlled, greedy, watching);
+        System.out.println(counts);
+        if (ROUNDS >= ROUNDS_TO_JUDGE_GOODPUT) {
+            // The sender may fall 5 % short of ten times the peak.
+            assertThat(counts.get("percent offered")).isGreaterThanOrEqualTo(950);
+            assertThat(counts.get("percent of the peak")).isGreaterThanOrEqualTo(80);
+        }
         assertThat(result.worstToBestRatio())
                 .as("worst goodput over best")
                 .isGreaterThanOrEqualTo(0.5);

@@ -5,11 +5,8 @@ import io.jangada.bench.cluster.RunDirectory;
 import io.jangada.bench.report.BenchOutput;
 import io.jangada.bench.report.Figure;
 import io.jangada.bench.rows.BenchRun;
-import io.jangada.bench.rows.Flag;
 import io.jangada.bench.rows.Row;
 import io.jangada.bench.rows.Settings;
-import io.jangada.bench.rows.TargetChart;
-import io.jangada.bench.rows.TargetResults;
 import io.jangada.bench.rows.TargetTable;
 
 import picocli.CommandLine;
@@ -17,8 +14,7 @@ import picocli.CommandLine.Model.CommandSpec;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 
@@ -36,7 +32,7 @@ public final class Main implements Callable<Integer> {
         spec.addMixin("etcd", CommandSpec.forAnnotatedObject(etcd));
         spec.usageMessage().description(selection.description().split("\n", -1));
         spec.usageMessage().footer(selection.footer().split("\n", -1));
-        selection.allSettings().forEach(setting -> spec.add(setting.toArgument()));
+        selection.allSettings().forEach(setting -> spec.addOption(setting.toArgument()));
     }
 
     public static void main(String[] arguments) {
@@ -71,34 +67,16 @@ public final class Main implements Callable<Integer> {
         Settings settings = Settings.validate(selection.allSettings(), spec);
         etcd.apply();
         List<Row> rows = selection.select(settings);
-        TargetResults results = new TargetResults(settings.file(Flag.RESULTS));
-        if (settings.isOn(Flag.REPORT)) {
-            if (results.figures().isEmpty()) {
-                throw new IllegalArgumentException(
-                        "--report needs a --results file from an earlier run");
-            }
-            report(results.figures(), settings);
-            return 0;
-        }
+        List<Figure> figures = new ArrayList<>();
         List<String> failures =
                 new BenchRun(rows, settings, folder)
-                        .measure((row, figures, _) -> results.put(row, figures));
-        report(results.figures(), settings);
+                        .measure((_, ofRow, _) -> figures.addAll(ofRow));
+        if (!figures.isEmpty()) {
+            // The table is Markdown, so it is UTF-8 whatever the locale.
+            System.out.writeBytes(TargetTable.markdown(figures).getBytes(StandardCharsets.UTF_8));
+            System.out.flush();
+        }
         failures.forEach(BenchOutput::progress);
         return failures.isEmpty() ? 0 : 1;
-    }
-
-    private static void report(List<Figure> figures, Settings settings) throws IOException {
-        if (figures.isEmpty()) {
-            return;
-        }
-        // The table is for a Markdown file, so it is UTF-8 whatever the locale.
-        System.out.writeBytes(TargetTable.markdown(figures).getBytes(StandardCharsets.UTF_8));
-        System.out.flush();
-        Path chart = settings.file(Flag.CHART);
-        if (chart != null) {
-            Files.writeString(
-                    chart, TargetChart.svg(figures.stream().filter(Figure::hasPeer).toList()));
-        }
     }
 }

@@ -6,22 +6,27 @@ import java.util.EnumSet;
 import java.util.List;
 
 /**
- * One table of the performance page.
+ * One table of figures in the manual.
  *
  * @param name the name of its markers on the page, and of its file of results
+ * @param page the file that shows it
  * @param arguments the arguments of {@code jangada bench} that give the rows their settings
  */
-record PageTable(String name, String arguments, List<Row> rows) {
+record PageTable(String name, String page, String arguments, List<Row> rows) {
     /** The tables in the order in which they are measured, with the longest ones last. */
     static final List<PageTable> ALL =
             List.of(
                     new PageTable(
                             "targets",
+                            PerformancePage.FILE,
                             "targets --pairs 4 --starts 9",
                             List.copyOf(EnumSet.range(Row.IDLE, Row.LARGE_RANGE))),
-                    of("calls", "calls --times 1", Row.CALLS),
+                    new PageTable(
+                            "calls",
+                            "docs/reference/call-times.md",
+                            "calls --times 1",
+                            List.of(Row.CALLS)),
                     of("backup", "targets --row backup --pairs 4", Row.BACKUP),
-                    of("counts", "counts --row counts", Row.COUNTS),
                     of("leases", "--row lease --seconds 10", Row.WORKLOADS),
                     of("faults", "faults", Row.FAULTS),
                     of("ranges", "ranges", Row.RANGES),
@@ -38,7 +43,7 @@ record PageTable(String name, String arguments, List<Row> rows) {
                     of("capacity", "capacity", Row.CAPACITY));
 
     static PageTable of(String name, String arguments, Row... rows) {
-        return new PageTable(name, arguments, List.of(rows));
+        return new PageTable(name, PerformancePage.FILE, arguments, List.of(rows));
     }
 
     /** Returns the rows that {@code names} choose, by the table's name or by their own. */

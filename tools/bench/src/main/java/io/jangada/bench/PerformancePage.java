@@ -9,6 +9,7 @@ import com.google.gson.GsonBuilder;
 import com.google.gson.reflect.TypeToken;
 
 import io.jangada.bench.report.Figure;
+import io.jangada.bench.rows.RatioChart;
 import io.jangada.bench.rows.Row;
 import io.jangada.bench.rows.TargetTable;
 
@@ -16,16 +17,23 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** The performance page of the checkout at {@code root}, and the saved results behind it. */
 record PerformancePage(Path root) {
     static final String FILE = "docs/reference/performance.md";
+    static final String CHART = "docs/reference/performance.svg";
 
     private static final Gson JSON =
             new GsonBuilder().setPrettyPrinting().disableHtmlEscaping().create();
@@ -80,47 +88,84 @@ record PerformancePage(Path root) {
         }
     }
 
-    /** Replaces the text between the table's markers, unless one of its rows has no result. */
+    /**
+     * Replaces the table, and the summary of its headlines, unless one of its rows has no result.
+     */
     void write(PageTable table) throws IOException {
         if (!missing(table).isEmpty()) {
             return;
         }
-        String page = Files.readString(root.resolve(FILE));
-        String begin = "<!-- begin " + table.name() + " -->";
-        String end = "<!-- end " + table.name() + " -->";
+        Map<String, SavedRow> saved = read(table);
+        Function<Row, SavedRow> result = row -> Objects.requireNonNull(saved.get(row.label));
+        List<Figure> headlines = new ArrayList<>();
+        List<Figure> others = new ArrayList<>();
+        Set<Row> headlineRows = EnumSet.noneOf(Row.class);
+        for (Row row : table.rows()) {
+            for (Figure figure : result.apply(row).figures()) {
+                if (Headline.includes(row, figure)) {
+                    headlines.add(figure);
+                    headlineRows.add(row);
+                } else {
+                    others.add(figure);
+                }
+            }
+        }
+        String text =
+                (others.isEmpty() ? "" : TargetTable.withoutTargets(others))
+                        + table.rows().stream().map(result).map(SavedRow::text).collect(joining())
+                        + origin(table, table.rows(), result)
+                        + missedTargets(
+                                Stream.concat(headlines.stream(), others.stream()).toList());
+        replaceBetweenMarkers(table.page(), table.name(), text);
+        if (!headlines.isEmpty()) {
+            headlines.sort(Comparator.comparingDouble(Figure::advantage).reversed());
+            replaceBetweenMarkers(
+                    FILE,
+                    "summary",
+                    TargetTable.summary(headlines) + origin(table, headlineRows, result));
+            replace(root.resolve(CHART), RatioChart.svg(headlines));
+        }
+    }
+
+    private void replaceBetweenMarkers(String file, String name, String text) throws IOException {
+        String page = Files.readString(root.resolve(file));
+        String begin = "<!-- begin " + name + " -->";
+        String end = "<!-- end " + name + " -->";
         int from = page.indexOf(begin);
         int to = page.indexOf(end);
         if (from < 0 || to < from) {
-            throw new IOException("%s needs the lines %s and %s".formatted(FILE, begin, end));
+            throw new IOException("%s needs the lines %s and %s".formatted(file, begin, end));
         }
         replace(
-                root.resolve(FILE),
-                page.substring(0, from) + begin + "\n\n" + markdown(table) + page.substring(to));
+                root.resolve(file),
+                page.substring(0, from) + begin + "\n\n" + text + "\n" + page.substring(to));
     }
 
-    private String markdown(PageTable table) throws IOException {
-        Map<String, SavedRow> saved = read(table);
-        Function<Row, SavedRow> result = row -> Objects.requireNonNull(saved.get(row.label));
-        List<SavedRow> results = table.rows().stream().map(result).toList();
-        List<Figure> figures = results.stream().flatMap(row -> row.figures().stream()).toList();
+    /** Names the command, and the commit and machine of these rows. */
+    private static String origin(
+            PageTable table, Collection<Row> rows, Function<Row, SavedRow> result) {
         StringBuilder text =
-                new StringBuilder(figures.isEmpty() ? "" : TargetTable.markdown(figures));
-        results.forEach(row -> text.append(row.text()));
-        text.append("\nCommand: `./jangada bench ").append(table.arguments()).append("`.\n");
+                new StringBuilder("\nCommand: `./jangada bench " + table.arguments() + "`.\n");
         Map<String, String> origins =
-                table.rows().stream()
+                rows.stream()
                         .collect(
                                 groupingBy(
                                         result.andThen(
                                                 row -> row.commit() + " on " + row.machine()),
                                         LinkedHashMap::new,
                                         mapping(row -> row.label, joining(", "))));
-        origins.forEach((origin, rows) ->
+        origins.forEach((origin, labels) ->
                 text.append("Commit ")
                         .append(origin)
-                        .append(origins.size() == 1 ? "" : ": " + rows)
+                        .append(origins.size() == 1 ? "" : ": " + labels)
                         .append(".\n"));
-        return text + "\n";
+        return text.toString();
+    }
+
+    private static String missedTargets(List<Figure> figures) {
+        long targets = figures.stream().filter(figure -> figure.target() != null).count();
+        long missed = figures.stream().filter(Figure::missesTarget).count();
+        return missed == 0 ? "" : "Targets missed: %d of %d.\n".formatted(missed, targets);
     }
 
     /** An interruption leaves the old content or the new one. */

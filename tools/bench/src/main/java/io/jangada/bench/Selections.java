@@ -1,6 +1,5 @@
 package io.jangada.bench;
 
-import static io.jangada.bench.rows.Flag.CLIENTS;
 import static io.jangada.bench.rows.Flag.KEYS;
 import static io.jangada.bench.rows.Flag.MIB;
 import static io.jangada.bench.rows.Flag.SECONDS;
@@ -26,9 +25,6 @@ final class Selections {
     /** Half of the member's quota of 64 GiB, which also counts the keys and their overhead. */
     private static final int CAPACITY_MIB_MAX = 32 << 10;
 
-    private static final Setting JSON_FILE =
-            Flag.JSON.optional(Path.class, "Also write all measurements to this file as JSON.");
-
     static final Selection DEFAULT =
             new Selection(
                             "jangada bench",
@@ -48,18 +44,15 @@ operation fails the run, and all acknowledged keys are read back.\
                             Flag.ROW.list(
                                     String.class,
                                     "Run only the rows whose name contains all of these words"
-                                            + " (default: all rows)."),
-                            JSON_FILE)
+                                            + " (default: all rows)."))
                     .withExamples(
 """
   jangada bench                              run all rows (25 minutes or more)
   jangada bench --row put,100 --seconds 10   run the rows with these words
-  jangada bench --json result.json
   jangada bench all                          measure the performance page
   jangada bench targets                      check every performance target
   jangada bench counts                       report what an operation costs
-  jangada bench restart --help               describe another benchmark
-  jangada bench micro StepBench\
+  jangada bench store --help                 describe another benchmark\
 """);
 
     private static final Selection TARGETS =
@@ -88,22 +81,10 @@ a failed operation or a lost write fails the run.\
                                     Flag.BASELINE.optional(
                                             Path.class,
                                             "Also time the first calls of this built checkout of"
-                                                    + " Jangada."),
-                                    Flag.RESULTS.optional(
-                                            Path.class,
-                                            "Keep the results in this JSON file. Its rows from"
-                                                + " earlier runs are reported too, unless this run"
-                                                + " replaces them."),
-                                    Flag.CHART.optional(
-                                            Path.class, "Also write a chart to this SVG file."),
-                                    Flag.REPORT.optional(
-                                            boolean.class,
-                                            "Only report the rows in the --results file.")))
+                                                    + " Jangada.")))
                     .withExamples(
 """
-  jangada bench targets --results all.json --chart all.svg
-  jangada bench targets --results all.json --row start,idle   repeat two rows
-  jangada bench targets --results all.json --report           measure nothing\
+  jangada bench targets --row start,idle   run two rows\
 """);
 
     private static final Selection CALLS =
@@ -142,24 +123,6 @@ tools/bench/ceilings.properties. That needs strace and util-linux.\
                                     boolean.class,
                                     "Run only the row counts, and write its new ceilings.")));
 
-    private static final Selection LIBRARY =
-            new Selection(
-                    "library",
-"""
-Compares the Raft library with jraft-core 1.4.1.
-Each runs three members in one JVM, over loopback, with fsync. The leader gets
-256-byte entries with 1, 100 and 1,000 proposals in flight, in the order
-A B B A. Any failed proposal fails the run, and every member must have applied
-every acknowledged entry.\
-""",
-                    List.of(Row.LIBRARY_LOADS),
-                    SECONDS.seconds(10, "Duration of each measurement in seconds"),
-                    WARMUP.seconds(
-                                    10,
-                                    "Seconds of load on each library before the first measurement")
-                            .from(0),
-                    JSON_FILE);
-
     private static final Selection EMBEDDED =
             new Selection(
                     "embedded",
@@ -173,56 +136,6 @@ lost command or event fails the run; a missed target is marked in the table.\
                             .upTo(10),
                     SECONDS.seconds(3, "Duration of each measurement in seconds"),
                     WARMUP.seconds(10, "Seconds of load on each JVM before the first measurement"));
-
-    private static final Selection OVERLOAD =
-            new Selection(
-                    "overload",
-"""
-Measures goodput when a cluster is offered up to ten times its capacity.
-Transactions of 100 puts of 32 bytes go to three members at a fixed rate,
-regardless of responses, each with a deadline of 5 seconds. All members share
-CPU 0, so this needs taskset and at least two CPUs. A * marks a row in which the
-sender could not keep up the rate. All acknowledged transactions are read back.
-The capacity is the best goodput of 64 closed-loop clients. The row "closed"
-measures them once more, and the peak is the highest goodput of any row.
-The heaviest load is a multiple of the best goodput measured until then.\
-""",
-                    List.of(Row.OVERLOAD),
-                    SECONDS.seconds(10, "Duration of each measurement in seconds"),
-                    TIMES.list(
-                            Double.class,
-                            "Loads to offer, as multiples of the capacity (default: 1,2,4,10)."),
-                    Flag.WITHOUT_ETCD.optional(boolean.class, "Measure only Jangada."));
-
-    private static final Selection FAILOVER =
-            new Selection(
-                    "failover",
-"""
-Measures the pause in writes when the leader is killed.
-Repeatedly kills the leader of three Jangada members and of three etcd members,
-in the order A B B A, with ten heartbeats per election timeout. The pause is the
-longest time in which no client gets an acknowledgement. A call times out after
-125 to 250 ms and is retried on the next member. All acknowledged puts are read
-back.\
-""",
-                    List.of(Row.KILLS),
-                    TIMES.count(20, "Number of kills for each product"),
-                    CLIENTS.count(6, "Number of clients, each with one put in flight"),
-                    WARMUP.seconds(10, "Seconds of load before the first kill").from(0),
-                    Flag.ELECTION_TIMEOUT.count(1000, "Election timeout in milliseconds"));
-
-    private static final Selection HANDOVER =
-            new Selection(
-                    "handover",
-"""
-Measures the pause in writes when a leader hands leadership over.
-Under four writers, leadership is moved and the leader is stopped by SIGTERM,
-in three members of Jangada and in three of etcd. The target is a pause shorter
-than the election timeout of 1,000 ms. Every acknowledged put is read back.\
-""",
-                    List.of(Row.HANDOVER),
-                    TIMES.count(10, "Rounds for each product"),
-                    WARMUP.seconds(10, "Seconds of load before the first round").from(0));
 
     private static final Selection FAULTS =
             new Selection(
@@ -241,34 +154,6 @@ namespaces of its own, and leaves only the logs.\
                     Flag.ROW.list(
                             Fault.class,
                             "Run only these of ${COMPLETION-CANDIDATES} (default: all)."));
-
-    private static final Selection RESTART =
-            new Selection(
-                    "restart",
-"""
-Measures how long a killed follower takes to serve again.
-The time runs from the start of its process until it serves a linearizable read,
-in a cluster of three, for Jangada and then etcd. In the first case the flags
-ask for no snapshots, so that the log is as long as the product lets it grow. In
-the second the log is short. Files are in the page cache.\
-""",
-                    List.of(Row.RESTART),
-                    MIB.count(1024, "MiB of values to store before the restarts").from(0),
-                    TIMES.count(3, "Number of restarts for each case"));
-
-    private static final Selection JOIN =
-            new Selection(
-                    "join",
-"""
-Measures how long an empty member takes to catch up and become a voter.
-The other three have compacted their logs, so it needs a snapshot. Times run
-from the start of its process until it serves the last key written, and until
-it is promoted. Also reports the bytes it read and wrote (network and files)
-and the latency of two concurrent writers. Runs Jangada, then etcd. All
-acknowledged puts are read back.\
-""",
-                    List.of(Row.JOIN),
-                    MIB.count(1024, "MiB of values to store before the member joins").from(0));
 
     private static final Selection STORE =
             new Selection(
@@ -345,26 +230,10 @@ restored store differs.\
                     MIB.count(20_480, "Size of the values together, in MiB").upTo(CAPACITY_MIB_MAX),
                     VALUE_BYTES.count(8192, "Size of each value").upTo(StoreFiller.TXN_BYTES_MAX));
 
-    private static final Selection MICRO =
-            new Selection(
-                    "micro",
-"""
-Runs JMH microbenchmarks of single components.
-StepBench measures the Raft core, JournalBench the write-ahead log and
-StoreBench the key-value store.\
-""",
-                    List.of(Row.MICRO),
-                    Flag.NAME.optional(
-                            String.class,
-                            "Run only the benchmarks whose name matches this regular expression"
-                                    + " (default: all)."),
-                    SECONDS.seconds(2, "Duration of each JMH iteration in seconds"),
-                    Flag.FORKS.count(1, "Number of fresh JVMs for each benchmark").from(0));
-
     static final List<Selection> SUBCOMMANDS =
             List.of(
-                    TARGETS, CALLS, COUNTS, LIBRARY, EMBEDDED, OVERLOAD, FAILOVER, HANDOVER, FAULTS,
-                    RESTART, JOIN, STORE, RANGES, STANDBY, GROUPS, CAPACITY, MICRO);
+                    TARGETS, CALLS, COUNTS, EMBEDDED, FAULTS, STORE, RANGES, STANDBY, GROUPS,
+                    CAPACITY);
 
     private Selections() {}
 

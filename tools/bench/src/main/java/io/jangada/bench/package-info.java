@@ -4,8 +4,7 @@
  *
  * <p>{@code ClusterBench} drives two {@code BenchCluster}s of three processes with the same {@code
  * ClosedLoopLoad}. {@code LibraryBench} drives two {@code LibraryProcess}es, each of which runs a
- * {@code LibraryCluster} under a {@code LibraryLoad}. The {@code micro} package has JMH benchmarks
- * of single components.
+ * {@code LibraryCluster} under a {@code LibraryLoad}.
  */
 @NullMarked
 package io.jangada.bench;

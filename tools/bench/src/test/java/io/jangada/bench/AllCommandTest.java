@@ -3,6 +3,9 @@ package io.jangada.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
+
 import io.jangada.bench.PerformancePage.SavedRow;
 import io.jangada.bench.report.Figure;
 import io.jangada.bench.report.Metric;
@@ -21,6 +24,7 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 
 final class AllCommandTest {
     private static final List<PageTable> TABLES =
@@ -30,6 +34,8 @@ final class AllCommandTest {
     private static final String PAGE =
             """
             Before.
+            <!-- begin summary -->
+            <!-- end summary -->
             <!-- begin first -->
             old first
             <!-- end first -->
@@ -88,19 +94,28 @@ final class AllCommandTest {
     }
 
     @Test
-    void writesTablesBetweenMarkersAndShowsARangeWithOneAsLevel() throws Exception {
+    void writesEachFigureOnceBetweenItsMarkers() throws Exception {
         assertThat(run("a1")).isEmpty();
 
         assertThat(page())
                 .isEqualTo(
                         """
                         Before.
+                        <!-- begin summary -->
+
+                        | Workload | Figure | Jangada | etcd | Ratio | Range | Ahead |
+                        |---|---|--:|--:|--:|---|---|
+                        | cli | CPU, s | 4.00 | 2.00 | level | 1.00 to 3.00 | neither |
+
+                        Command: `./jangada bench targets`.
+                        Commit a1 on m.
+
+                        <!-- end summary -->
                         <!-- begin first -->
 
-                        | Workload | Figure | Jangada | Peer | Ratio | Range | Target | Result |
-                        |---|---|--:|--:|--:|---|---|---|
-                        | idle | CPU, s | 5.00 | 2.00 | 2.50 | 2.00 to 3.00 |  |  |
-                        | cli | CPU, s | 4.00 | 2.00 | level | 1.00 to 3.00 |  |  |
+                        | Workload | Figure | Jangada | Peer | Ratio | Range |
+                        |---|---|--:|--:|--:|---|
+                        | idle | CPU, s | 5.00 | 2.00 | 2.50 | 2.00 to 3.00 |
 
                         Command: `./jangada bench targets`.
                         Commit a1 on m.
@@ -180,15 +195,38 @@ final class AllCommandTest {
     }
 
     @Test
-    void everyTableHasValidArgumentsAndMarkersOnThePage() throws IOException {
-        String page = Files.readString(Path.of("../..", PerformancePage.FILE));
+    void manualShowsTheSavedResults() throws IOException {
+        Path checkout = Path.of("../..");
+        Set<String> written = new TreeSet<>(Set.of(PerformancePage.CHART));
+        PageTable.ALL.forEach(table -> written.add(table.page()));
+        for (String file : written) {
+            Files.copy(checkout.resolve(file), root.resolve(file), REPLACE_EXISTING);
+        }
+        Files.createDirectories(root.resolve("docs/benchmarks"));
+        try (var results = Files.newDirectoryStream(checkout.resolve("docs/benchmarks"))) {
+            for (Path file : results) {
+                Files.copy(file, root.resolve(checkout.relativize(file)));
+            }
+        }
+
         for (PageTable table : PageTable.ALL) {
             var _ = Main.settingsOf(table.arguments());
-            assertThat(page)
+            assertThat(root.resolve(table.page()))
+                    .content(UTF_8)
                     .containsSubsequence(
                             "<!-- begin " + table.name() + " -->",
                             "<!-- end " + table.name() + " -->");
+            new PerformancePage(root).write(table);
         }
+
+        for (String file : written) {
+            assertThat(Files.readString(checkout.resolve(file)))
+                    .as("%s, which ./jangada bench all writes", file)
+                    .isEqualTo(Files.readString(root.resolve(file)));
+        }
+        assertThat(page().split("<!-- end summary", -1)[0].lines())
+                .filteredOn(line -> line.matches(".*\\| (Jangada|neither|etcd) \\|"))
+                .hasSameSizeAs(Headline.ALL);
     }
 
     @Test

@@ -36,20 +36,14 @@ final class SelectionsTest {
         return selection.select(Settings.validate(selection.allSettings(), parse(arguments)));
     }
 
-    /** Each line has all the flags of a released command. */
+    /** Each line has the flags of a command. */
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "--seconds 1 --warmup 0 --row put,100 --json a --dir d",
-                "targets --row cli --results a --chart b --report --seconds 1 --pairs 1 --warmup 1",
+                "--seconds 1 --warmup 0 --row put,100 --dir d",
+                "targets --row cli --seconds 1 --pairs 1 --warmup 1",
                 "targets --start-seconds 1 --idle-seconds 1 --kills 1 --keys 1",
-                "library --seconds 1 --warmup 0 --json a",
-                "overload --seconds 1 --times 1,2.5 --without-etcd",
-                "failover --times 1 --clients 1 --warmup 0 --election-timeout 100",
-                "handover --times 1 --warmup 0",
                 "faults --row none",
-                "restart --mib 1 --times 1",
-                "join --mib 1",
                 "store --keys 1 --scale 1 --times 1",
                 "ranges --keys 1000 --times 1 --value-bytes 1 --seconds 0 --warmup 0 --row"
                         + " catch-up",
@@ -57,9 +51,8 @@ final class SelectionsTest {
                         + " hosts,rate",
                 "standby --keys 1 --seconds 1 --warmup 1",
                 "capacity --mib 1 --value-bytes 1",
-                "micro StepBench --seconds 0.5 --forks 0"
             })
-    void acceptsReleasedFlags(String line) {
+    void acceptsFlags(String line) {
         String[] arguments = line.split(" ", -1);
         assertThat(parse(arguments).commandLine().getUnmatchedArguments()).isEmpty();
         if (!line.startsWith("-")) {
@@ -83,8 +76,8 @@ final class SelectionsTest {
                 .containsExactly(Row.IDLE, Row.PUT_100);
         assertThat(select("groups")).containsExactly(Row.RATE, Row.HOSTS, Row.HOST_RESTART);
         assertThat(select("counts", "--record")).containsExactly(Row.COUNTS);
-        assertThatThrownBy(() -> select("targets", "--row", "micro"))
-                .hasMessageContainingAll("\"micro\"", "put-1, floor, get-1");
+        assertThatThrownBy(() -> select("targets", "--row", "store"))
+                .hasMessageContainingAll("\"store\"", "put-1, floor, get-1");
     }
 
     @ParameterizedTest
@@ -95,7 +88,8 @@ final class SelectionsTest {
                 "targets --warmup NaN | --warmup must be positive and finite, was NaN",
                 "--warmup -1 | --warmup must be at least 0 and finite, was -1.0",
                 "ranges --times 101 | --times must be from 1 to 100, was 101",
-                "targets --chart /nowhere/a | --chart is in /nowhere, which is not a directory"
+                "targets --baseline /nowhere/a | --baseline is in /nowhere, which is not a"
+                        + " directory"
             })
     void rejectsInvalidValueBeforeMeasuring(String line, String message) {
         StringWriter errors = new StringWriter();

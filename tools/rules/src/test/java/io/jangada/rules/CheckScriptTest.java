@@ -120,13 +120,6 @@ final class CheckScriptTest extends CheckScriptTestBase {
     }
 
     @Test
-    void rowMayRunForHours() throws Exception {
-        sandbox.maven("echo \"$*\"");
-        assertThat(sandbox.run("check", "--row", "27").out())
-                .contains("-Dtest.seconds.max=14400", "-Done.test.seconds.max=14400");
-    }
-
-    @Test
     void ignoresReportsOfEarlierRun() throws Exception {
         Run first = sandbox.run("check", "--only", "slow");
         sandbox.maven("exit 0");
@@ -457,24 +450,5 @@ final class CheckScriptTest extends CheckScriptTestBase {
         Run part = sandbox.run("check", "--only", "nothing");
         assertThat(part.exit()).isEqualTo(1);
         assertThat(part.err()).contains("no such part: nothing");
-    }
-
-    @Test
-    void rowOptionRunsTestOfScoreboardRow() throws Exception {
-        fakeMavenReports("tests=\"1\" errors=\"0\" skipped=\"0\" failures=\"0\"");
-        Run good = sandbox.run("check", "--row", "27");
-        assertThat(good.out()).isEqualTo("1 passed, 0 failed, 0 skipped\n");
-        assertThat(good.exit()).isZero();
-        fakeMavenReports("tests=\"2\" errors=\"0\" skipped=\"0\" failures=\"1\"");
-        assertThat(sandbox.run("check", "--row", "27").exit()).isEqualTo(1);
-        sandbox.maven("echo \"$@\"");
-        Run none = sandbox.run("check", "--row", "27");
-        assertThat(none.exit()).isEqualTo(1);
-        assertThat(none.out())
-                .contains("-Dit.test=ManyPowerCutsIT ", "-Dscoreboard.root=/", " -Dit.cuts=500")
-                .endsWith("\n0 passed, 0 failed, 0 skipped\n");
-        Run unknown = sandbox.run("check", "--row", "3");
-        assertThat(unknown.exit()).isEqualTo(1);
-        assertThat(unknown.err()).contains("no such row: 3; use one of ");
     }
 }

@@ -362,7 +362,7 @@ final class LauncherTest {
     @CsvSource({
         "help get, client, get --help",
         "help lease grant, client, lease grant --help",
-        "help bench restart, bench, restart --help",
+        "help bench store, bench, store --help",
         "help server, server, server --help",
         "help raft members, server, raft members --help",
         "help flags, client, --help"
@@ -647,7 +647,7 @@ final class LauncherTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"bench", "example", "sim", "explore", "scoreboard", "dist"})
+    @ValueSource(strings = {"bench", "example", "sim", "explore", "dist"})
     void packageNeitherListsNorRunsDevelopmentCommand(String command) throws Exception {
         installPackage();
         assertFails(runPackaged(command), '"' + command + "\" is a development command");

@@ -14,11 +14,9 @@ import java.util.stream.Stream;
 
 /** Judges whether seeds that violated no invariant covered enough to count as evidence. */
 final class CoverageChecks {
-    /** The fewest seeds for a run whose result is published. */
-    static final int SEEDS_TO_PUBLISH = 1_000;
-
     private static final int SEEDS_TO_CHECK_FAULT_EFFECTS = 100;
     private static final int SEEDS_TO_REACH_CASES = 200;
+    private static final int SEEDS_TO_REACH_RARE_CASES = 1_000;
     private static final int SEEDS_TO_REACH_ALL_PROBES = 10_000;
 
     /**
@@ -63,7 +61,7 @@ final class CoverageChecks {
         String kind = workload.durableCases().isEmpty() ? workload.word() : "durable";
         int seedsMin =
                 workload == WorkloadKind.DATABASE || workload == WorkloadKind.HOSTS
-                        ? SEEDS_TO_PUBLISH
+                        ? SEEDS_TO_REACH_RARE_CASES
                         : SEEDS_TO_REACH_CASES;
         List<String> unreached = statistics.unreached(all);
         printReached(kind + " cases", all, unreached);

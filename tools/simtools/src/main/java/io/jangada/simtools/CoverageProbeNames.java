@@ -62,7 +62,7 @@ final class CoverageProbeNames {
 
     /**
      * Needs garbage in both a record header and its identifier, in a batch of 17 entries or more.
-     * Scoreboard row 1 has such batches; random seeds are not expected to.
+     * WalPowerCutsTest has such batches; random seeds are not expected to.
      */
     static final List<String> POWER_CUT_ROW_ONLY = List.of("recovery-lost-index-and-term");
 

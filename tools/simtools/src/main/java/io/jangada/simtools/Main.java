@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
-/** Entry point of the test tools: the simulator, the model checker and the fault scoreboard. */
+/** Entry point of the test tools: the simulator and the model checker. */
 @Command(
         name = "jangada",
-        subcommands = {SimCommand.class, ExploreCommand.class, ScoreboardCommand.class},
+        subcommands = {SimCommand.class, ExploreCommand.class},
         description = "Tests Jangada's production code by simulation and model checking.",
         mixinStandardHelpOptions = true)
 public final class Main {

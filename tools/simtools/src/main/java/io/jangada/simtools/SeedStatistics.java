@@ -12,7 +12,6 @@ import io.jangada.simtools.subsystem.Subsystem;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -164,27 +163,6 @@ final class SeedStatistics {
         List<String> lines = new ArrayList<>();
         addTable(lines, "event", "");
         return lines;
-    }
-
-    /** Returns the counts of each scoreboard metric after these runs. */
-    Map<TestQualityMetric, Map<String, Long>> metricCounts() {
-        long seconds = Math.max(1, busyNanos / 1_000_000_000L);
-        long simulated = sum(nanos) / 1_000_000_000L;
-        long kinds = names(STEP).size();
-        long marks = CoverageProbeNames.ALL.size();
-        return Map.of(
-                TestQualityMetric.PROBES,
-                Map.of("marks", marks, "reached", marks - unreachedProbes().size()),
-                TestQualityMetric.STATES,
-                Map.of("states", states(), "kinds of steps", kinds),
-                TestQualityMetric.SPEED,
-                Map.of(
-                        "events per second",
-                        events() / seconds,
-                        "simulated seconds per second",
-                        simulated / seconds),
-                TestQualityMetric.SEEDS,
-                Map.of("seeds", (long) runs(), "simulated hours", simulated / 3600));
     }
 
     /** Returns an estimate of the number of distinct cluster states seen. */

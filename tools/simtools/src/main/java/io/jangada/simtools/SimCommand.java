@@ -205,13 +205,6 @@ final class SimCommand implements Callable<Integer> {
             description = "Run only the mutants with these ids, such as M2,X3. Implies --mutants.")
     List<String> mutantIds = List.of();
 
-    @Option(
-            names = "--write",
-            description =
-                    "Write the results to docs/reference/scoreboard.md. With --mutants, start at"
-                            + " the first seed instead of each mutant's known killing seed.")
-    boolean write;
-
     @Option(names = "--long", description = "Simulate ten minutes for each seed instead of one.")
     boolean longer;
 
@@ -284,19 +277,11 @@ final class SimCommand implements Callable<Integer> {
             return runMany(chosen);
         }
         boolean mutating = mutants || !mutantIds.isEmpty();
-        boolean whole =
-                mutants
-                        ? mutantIds.isEmpty()
-                        : seeds != null && seeds >= CoverageChecks.SEEDS_TO_PUBLISH;
-        if (write && (!whole || seed != null || file != null)) {
-            return Main.fail(
-                    "--write requires --seeds 1000 or more, or --mutants with all mutants");
+        if (workload != null && mutating) {
+            return Main.fail("--workload cannot be combined with --mutants or --mutant");
         }
-        if (workload != null && (write || mutating)) {
-            return Main.fail("--workload cannot be combined with --write, --mutants or --mutant");
-        }
-        if (variant != null && (write || mutating)) {
-            return Main.fail("--variant cannot be combined with --write, --mutants or --mutant");
+        if (variant != null && mutating) {
+            return Main.fail("--variant cannot be combined with --mutants or --mutant");
         }
         if (variant != null && file != null) {
             return Main.fail("--variant cannot be combined with --file");
@@ -308,8 +293,7 @@ final class SimCommand implements Callable<Integer> {
         if (mutating) {
             int each = (int) Math.min(Integer.MAX_VALUE, seeds == null ? MUTANT_SEEDS : seeds);
             long timeout = minutes == null ? Long.MAX_VALUE : (long) (minutes * 60 * SECOND_NANOS);
-            return new MutantSuiteRun(mutantIds, from, each, timeout, threads, recordedCommand())
-                    .run(write);
+            return new MutantSuiteRun(mutantIds, from, each, timeout, threads).run();
         }
         try {
             if (generatorVersion != null) {
@@ -469,32 +453,7 @@ final class SimCommand implements Callable<Integer> {
         if (exit == 0 && chosen.samplesHosts()) {
             exit = CoverageChecks.checkCases(statistics, chosen.family(), WorkloadKind.HOSTS);
         }
-        if (write && exit == 0) {
-            Path root = Main.root().toAbsolutePath();
-            for (var entry : statistics.metricCounts().entrySet()) {
-                MetricMeasurement.of(
-                                entry.getKey(),
-                                recordedCommand(),
-                                root,
-                                aggregator.elapsedNanos(),
-                                entry.getValue())
-                        .write(root, entry.getKey());
-            }
-            print("wrote " + ScoreboardPage.FILE);
-        }
         return exit;
-    }
-
-    /** Returns this {@code --write} command with the options that choose its runs. */
-    String recordedCommand() {
-        return "./jangada sim"
-                + (mutants ? " --mutants" : "")
-                + (seeds == null ? "" : " --seeds " + seeds)
-                + (from == 1 ? "" : " --from " + from)
-                + (Family.of(family) == Family.MIX ? "" : " --family " + family)
-                + (longer ? " --long" : "")
-                + (minutes == null ? "" : " --minutes " + minutes)
-                + " --write";
     }
 
     private SeedCheckpoint checkpoint(long last) throws IOException {

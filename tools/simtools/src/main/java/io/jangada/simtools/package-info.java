@@ -1,6 +1,6 @@
 /**
- * The command line of the simulator, the model checker and the scoreboard, started by {@link Main}.
- * The subpackages and the module {@code sim} do the work.
+ * The command line of the simulator and the model checker, started by {@link Main}. The subpackages
+ * and the module {@code sim} do the work.
  */
 @NullMarked
 package io.jangada.simtools;

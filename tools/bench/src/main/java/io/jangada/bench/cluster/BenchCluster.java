@@ -58,7 +58,7 @@ public final class BenchCluster extends ProcessCluster<LoggedProcess> implements
     final @Nullable BenchCertificates certificates;
     private final Path directory;
     private final List<ManagedChannel> control = new ArrayList<>();
-    private List<String> additionalFlags;
+    private final List<String> additionalFlags;
 
     /** The members that were stopped on purpose. A load's thread reads it too. */
     private final Set<Integer> stopped = ConcurrentHashMap.newKeySet();
@@ -216,15 +216,6 @@ public final class BenchCluster extends ProcessCluster<LoggedProcess> implements
             nanos += ProcessCounters.cpuNanos(member(i).pid());
         }
         return nanos / 1e9 / size();
-    }
-
-    /** Kills and restarts the members one at a time, with different additional flags. */
-    public void restartWith(List<String> flags) {
-        additionalFlags = flags;
-        for (int i = 0; i < members().size(); i++) {
-            kill(i);
-            restartAndAwait(i);
-        }
     }
 
     /** Returns the number of the current leader. */

@@ -22,11 +22,6 @@ public record MemberUsage(BenchCluster cluster) {
                 / 1000;
     }
 
-    /** Returns a member's counter from {@code /proc/PID/io}, such as {@code rchar}. */
-    public long ioCounter(int member, String name) {
-        return ProcessCounters.counter(cluster.member(member).process, "io", name);
-    }
-
     /** Returns a member's number from {@code /proc/PID/status}, where sizes are in KiB. */
     public long statusCounter(int member, String name) {
         return ProcessCounters.counter(cluster.member(member).process, "status", name);

@@ -2,6 +2,7 @@ package io.jangada.bench.library;
 
 import io.jangada.bench.library.LibraryCluster.LibraryProduct;
 import io.jangada.bench.report.BenchOutput;
+import io.jangada.bench.report.LoadMeasurement;
 import io.jangada.bench.report.Paired;
 
 import java.io.IOException;
@@ -31,19 +32,21 @@ public record LibraryBench(Api api, double seconds, double warmUpSeconds) {
 
     static final List<Integer> IN_FLIGHT = List.of(1, 100, 1000);
 
-    public List<LibraryReport.InFlightResult> run(Path directory)
-            throws IOException, InterruptedException {
+    /** The measurements of both libraries with this many proposals in flight. */
+    public record InFlightResult(int inFlight, Paired<LoadMeasurement> pairs) {}
+
+    public List<InFlightResult> run(Path directory) throws IOException, InterruptedException {
         BenchOutput.progress("starting three members of each library in " + directory);
         try (LibraryProcess ours = LibraryProcess.start(api.ours, directory);
                 LibraryProcess theirs = LibraryProcess.start(api.theirs, directory)) {
             BenchOutput.progress("warming up");
             ours.run(100, warmUpSeconds);
             theirs.run(100, warmUpSeconds);
-            List<LibraryReport.InFlightResult> rows = new ArrayList<>();
+            List<InFlightResult> rows = new ArrayList<>();
             for (int inFlight : IN_FLIGHT) {
                 BenchOutput.progress(inFlight + " in flight");
                 var pairs = Paired.measure(2, ours, theirs, each -> each.run(inFlight, seconds));
-                rows.add(new LibraryReport.InFlightResult(inFlight, pairs));
+                rows.add(new InFlightResult(inFlight, pairs));
             }
             BenchOutput.progress("comparing what the members applied");
             BenchOutput.progress(

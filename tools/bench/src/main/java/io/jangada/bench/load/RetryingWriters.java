@@ -9,8 +9,6 @@ import io.jangada.api.etcdserverpb.PutRequest;
 import io.jangada.bench.cluster.BenchCluster;
 import io.jangada.bench.cluster.Polling;
 
-import org.HdrHistogram.ConcurrentHistogram;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
@@ -32,8 +30,6 @@ public final class RetryingWriters implements AutoCloseable {
     private final List<WriterLoop> writers = new ArrayList<>();
     private final List<Thread> threads = new ArrayList<>();
     private final WritePauseTracker pauses = new WritePauseTracker();
-    private final ConcurrentHistogram latencies =
-            new ConcurrentHistogram(TimeUnit.MINUTES.toNanos(1), 3);
     private volatile boolean stopping;
 
     public RetryingWriters(BenchCluster cluster, int count) {
@@ -70,14 +66,10 @@ public final class RetryingWriters implements AutoCloseable {
         }
 
         private void run() {
-            long startNanos = System.nanoTime();
             while (!stopping) {
                 try {
                     revisions.add(put());
-                    long now = System.nanoTime();
-                    pauses.recordAcknowledgement(now);
-                    latencies.recordValue(now - startNanos);
-                    startNanos = now;
+                    pauses.recordAcknowledgement(System.nanoTime());
                 } catch (StatusRuntimeException failed) {
                     member = (member + 1) % channels.size();
                     LockSupport.parkNanos(PAUSE_NANOS);
@@ -135,13 +127,6 @@ public final class RetryingWriters implements AutoCloseable {
             thread.join();
         }
         threads.clear();
-    }
-
-    /** Returns the p99 latency of the puts since the last call, including their retries. */
-    public double takeP99Millis() {
-        double p99 = latencies.getValueAtPercentile(99) / 1e6;
-        latencies.reset();
-        return p99;
     }
 
     /** Waits for {@code puts} further acknowledgements. */

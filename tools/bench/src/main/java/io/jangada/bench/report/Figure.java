@@ -77,15 +77,6 @@ public record Figure(
 
     /** Returns how many times better than the peer Jangada is; below 1, it is worse. */
     public double advantage() {
-        return advantageAt(ratio());
-    }
-
-    /** Returns the advantage at which {@code goal} is just met. */
-    public double advantageAt(Target goal) {
-        return advantageAt(goal.isRatio() ? goal.limit() : ratio() * goal.limit() / ourMedian());
-    }
-
-    private double advantageAt(double ratio) {
-        return metric.isRate() ? ratio : 1 / ratio;
+        return metric.isRate() ? ratio() : 1 / ratio();
     }
 }

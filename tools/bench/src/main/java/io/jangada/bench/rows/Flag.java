@@ -6,22 +6,13 @@ import java.util.Locale;
 public enum Flag {
     BASELINE("DIR"),
     BUSY_GROUPS("N"),
-    CHART("FILE"),
-    CLIENTS("N"),
-    ELECTION_TIMEOUT("MS"),
-    FORKS("N"),
     GROUPS("N"),
     IDLE_SECONDS("S"),
-    JSON("FILE"),
     KEYS("N"),
     KILLS("N"),
     MIB("MIB"),
-    /** The only argument without a flag's name. */
-    NAME("NAME"),
     PAIRS("N"),
     RECORD(""),
-    REPORT(""),
-    RESULTS("FILE"),
     ROW("ROW"),
     SCALE("N"),
     SECONDS("S"),
@@ -29,8 +20,7 @@ public enum Flag {
     STARTS("N"),
     TIMES("N"),
     VALUE_BYTES("N"),
-    WARMUP("S"),
-    WITHOUT_ETCD("");
+    WARMUP("S");
 
     final String text = "--" + name().toLowerCase(Locale.ROOT).replace('_', '-');
     final String placeholder;

@@ -52,7 +52,6 @@ public enum Row {
     CALLS("each call and command by one client, small and large", Scenarios::calls),
     COUNTS("bytes, system calls and engine records, in fixed batches", Scenarios::counts),
     WORKLOADS("puts, gets, leases and watches of 1 to 10,000 clients", Scenarios::workloads),
-    LIBRARY_LOADS("the library's rate, latency and CPU time", Scenarios::libraryLoads),
     RAFT_NODE(
             "commands through RaftNode, beside jraft",
             run -> Scenarios.embedded(run, Api.RAFT_NODE, "RaftNode")),
@@ -61,12 +60,7 @@ public enum Row {
             run -> Scenarios.embedded(run, Api.RAFT_CLIENT, "RaftClient")),
     TIMERS("100,000 pending timers: commands, heap and firing", Scenarios::timers),
     SUBSCRIBERS("1,000 subscribers: commands, latency and deliveries", Scenarios::subscribers),
-    OVERLOAD("goodput at up to ten times the capacity", Scenarios::overload),
-    KILLS("the pauses of many failovers", Scenarios::kills),
-    HANDOVER("the pause when a leader hands over", Scenarios::handover),
     FAULTS("failed calls while one member is sick", Scenarios::faults),
-    RESTART("a killed follower serves again", Scenarios::restart),
-    JOIN("an empty member catches up and votes", Scenarios::join),
     STORE("memory, disk, restart and join of a large store", Scenarios::store),
     RANGES("lists, counts, locks and watched updates", Scenarios::ranges),
     STANDBY("a standby of etcd under load, and its promotion", Scenarios::standby),
@@ -75,8 +69,7 @@ public enum Row {
     RATE("commands per second over many groups", Scenarios::groupRate),
     HOSTS("hosts that are idle, killed and restarted", Scenarios::hosts),
     HOST_RESTART("the restart of a host with idle groups", Scenarios::hostRestart),
-    CAPACITY("far more data than memory", Scenarios::capacity),
-    MICRO("JMH microbenchmarks", Scenarios::micro);
+    CAPACITY("far more data than memory", Scenarios::capacity);
 
     public final String label = name().toLowerCase(Locale.ROOT).replace('_', '-');
     public final String description;

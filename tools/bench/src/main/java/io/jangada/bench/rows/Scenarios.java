@@ -2,7 +2,6 @@ package io.jangada.bench.rows;
 
 import static io.jangada.bench.load.ClosedLoopLoad.OperationKind.PUT;
 import static io.jangada.bench.rows.Flag.BUSY_GROUPS;
-import static io.jangada.bench.rows.Flag.CLIENTS;
 import static io.jangada.bench.rows.Flag.KEYS;
 import static io.jangada.bench.rows.Flag.MIB;
 import static io.jangada.bench.rows.Flag.SECONDS;
@@ -23,11 +22,9 @@ import io.jangada.bench.library.HostBench;
 import io.jangada.bench.library.HostRestartBench;
 import io.jangada.bench.library.LibraryBench;
 import io.jangada.bench.library.LibraryBench.Api;
-import io.jangada.bench.library.LibraryReport;
 import io.jangada.bench.library.ScaleProcess;
 import io.jangada.bench.load.ClosedLoopLoad;
 import io.jangada.bench.load.RangeLoad;
-import io.jangada.bench.micro.JournalBench;
 import io.jangada.bench.report.BenchOutput;
 import io.jangada.bench.report.Figure;
 import io.jangada.bench.report.LoadMeasurement;
@@ -35,23 +32,11 @@ import io.jangada.bench.report.Paired;
 import io.jangada.bench.scenario.CapacityBench;
 import io.jangada.bench.scenario.CatchUpBench;
 import io.jangada.bench.scenario.ClusterBench;
-import io.jangada.bench.scenario.ClusterBenchReport;
-import io.jangada.bench.scenario.FailoverBench;
 import io.jangada.bench.scenario.FirstCallsBench;
 import io.jangada.bench.scenario.FirstCallsBench.FirstCalls;
-import io.jangada.bench.scenario.HandoverBench;
-import io.jangada.bench.scenario.JoinBench;
 import io.jangada.bench.scenario.LargeStoreBench;
-import io.jangada.bench.scenario.OverloadBench;
-import io.jangada.bench.scenario.OverloadResult;
 import io.jangada.bench.scenario.RangeBench;
-import io.jangada.bench.scenario.RestartBench;
 import io.jangada.bench.scenario.StandbyBench;
-
-import org.openjdk.jmh.runner.Runner;
-import org.openjdk.jmh.runner.RunnerException;
-import org.openjdk.jmh.runner.options.OptionsBuilder;
-import org.openjdk.jmh.runner.options.TimeValue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -184,17 +169,7 @@ final class Scenarios {
         var rows = ClusterBench.rows(run.settings.list(Flag.ROW, List.of()));
         var bench = new ClusterBench(run.settings.seconds(SECONDS), run.settings.seconds(WARMUP));
         var results = run.folder.use(data -> bench.run(data, rows));
-        writeJson(run, ClusterBenchReport.json(results, bench.seconds()));
         return TargetFigures.workloads(results);
-    }
-
-    static List<Figure> libraryLoads(BenchRun run) throws IOException, InterruptedException {
-        var bench =
-                new LibraryBench(
-                        Api.NODE, run.settings.seconds(SECONDS), run.settings.seconds(WARMUP));
-        var results = run.folder.use(bench::run);
-        writeJson(run, LibraryReport.json(results, bench.seconds()));
-        return TargetFigures.libraryLoads(results);
     }
 
     static List<Figure> embedded(BenchRun run, Api api, String name)
@@ -217,62 +192,12 @@ final class Scenarios {
                 settings.count(TIMES), settings.seconds(SECONDS), settings.seconds(WARMUP));
     }
 
-    private static void writeJson(BenchRun run, String json) throws IOException {
-        Path file = run.settings.file(Flag.JSON);
-        if (file != null) {
-            Files.writeString(file, json + "\n");
-        }
-    }
-
-    static List<Figure> overload(BenchRun run) throws IOException, InterruptedException {
-        var bench =
-                new OverloadBench(
-                        run.settings.seconds(SECONDS),
-                        run.settings.list(TIMES, OverloadBench.DEFAULT_MULTIPLES),
-                        1);
-        StringBuilder table = new StringBuilder(OverloadResult.header());
-        for (ServerProduct product : List.of(ServerProduct.JANGADA, ServerProduct.ETCD)) {
-            if (product == ServerProduct.JANGADA || !run.settings.isOn(Flag.WITHOUT_ETCD)) {
-                table.append(run.folder.use(data -> bench.run(product, data)).table());
-            }
-        }
-        run.print(table.toString());
-        return List.of();
-    }
-
-    static List<Figure> kills(BenchRun run) throws IOException, InterruptedException {
-        Settings settings = run.settings;
-        var bench =
-                new FailoverBench(
-                        settings.count(TIMES),
-                        settings.count(CLIENTS),
-                        settings.seconds(WARMUP),
-                        settings.count(Flag.ELECTION_TIMEOUT));
-        return TargetFigures.kills(run.folder.use(bench::run));
-    }
-
-    static List<Figure> handover(BenchRun run) throws IOException, InterruptedException {
-        var bench = new HandoverBench(run.settings.count(TIMES), run.settings.seconds(WARMUP));
-        return TargetFigures.handover(run.folder.use(bench::run));
-    }
-
     static List<Figure> faults(BenchRun run) throws IOException, InterruptedException {
         FaultSandbox.requirePrerequisites();
         run.print(
                 FaultSandbox.run(
                         run.folder.create(), run.settings.list(Flag.ROW, List.of(Fault.values()))));
         return List.of();
-    }
-
-    static List<Figure> restart(BenchRun run) throws IOException, InterruptedException {
-        return TargetFigures.restart(
-                inTurn(
-                        run,
-                        new RestartBench(run.settings.count(MIB), run.settings.count(TIMES))::run));
-    }
-
-    static List<Figure> join(BenchRun run) throws IOException, InterruptedException {
-        return TargetFigures.join(inTurn(run, new JoinBench(run.settings.count(MIB))::run));
     }
 
     static List<Figure> store(BenchRun run) throws IOException, InterruptedException {
@@ -370,27 +295,5 @@ final class Scenarios {
         long keys = Math.ceilDiv(bytes, valueBytes);
         return TargetFigures.capacity(
                 keys, run.folder.use(data -> CapacityBench.run(data, keys, valueBytes)));
-    }
-
-    static List<Figure> micro(BenchRun run) throws IOException, InterruptedException {
-        TimeValue time = TimeValue.milliseconds((long) (run.settings.seconds(SECONDS) * 1000));
-        var options =
-                new OptionsBuilder()
-                        .include("io\\.jangada\\.bench\\.micro\\..*" + run.settings.text(Flag.NAME))
-                        .forks(run.settings.count(Flag.FORKS))
-                        .warmupTime(time)
-                        .measurementTime(time)
-                        .shouldFailOnError(true);
-        return run.folder.use(data -> {
-            try {
-                new Runner(
-                                options.jvmArgsAppend("-D" + JournalBench.DIRECTORY + "=" + data)
-                                        .build())
-                        .run();
-                return List.of();
-            } catch (RunnerException failed) {
-                throw new IOException(failed.getMessage(), failed);
-            }
-        });
     }
 }

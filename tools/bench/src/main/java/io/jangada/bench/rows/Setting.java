@@ -2,9 +2,7 @@ package io.jangada.bench.rows;
 
 import org.jspecify.annotations.Nullable;
 
-import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.OptionSpec;
-import picocli.CommandLine.Model.PositionalParamSpec;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,16 +29,7 @@ public record Setting(
         return new Setting(flag, type, isList, fallback, help, min, highest);
     }
 
-    public ArgSpec toArgument() {
-        if (flag == Flag.NAME) {
-            return PositionalParamSpec.builder()
-                    .index("0")
-                    .arity("0..1")
-                    .type(type)
-                    .paramLabel(flag.placeholder)
-                    .description(help)
-                    .build();
-        }
+    public OptionSpec toArgument() {
         var option = OptionSpec.builder(flag.text).paramLabel(flag.placeholder).description(help);
         return isList
                 ? option.type(List.class).auxiliaryTypes(type).splitRegex(",").build()

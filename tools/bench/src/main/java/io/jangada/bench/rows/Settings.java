@@ -20,10 +20,7 @@ public final class Settings {
     public static Settings validate(List<Setting> settings, CommandSpec parsed) {
         Settings given = new Settings();
         for (Setting setting : settings) {
-            Object value =
-                    setting.flag() == Flag.NAME
-                            ? parsed.positionalParameters().getFirst().getValue()
-                            : parsed.findOption(setting.flag().text).getValue();
+            Object value = parsed.findOption(setting.flag().text).getValue();
             setting.validate(value);
             if (value != null) {
                 given.values.put(setting.flag(), value);
@@ -38,10 +35,6 @@ public final class Settings {
 
     double seconds(Flag flag) {
         return (double) Objects.requireNonNull(values.get(flag), flag.text);
-    }
-
-    String text(Flag flag) {
-        return (String) values.getOrDefault(flag, "");
     }
 
     public boolean isOn(Flag flag) {

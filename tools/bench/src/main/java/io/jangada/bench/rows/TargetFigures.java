@@ -6,7 +6,7 @@ import static io.jangada.bench.report.Target.Bound.AT_MOST;
 import static io.jangada.bench.report.Target.Bound.BELOW;
 
 import io.jangada.bench.cluster.ThreadUsage.Stage;
-import io.jangada.bench.library.LibraryReport.InFlightResult;
+import io.jangada.bench.library.LibraryBench.InFlightResult;
 import io.jangada.bench.library.SubscriberBench.SubscriberCost;
 import io.jangada.bench.library.TimerBench.TimerCost;
 import io.jangada.bench.load.ClosedLoopLoad.OperationKind;
@@ -27,11 +27,7 @@ import io.jangada.bench.scenario.ClusterBench.WorkloadResult;
 import io.jangada.bench.scenario.FailoverBench.FailoverPauses;
 import io.jangada.bench.scenario.FailoverBench.FailoverResult;
 import io.jangada.bench.scenario.FirstCallsBench.FirstCalls;
-import io.jangada.bench.scenario.HandoverBench;
-import io.jangada.bench.scenario.HandoverBench.HandoverPauses;
-import io.jangada.bench.scenario.JoinBench.JoinResult;
 import io.jangada.bench.scenario.LargeStoreBench.StoreCost;
-import io.jangada.bench.scenario.RestartBench.RestartResult;
 import io.jangada.bench.scenario.StandbyBench;
 
 import org.jspecify.annotations.Nullable;
@@ -52,10 +48,11 @@ import java.util.stream.Stream;
  */
 final class TargetFigures {
     static final String ETCD = "etcd";
-    private static final double MIB = 1 << 20;
 
-    /** The time for clients to find a new leader, beyond the four timeouts of two elections. */
-    private static final int FAILOVER_SLACK_MILLIS = 1400;
+    /** The start of the name of a figure that gives one stage of the CPU time. */
+    static final String STAGE = "of which ";
+
+    private static final double MIB = 1 << 20;
 
     /** Restarts of a few seconds vary by about this factor from one run to the next. */
     private static final Target NOT_GROWING = AT_MOST.ratio(1.25);
@@ -339,7 +336,7 @@ final class TargetFigures {
                 all.add(
                         Figure.alone(
                                 figures.getLast().workload(),
-                                Metric.cost("of which " + stage.label, "µs"),
+                                Metric.cost(STAGE + stage.label, "µs"),
                                 value,
                                 null)));
         return all;
@@ -357,18 +354,6 @@ final class TargetFigures {
                 .toList();
     }
 
-    static List<Figure> libraryLoads(List<InFlightResult> results) {
-        return results.stream()
-                .flatMap(result ->
-                        load(
-                                result.inFlight() + " in flight",
-                                "jraft",
-                                "entries/s",
-                                "entry",
-                                result.pairs()))
-                .toList();
-    }
-
     private static Stream<Figure> load(
             String workload,
             String peer,
@@ -382,58 +367,6 @@ final class TargetFigures {
                         .cpu(operation, load, null)
                         .figures
                         .stream();
-    }
-
-    static List<Figure> kills(FailoverResult result) {
-        var rounds = new Paired<>(result.ours(), result.theirs());
-        Target longest = BELOW.value(4 * result.electionMillis() + FAILOVER_SLACK_MILLIS);
-        return concat(
-                failover(result),
-                new TargetFigures("The leader is killed", ETCD)
-                        .pauses("pause", rounds, FailoverPauses::killed, longest)
-                        .pauses("time until a new leader", rounds, FailoverPauses::elected, null)
-                        .pauses("pause when it rejoins", rounds, FailoverPauses::rejoined, null)
-                        .figures);
-    }
-
-    /** A handover is worth having only if it is quicker than waiting for an election. */
-    static List<Figure> handover(Paired<HandoverPauses> rounds) {
-        Target longest = BELOW.value(HandoverBench.ELECTION_TIMEOUT_MILLIS);
-        return new TargetFigures("The leader hands over", ETCD)
-                .pauses("pause at move-leader", rounds, HandoverPauses::moved, longest)
-                .pauses("pause at SIGTERM", rounds, HandoverPauses::stopped, longest)
-                .figures;
-    }
-
-    static List<Figure> restart(Paired<List<RestartResult>> states) {
-        TargetFigures restart = new TargetFigures("A killed follower restarts", ETCD);
-        for (int i = 0; i < states.ours().getFirst().size(); i++) {
-            RestartResult ours = states.ours().getFirst().get(i);
-            RestartResult theirs = states.theirs().getFirst().get(i);
-            restart.add(
-                            Metric.cost("with " + ours.state(), "s"),
-                            new Paired<>(ours.seconds(), theirs.seconds()),
-                            null)
-                    .cost(
-                            "its disk",
-                            "MiB",
-                            Paired.of(ours, theirs),
-                            each -> each.diskBytes() / MIB,
-                            null);
-        }
-        return restart.figures;
-    }
-
-    static List<Figure> join(Paired<JoinResult> join) {
-        return new TargetFigures("An empty member joins", ETCD)
-                .cost("until it has caught up", "s", join, JoinResult::syncedSeconds, null)
-                .cost("until it votes", "s", join, JoinResult::votingSeconds, null)
-                .cost("read", "MiB", join, each -> each.readBytes() / MIB, null)
-                .cost("written", "MiB", join, each -> each.writtenBytes() / MIB, null)
-                .cost("disk", "MiB", join, each -> each.diskBytes() / MIB, null)
-                .cost("put p99 before", "ms", join, JoinResult::beforeMillis, null)
-                .cost("put p99 meanwhile", "ms", join, JoinResult::duringMillis, null)
-                .figures;
     }
 
     static List<Figure> store(long keys, Paired<StoreCost> costs) {
@@ -555,17 +488,6 @@ final class TargetFigures {
     private TargetFigures restarts(Paired<StoreCost> costs, Target target) {
         return cost("restart of a member", "s", costs, StoreCost::memberRestartSeconds, target)
                 .cost("restart of all three", "s", costs, StoreCost::clusterRestartSeconds, target);
-    }
-
-    /** Compares the products' distributions, because nothing pairs the pauses of two rounds. */
-    private <T> TargetFigures pauses(
-            String name, Paired<T> rounds, ToDoubleFunction<T> millis, @Nullable Target longest) {
-        Paired<double[]> all =
-                Paired.of(rounds.ours(), rounds.theirs())
-                        .map(each -> each.stream().mapToDouble(millis).toArray());
-        return cost("median " + name, "ms", all, Statistics::median, null)
-                .cost("p90", "ms", all, each -> Statistics.percentile(90, each), null)
-                .cost("longest", "ms", all, each -> Statistics.percentile(100, each), longest);
     }
 
     private <T> TargetFigures cost(

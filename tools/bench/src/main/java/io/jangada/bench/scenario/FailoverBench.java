@@ -2,12 +2,10 @@ package io.jangada.bench.scenario;
 
 import io.jangada.bench.cluster.BenchCluster;
 import io.jangada.bench.cluster.Polling;
-import io.jangada.bench.cluster.ServerProduct;
 import io.jangada.bench.load.RetryingWriters;
 import io.jangada.bench.report.BenchOutput;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -34,20 +32,6 @@ public record FailoverBench(int rounds, int clients, double warmUpSeconds, int e
     /** All rounds of both products. */
     public record FailoverResult(
             List<FailoverPauses> ours, List<FailoverPauses> theirs, int electionMillis) {}
-
-    public FailoverResult run(Path directory) throws IOException, InterruptedException {
-        List<String> flags =
-                List.of(
-                        "--election-timeout",
-                        "" + electionMillis,
-                        "--heartbeat-interval",
-                        "" + electionMillis / 10);
-        BenchOutput.progress("starting three members of each product in " + directory);
-        try (BenchCluster ours = BenchCluster.start(ServerProduct.JANGADA, directory, flags);
-                BenchCluster theirs = BenchCluster.start(ServerProduct.ETCD, directory, flags)) {
-            return run(ours, theirs);
-        }
-    }
 
     /** Measures running clusters, which must have this benchmark's election timeout. */
     public FailoverResult run(BenchCluster ours, BenchCluster theirs)

@@ -9,10 +9,15 @@ import io.jangada.bench.report.Statistics;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.IntStream;
 
 /** Measures what a store of a given size costs one product: memory, disk, restart and join. */
 public record LargeStoreBench(int times) {
+    private static final List<String> FREQUENT_SNAPSHOTS = List.of("--snapshot-count", "1000");
+
+    /** More than the 5,000 entries that members keep after a snapshot. */
+    private static final int PADDING_PUTS = 8000;
 
     /**
      * The result for one product and size. Sizes are those of the largest member, and restarts are
@@ -34,15 +39,14 @@ public record LargeStoreBench(int times) {
     public StoreCost run(ServerProduct product, long keys, Path directory)
             throws IOException, InterruptedException {
         BenchOutput.progress("starting three members of " + product.label + " in " + directory);
-        try (BenchCluster cluster =
-                BenchCluster.start(product, directory, RestartBench.FREQUENT_SNAPSHOTS)) {
+        try (BenchCluster cluster = BenchCluster.start(product, directory, FREQUENT_SNAPSHOTS)) {
             StoreFiller filler = new StoreFiller(cluster);
             BenchOutput.progress("writing " + keys + " keys");
             long startNanos = System.nanoTime();
             filler.fillKeys(keys);
             BenchOutput.progress(
                     "written in %.0f s".formatted((System.nanoTime() - startNanos) / 1e9));
-            filler.pad(RestartBench.PADDING_PUTS);
+            filler.pad(PADDING_PUTS);
             cluster.awaitSnapshots();
             long disk = 0;
             for (int member = 0; member < cluster.size(); member++) {

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.bench.cluster.ThreadUsage.Stage;
-import io.jangada.bench.library.LibraryReport.InFlightResult;
+import io.jangada.bench.library.LibraryBench.InFlightResult;
 import io.jangada.bench.load.SteadyWriter.SteadyMeasurement;
 import io.jangada.bench.load.WatchLoad.WatchMeasurement;
 import io.jangada.bench.report.Figure;
@@ -179,16 +179,6 @@ final class TargetFiguresTest {
                                 + " 1.00 |  | ratio above 1 | **missed** |",
                         "|  | 1,000 in flight, entries/s | 2,000 | 1,000 | 2.00 |  | ratio at least"
                                 + " 2 | met |");
-    }
-
-    @Test
-    void judgesLongestPauseAndComparesMedians() {
-        var result = new FailoverResult(kills(1000, 5400, 1200), kills(2400, 2000, 4000), 1000);
-        assertThat(lines(TargetFigures.kills(result)))
-                .contains(
-                        "|  | median pause, ms | 1,200 | 2,400 | 0.50 |  |  |  |",
-                        "|  | longest, ms | 5,400 | 4,000 | 1.35 |  | below 5400 ms | **missed**"
-                                + " |");
     }
 
     @Test

@@ -37,7 +37,7 @@ import java.util.stream.IntStream;
 
 /**
  * A plain gRPC client that opts in by metadata retries at other members of three processes. In CI,
- * SessionServiceTest, SessionRetryRowTest and ExactlyOnceCases cover retries.
+ * SessionServiceTest, SessionRetrySimulationTest and ExactlyOnceCases cover retries.
  */
 @Tag("slow")
 final class SessionIT {

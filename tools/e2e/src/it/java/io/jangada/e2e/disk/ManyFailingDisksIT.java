@@ -9,7 +9,6 @@ import io.jangada.e2e.support.JangadaCommand;
 import io.jangada.e2e.support.Strace;
 import io.jangada.e2e.support.WriteAudit;
 import io.jangada.e2e.support.WriteLoad;
-import io.jangada.simtools.RealProcessRow;
 import io.jangada.testing.Await;
 
 import org.junit.jupiter.api.BeforeAll;
@@ -26,12 +25,17 @@ import java.util.TreeMap;
  * Fails each write and each fsync once: those of a joining member, and the first ones of the
  * write-ahead log under load. Only two of three members run during the latter, so every
  * acknowledgement needs the failing member's fsync. The system property {@code it.calls} sets the
- * number of log calls of each kind (default 5). Row 9 of the scoreboard.
+ * number of log calls of each kind (default 5).
  */
 @Tag("slow")
 final class ManyFailingDisksIT {
     private static final int CALLS = 5;
     private static final int PUTS = 10;
+
+    /** A run of this size is made on idle cores, so it also judges the slowest stop. */
+    private static final int CALLS_OF_FULL_RUN = 25;
+
+    private static final long STOP_MILLIS_MAX = 100;
 
     /**
      * The failure is delayed, so that an acknowledgement that did not wait for the call would reach
@@ -55,7 +59,6 @@ final class ManyFailingDisksIT {
 
     @Test
     void memberStopsAtEveryFailedWriteOrFsync() {
-        long startNanos = System.nanoTime();
         int calls = Integer.getInteger("it.calls", CALLS);
         for (int nth = 1; nth <= calls; nth++) {
             for (String call : List.of("fdatasync", "pwrite64")) {
@@ -74,7 +77,10 @@ final class ManyFailingDisksIT {
             counts.put("most ms until a start was given up", joins.slowestStartMillis());
             counts.put("most ms until the last thread was gone", joins.slowestLastThreadMillis());
         }
-        RealProcessRow.FAILING_DISKS.publish(System.nanoTime() - startNanos, counts);
+        System.out.println(counts);
+        if (calls >= CALLS_OF_FULL_RUN) {
+            assertThat(counts.get("most ms until the end")).isLessThanOrEqualTo(STOP_MILLIS_MAX);
+        }
     }
 
     /**

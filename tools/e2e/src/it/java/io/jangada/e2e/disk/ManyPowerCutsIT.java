@@ -3,7 +3,6 @@ package io.jangada.e2e.disk;
 import io.jangada.e2e.support.EndToEndCluster;
 import io.jangada.e2e.support.EngineActivity;
 import io.jangada.e2e.support.LoopDisks;
-import io.jangada.simtools.RealProcessRow;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -14,7 +13,7 @@ import java.util.Map;
 
 /**
  * Up to 500 power cuts of ext4 and xfs under load, within a time limit. The system property {@code
- * it.cuts} sets the minimum number. Row 27 of the scoreboard.
+ * it.cuts} sets the minimum number.
  */
 @Tag("slow")
 final class ManyPowerCutsIT {
@@ -31,10 +30,9 @@ final class ManyPowerCutsIT {
     void acknowledgedWritesSurvivePowerCuts() {
         long seed = Long.getLong("it.seed", System.nanoTime());
         int least = Integer.getInteger("it.cuts", CUTS_MIN);
-        long startNanos = System.nanoTime();
         Map<String, Long> counts =
                 new PowerCutScenario(CLUSTER, DISKS, seed)
                         .run(least, Math.max(least, CUTS_MAX), LIMIT);
-        RealProcessRow.POWER_CUTS.publish(System.nanoTime() - startNanos, counts);
+        System.out.println(counts);
     }
 }

@@ -42,7 +42,7 @@ final class PowerCutScenario {
 
     /**
      * Cuts the power until {@code limit} has passed, within the given bounds on the count. Returns
-     * the counts for the scoreboard.
+     * the counts of cuts and puts.
      */
     @SuppressWarnings("SystemOut")
     Map<String, Long> run(int cutsMin, int cutsMax, Duration limit) {

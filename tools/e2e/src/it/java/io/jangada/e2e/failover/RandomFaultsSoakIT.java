@@ -2,8 +2,6 @@ package io.jangada.e2e.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.simtools.RealProcessRow;
-
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -14,8 +12,7 @@ import java.util.TreeMap;
 
 /**
  * Injects partitions, kills, pauses, failing and slow disks and clock jumps in an order that a seed
- * determines. The system property {@code it.minutes} sets the duration (default 5). Row 28 of the
- * scoreboard.
+ * determines. The system property {@code it.minutes} sets the duration (default 5).
  */
 @Tag("slow")
 final class RandomFaultsSoakIT {
@@ -32,13 +29,12 @@ final class RandomFaultsSoakIT {
         long seed = Long.getLong("it.seed", System.nanoTime());
         int minutes = Integer.getInteger("it.minutes", MINUTES);
         Map<String, Long> counts = new TreeMap<>(Map.of("minutes", (long) minutes));
-        long startNanos = System.nanoTime();
         for (int left = minutes; left > 0; left -= MINUTES) {
             Duration limit = Duration.ofMinutes(Math.min(left, MINUTES));
             new RandomFaultsScenario().run(seed++, limit, counts);
         }
         assertThat(counts.get(ProcessFaultInjector.RECOVERY_MILLIS_KEY))
                 .isLessThanOrEqualTo(HEALED_MILLIS);
-        RealProcessRow.MIXED_FAULTS.publish(System.nanoTime() - startNanos, counts);
+        System.out.println(counts);
     }
 }

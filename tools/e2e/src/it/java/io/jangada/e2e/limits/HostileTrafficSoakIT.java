@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.e2e.support.EndToEndCluster;
 import io.jangada.e2e.support.LatencyProbeClients;
-import io.jangada.simtools.RealProcessRow;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -18,8 +17,7 @@ import java.util.TreeMap;
 
 /**
  * Sends every kind of hostile traffic to the client and peer ports in turn, with quiet periods for
- * half of the time. The system property {@code it.minutes} sets the duration (default 1). Row 30 of
- * the scoreboard.
+ * half of the time. The system property {@code it.minutes} sets the duration (default 1).
  */
 @Tag("slow")
 final class HostileTrafficSoakIT {
@@ -77,6 +75,5 @@ final class HostileTrafficSoakIT {
         System.out.println(counts);
         assertThat(LatencyProbeClients.p99(attacked))
                 .isLessThanOrEqualTo(2 * LatencyProbeClients.p99(quiet));
-        RealProcessRow.HOSTILE_TRAFFIC.publish(System.nanoTime() - startNanos, counts);
     }
 }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.e2e.support.DiskTempDirFactory;
 import io.jangada.e2e.support.MemoryCgroup;
 import io.jangada.frontend.memory.MemoryBudget;
-import io.jangada.simtools.RealProcessRow;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,8 +22,7 @@ import java.util.concurrent.Executors;
 
 /**
  * Runs all loads of {@link EveryRouteIT} at the same time, under a memory limit equal to the
- * budget. The system property {@code it.minutes} sets the duration (default 1). Row 32 of the
- * scoreboard.
+ * budget. The system property {@code it.minutes} sets the duration (default 1).
  */
 @Tag("slow")
 final class EveryRouteSoakIT {
@@ -36,7 +34,6 @@ final class EveryRouteSoakIT {
 
     @Test
     void staysWithinItsBudgetUnderAllLoadsTogether() throws Exception {
-        long startNanos = System.nanoTime();
         Map<String, Long> counts = new TreeMap<>();
         try (MemoryCgroup cgroup = MemoryCgroup.create(MemoryBudget.BYTES_MIN);
                 SmallestMember member = new SmallestMember(folder, cgroup.commandPrefix(), "")) {
@@ -46,7 +43,6 @@ final class EveryRouteSoakIT {
         counts.put("MiB of the budget", MemoryBudget.BYTES_MIN >> 20);
         counts.put("minutes", DURATION.toMinutes());
         System.out.println(counts);
-        RealProcessRow.EVERY_ROUTE.publish(System.nanoTime() - startNanos, counts);
         assertThat(counts.get("MiB resident")).isLessThanOrEqualTo(MemoryBudget.BYTES_MIN >> 20);
     }
 

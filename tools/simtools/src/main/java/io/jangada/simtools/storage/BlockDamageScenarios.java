@@ -3,12 +3,12 @@ package io.jangada.simtools.storage;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.disk.SimDisk;
 import io.jangada.sim.internal.disk.StoredRecord;
-import io.jangada.simtools.storage.RepairRow.Ending;
-import io.jangada.simtools.storage.RepairRow.Scenario;
+import io.jangada.simtools.storage.RepairScenarios.Ending;
+import io.jangada.simtools.storage.RepairScenarios.Scenario;
 
 import java.util.List;
 
-/** Scoreboard rows 4 and 8: damage to any block of a segment file, whatever it holds. */
+/** Damage to any block of a segment file, whatever it holds. */
 final class BlockDamageScenarios {
     /** A corrupt block has a bit flipped at this interval, so that no record in it is spared. */
     private static final int FLIP_INTERVAL_BYTES = 29;

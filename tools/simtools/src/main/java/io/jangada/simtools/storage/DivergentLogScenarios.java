@@ -5,15 +5,15 @@ import io.jangada.raft.Entries;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.check.ViolationError;
 import io.jangada.sim.internal.disk.StoredRecord;
-import io.jangada.simtools.storage.RepairRow.Ending;
-import io.jangada.simtools.storage.RepairRow.Scenario;
+import io.jangada.simtools.storage.RepairScenarios.Ending;
+import io.jangada.simtools.storage.RepairScenarios.Scenario;
 import io.jangada.simtools.storage.ThreeMemberCluster.EntryId;
 
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Scoreboard row 3: damage to logs that differ in length and in terms. */
+/** Damage to logs that differ in length and in terms. */
 final class DivergentLogScenarios {
     private DivergentLogScenarios() {}
 

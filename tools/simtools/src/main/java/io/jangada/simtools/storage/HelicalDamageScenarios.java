@@ -5,13 +5,13 @@ import io.jangada.node.ChangeOutcome;
 import io.jangada.node.internal.member.Member;
 import io.jangada.raft.ServerId;
 import io.jangada.sim.chance.Choice;
-import io.jangada.simtools.storage.RepairRow.Ending;
-import io.jangada.simtools.storage.RepairRow.Scenario;
+import io.jangada.simtools.storage.RepairScenarios.Ending;
+import io.jangada.simtools.storage.RepairScenarios.Scenario;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Scoreboard row 7: all members are damaged, and each entry has exactly one intact copy. */
+/** All members are damaged, and each entry has exactly one intact copy. */
 final class HelicalDamageScenarios {
     private HelicalDamageScenarios() {}
 

@@ -3,12 +3,12 @@ package io.jangada.simtools.storage;
 import io.jangada.node.ClusterVersion;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.check.ViolationError;
-import io.jangada.simtools.storage.RepairRow.Ending;
-import io.jangada.simtools.storage.RepairRow.Scenario;
+import io.jangada.simtools.storage.RepairScenarios.Ending;
+import io.jangada.simtools.storage.RepairScenarios.Scenario;
 
 import java.util.List;
 
-/** Scoreboard row 5: corrupt snapshots of members that have compacted their logs. */
+/** Corrupt snapshots of members that have compacted their logs. */
 final class SnapshotDamageScenarios {
     private SnapshotDamageScenarios() {}
 

@@ -21,7 +21,7 @@ import io.jangada.sim.internal.seed.LoadSize;
 import io.jangada.sim.internal.world.Setup;
 import io.jangada.simtools.backup.BackupLoad;
 import io.jangada.simtools.load.KeyValueLoad;
-import io.jangada.simtools.storage.RepairRow.Ending;
+import io.jangada.simtools.storage.RepairScenarios.Ending;
 
 import java.time.Duration;
 import java.util.ArrayList;

@@ -3,8 +3,8 @@ package io.jangada.simtools.storage;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.check.ViolationError;
 import io.jangada.sim.internal.disk.SimDisk;
-import io.jangada.simtools.storage.RepairRow.Ending;
-import io.jangada.simtools.storage.RepairRow.Scenario;
+import io.jangada.simtools.storage.RepairScenarios.Ending;
+import io.jangada.simtools.storage.RepairScenarios.Scenario;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** Scoreboard row 6: the two copies of the term and the vote are corrupt or outdated. */
+/** The two copies of the term and the vote are corrupt or outdated. */
 final class VoteDamageScenarios {
     private static final String FILE = "vote";
     private static final int COPY_BYTES = 4096;

@@ -1,7 +1,6 @@
 /**
- * The scoreboard rows that test a member's files exhaustively: {@code WalPowerCutRow}, {@code
- * FileCorruptionRow} and {@code CorruptionMatrixRow}. Each is a {@code ScoreboardRow}, which
- * consists of independent parts whose results are collected in a {@code RowTally}.
+ * Exhaustive checks of a member's files, which both the tests and the mutants run. Each consists of
+ * independent parts, whose results a {@link Tally} collects.
  */
 @NullMarked
 package io.jangada.simtools.storage;

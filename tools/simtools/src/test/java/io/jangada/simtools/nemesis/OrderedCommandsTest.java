@@ -7,7 +7,7 @@ import io.jangada.sim.internal.seed.Scene;
 import io.jangada.sim.internal.seed.SceneGenerator;
 import io.jangada.sim.seed.Family;
 import io.jangada.simtools.seed.SeedRunner;
-import io.jangada.simtools.storage.RowTally;
+import io.jangada.simtools.storage.Tally;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -36,7 +36,7 @@ final class OrderedCommandsTest {
 
     @Test
     void commandsOfAClientAreAppliedInOrderAndReportedTruthfully() {
-        RowTally tally = new RowTally();
+        Tally tally = new Tally();
         for (int seed = 0; seed < Integer.getInteger("seeds", 2); seed++) {
             Family family = FAMILIES.get(seed % FAMILIES.size());
             Scene scene = SceneGenerator.scene(family, seed, SeedRunner.FAULT_PHASE_NANOS / 3);

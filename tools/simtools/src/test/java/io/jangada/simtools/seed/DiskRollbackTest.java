@@ -1,10 +1,9 @@
 package io.jangada.simtools.seed;
 
-import io.jangada.sim.internal.seed.Scene;
-import io.jangada.sim.internal.seed.SceneGenerator;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.sim.internal.seed.Scene;
+import io.jangada.sim.internal.seed.SceneGenerator;
 import io.jangada.sim.seed.Family;
 import io.jangada.sim.world.World;
 
@@ -14,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A few seeds of scoreboard row 15. */
+/** DiskRollbackSimulationTest in module simtools runs more seeds. */
 @Tag("long")
 final class DiskRollbackTest {
     @Test

@@ -18,7 +18,7 @@ final class StorageCheckEntryPointTest {
 
     @Test
     void stopsAtFirstViolation() {
-        List<ScoreboardRow.Part> parts =
+        List<Tally.Part> parts =
                 List.of(
                         tally -> tally.count("cases"),
                         tally -> tally.recordViolation("skipped"),

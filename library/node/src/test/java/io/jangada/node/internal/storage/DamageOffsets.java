@@ -4,8 +4,8 @@ import java.util.stream.IntStream;
 
 /**
  * Chooses where a test damages a file. Most of a small file is padding or a filler payload, whose
- * bytes all behave alike, so the inside of a run of equal bytes is only sampled. Row 14 of the
- * scoreboard tries every byte.
+ * bytes all behave alike, so the inside of a run of equal bytes is only sampled.
+ * FileCorruptionsTest in module simtools tries every byte.
  */
 final class DamageOffsets {
     /** A field whose bytes are all equal, such as a zero index, is shorter than this. */

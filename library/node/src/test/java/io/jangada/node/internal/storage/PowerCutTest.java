@@ -20,8 +20,8 @@ import java.util.function.Consumer;
 
 /**
  * Cuts the power after each disk operation of a workload and checks that nothing acknowledged is
- * lost. It samples the subsets of unsynced data for speed; row 1 of the scoreboard in module
- * simtools tries them all.
+ * lost. It samples the subsets of unsynced data for speed; WalPowerCutsTest in module simtools
+ * tries them all.
  */
 @Tag("long")
 final class PowerCutTest {
