@@ -137,7 +137,7 @@ public final class MemberServer implements AutoCloseable {
                 new ScrubPolicy(config.scrubInterval(), ScrubPolicy.DEFAULT.bytesPerSecond()));
         MemberView memberView =
                 new MemberView(node::members, attributes, lifecycle.record().addresses());
-        peerEndpoints.readMembersFrom(memberView);
+        peerEndpoints.readClusterFrom(memberView, node::clusterVersion);
         replica =
                 state.attach(
                         config,

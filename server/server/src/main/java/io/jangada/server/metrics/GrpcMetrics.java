@@ -17,6 +17,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 
 /** Counts calls, messages and bytes under etcd's metric names. */
 public final class GrpcMetrics {
@@ -25,6 +26,7 @@ public final class GrpcMetrics {
     private final boolean measuresLatency;
     private final Map<String, GrpcMethodCounters> methods = new HashMap<>();
     private final ClientVersionCounters versions = new ClientVersionCounters();
+    private final RequestDurations durations = new RequestDurations();
 
     private final OnDemandLatency keyValueLatency = new OnDemandLatency(System::nanoTime);
 
@@ -46,10 +48,11 @@ public final class GrpcMetrics {
     public Consumer<CallContext> counterOf(MethodDescriptor<?, ?> method) {
         GrpcMethodCounters counts = Objects.requireNonNull(methods.get(method.getFullMethodName()));
         boolean unary = method.getType() == MethodType.UNARY;
+        Supplier<CallObserver> observers = durations.timed(method, counts);
         return call -> {
             counts.started.increment();
             versions.count(RequestHeaders.value(call.headers(), VERSION), unary);
-            call.observe(counts);
+            call.observe(observers.get());
             if (measuresLatency) {
                 call.observe(new Stopwatch(counts.latency::record, System.nanoTime()));
             }
@@ -79,6 +82,7 @@ public final class GrpcMetrics {
     /** Writes all counters to {@code out}. */
     public void write(PrometheusWriter out) {
         versions.write(out);
+        durations.write(out);
         out.counter(
                 "etcd_network_client_grpc_received_bytes_total",
                 "The total number of bytes received from grpc clients.",

@@ -5,7 +5,8 @@
  *   <li>{@link PrometheusWriter} writes the text format, and {@link DurationHistogram} records
  *       durations.
  *   <li>{@link GrpcMetrics} counts the calls. It keeps {@code GrpcMethodCounters} for each method,
- *       and {@code ClientVersionCounters} by the client's API version.
+ *       {@code ClientVersionCounters} by the client's API version, and {@code RequestDurations} by
+ *       the type of request.
  * </ol>
  */
 @NullMarked

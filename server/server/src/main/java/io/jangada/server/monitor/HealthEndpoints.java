@@ -113,8 +113,11 @@ public record HealthEndpoints(Replica replica, MemberMetrics metrics, RouteHandl
                 body.toString());
     }
 
-    private static void version(HttpExchange exchange) {
-        exchange.respond(HttpResponseStatus.OK, HttpExchange.JSON, ReportedVersions.JSON);
+    private void version(HttpExchange exchange) {
+        exchange.respond(
+                HttpResponseStatus.OK,
+                HttpExchange.JSON,
+                ReportedVersions.json(replica.clusterVersion()));
     }
 
     private void scrape(HttpExchange exchange) {

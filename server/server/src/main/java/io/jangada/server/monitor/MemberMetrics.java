@@ -107,7 +107,7 @@ public record MemberMetrics(
                 "Which version is running. 1 for 'cluster_version' label with current cluster"
                         + " version",
                 "cluster_version",
-                ReportedVersions.CLUSTER.substring(0, ReportedVersions.CLUSTER.lastIndexOf('.')));
+                ReportedVersions.cluster(replica.clusterVersion()));
         out.counter(
                 "etcd_server_leader_changes_seen_total",
                 "The number of leader changes seen.",

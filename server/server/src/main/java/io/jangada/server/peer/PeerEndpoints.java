@@ -8,6 +8,7 @@ import io.jangada.frontend.RequestSender;
 import io.jangada.frontend.memory.MemoryAccount;
 import io.jangada.frontend.memory.MemoryKind;
 import io.jangada.frontend.memory.Reservation;
+import io.jangada.node.ClusterVersion;
 import io.jangada.server.etcd.state.MemberView;
 import io.jangada.server.etcd.state.ReportedVersions;
 import io.netty.buffer.Unpooled;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.function.IntSupplier;
 
 /**
  * The paths {@code /version} and {@code /members} of the peer port, in etcd's format. Thread-safe.
@@ -42,6 +44,7 @@ public final class PeerEndpoints {
     private volatile BrowserGuard guard = BrowserGuard.DEFAULT;
     private final MemoryAccount memory;
     private volatile @Nullable MemberView members;
+    private volatile IntSupplier clusterVersion = () -> ClusterVersion.INITIAL;
 
     public PeerEndpoints(long clusterId, MemoryAccount memory) {
         this.clusterId = clusterId;
@@ -53,8 +56,9 @@ public final class PeerEndpoints {
         guard = browsers;
     }
 
-    /** Connects the member list, which exists only after the port is open. */
-    public void readMembersFrom(MemberView view) {
+    /** Connects the cluster's state, which exists only after the port is open. */
+    public void readClusterFrom(MemberView view, IntSupplier version) {
+        clusterVersion = version;
         members = view;
     }
 
@@ -86,7 +90,10 @@ public final class PeerEndpoints {
             return refusal;
         }
         return path.equals("/version")
-                ? response(HttpResponseStatus.OK, JSON, ReportedVersions.JSON)
+                ? response(
+                        HttpResponseStatus.OK,
+                        JSON,
+                        ReportedVersions.json(clusterVersion.getAsInt()))
                 : listMembers();
     }
 

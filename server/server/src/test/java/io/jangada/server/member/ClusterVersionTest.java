@@ -153,9 +153,15 @@ final class ClusterVersionTest {
                                     max,
                                     status.historyId()));
         }
+        // A member of 0.7.0 reports etcd 3.6, and keeps the cluster below version 4.
+        String etcd = cluster < 4 ? "3.6" : "3.7";
+        assertThat(member.body("/version"))
+                .contains("\"etcdserver\":\"3.7.0\"", "\"etcdcluster\":\"" + etcd + ".0\"");
         assertThat(member.body("/metrics").lines())
                 .contains(
-                        "jangada_cluster_version " + cluster, "jangada_max_cluster_version " + max);
+                        "etcd_cluster_version{cluster_version=\"" + etcd + "\"} 1",
+                        "jangada_cluster_version " + cluster,
+                        "jangada_max_cluster_version " + max);
     }
 
     private void awaitLine(String message) throws IOException {

@@ -49,9 +49,10 @@ final class HealthEndpointsTest {
             assertThat(member.http("POST", "/health").statusCode()).isEqualTo(405);
             assertThat(member.http("POST", "/health").headers().firstValue("allow"))
                     .hasValue("GET");
+            member.awaitLatestClusterVersion();
             assertThat(member.body("/version"))
                     .isEqualTo(
-                            "{\"etcdserver\":\"3.6.5\",\"etcdcluster\":\"3.6.0\",\"storage\":\"3.6.0\"}");
+                            "{\"etcdserver\":\"3.7.0\",\"etcdcluster\":\"3.7.0\",\"storage\":\"3.6.0\"}");
             assertThat(member.body("/livez")).isEqualTo("ok\n");
             assertThat(member.body("/readyz?verbose&exclude=non_learner"))
                     .isEqualTo(
@@ -85,7 +86,7 @@ final class HealthEndpointsTest {
                             "etcd_server_has_leader 1",
                             "etcd_server_is_leader 1",
                             "etcd_server_is_learner 0",
-                            "etcd_server_version{server_version=\"3.6.5\"} 1",
+                            "etcd_server_version{server_version=\"3.7.0\"} 1",
                             "etcd_server_leader_changes_seen_total 1",
                             "etcd_server_proposals_pending 0",
                             "etcd_server_proposals_failed_total 0",

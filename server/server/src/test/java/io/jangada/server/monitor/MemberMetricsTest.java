@@ -10,6 +10,9 @@ import io.grpc.Status;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
+import io.jangada.api.etcdserverpb.AuthGrpc;
+import io.jangada.api.etcdserverpb.AuthRoleListRequest;
+import io.jangada.api.etcdserverpb.CompactionRequest;
 import io.jangada.api.etcdserverpb.DeleteRangeRequest;
 import io.jangada.api.etcdserverpb.KVGrpc;
 import io.jangada.api.etcdserverpb.LeaseGrantRequest;
@@ -127,6 +130,53 @@ final class MemberMetricsTest {
                                         + "{op=\"ClusterMemberAttrSet\",success=\"true\",version=\"v3\"}"))
                 .as("published again if the cluster version rose after the member was ready")
                 .isBetween(1.0, 2.0);
+    }
+
+    @Test
+    void timesRequestsUnderTheTypesOfEtcd() throws Exception {
+        var _ = kv.put(put("k"));
+        TestMember.assertRejected(
+                () -> kv.put(PutRequest.getDefaultInstance()),
+                Status.Code.INVALID_ARGUMENT,
+                "etcdserver: key is not provided");
+        RangeRequest get = RangeRequest.newBuilder().setKey(KEY).build();
+        var _ = kv.range(get);
+        TxnRequest read =
+                TxnRequest.newBuilder()
+                        .addSuccess(RequestOp.newBuilder().setRequestRange(get))
+                        .build();
+        var _ = kv.txn(read);
+        var _ = kv.txn(read);
+        var _ =
+                kv.txn(
+                        read.toBuilder()
+                                .addFailure(RequestOp.newBuilder().setRequestPut(put("a")))
+                                .build());
+        var _ = kv.compact(CompactionRequest.newBuilder().setRevision(2).build());
+        var _ =
+                AuthGrpc.newBlockingStub(member.channel())
+                        .roleList(AuthRoleListRequest.getDefaultInstance());
+
+        String name = "etcd_server_request_duration_seconds";
+        List<String> lines = member.body("/metrics").lines().toList();
+        assertThat(lines)
+                .filteredOn(line -> line.startsWith(name + "_count"))
+                .map(line -> line.substring(line.indexOf('{')).replace('"', '\''))
+                .containsExactly(
+                        "{success='true',type='AuthRoleList'} 1",
+                        "{success='true',type='Compaction'} 1",
+                        "{success='false',type='Put'} 1",
+                        "{success='true',type='Put'} 1",
+                        "{success='true',type='Range'} 1",
+                        "{success='true',type='ReadonlyTxn'} 2",
+                        "{success='true',type='Txn'} 1");
+        String bucket = name + "_bucket{success=\"true\",type=\"Range\",le=\"";
+        assertThat(lines)
+                .filteredOn(line -> line.startsWith(bucket))
+                .map(line -> line.substring(bucket.length(), line.lastIndexOf('"')))
+                .hasSize(15)
+                .startsWith("0.001", "0.002")
+                .endsWith("8.192", "+Inf");
     }
 
     @Test
@@ -281,7 +331,6 @@ final class MemberMetricsTest {
     @Test
     void reportsProcessAndWalMetrics() throws Exception {
         MetricsScrape metrics = MetricsScrape.of(member);
-        assertThat(metrics.value("etcd_cluster_version{cluster_version=\"3.6\"}")).isOne();
         double resident = metrics.value("process_resident_memory_bytes");
         assertThat(resident).isGreaterThan(1 << 20);
         assertThat(metrics.value("process_virtual_memory_bytes")).isGreaterThan(resident);

@@ -77,6 +77,7 @@ public final class PeerPortTest {
         int port = FreePorts.free();
         try (TestMember member = TestMember.launch(folder, List.of(port), 0)) {
             member.awaitReady();
+            member.awaitLatestClusterVersion();
 
             assertThat(member.http("GET", port, "/version?a=b").body())
                     .isEqualTo(member.body("/version"));
@@ -110,7 +111,8 @@ public final class PeerPortTest {
         TestCertificates certificates = new TestCertificates(folder).member("db").client("alice");
         int port = FreePorts.free();
         try (TestMember _ = TestMember.start(data, certificates.secureSingleMemberFlags(port))) {
-            assertThat(getVersion(certificates, "db", port)).isEqualTo(ReportedVersions.JSON);
+            assertThat(getVersion(certificates, "db", port))
+                    .startsWith("{\"etcdserver\":\"" + ReportedVersions.SERVER);
             assertThatThrownBy(() -> getVersion(certificates, "alice", port))
                     .isInstanceOf(IOException.class);
             assertThatThrownBy(() -> getVersion(certificates, null, port))

@@ -256,7 +256,7 @@ final class KvServiceTest {
     void statusAndMemberListDescribeThisMember() {
         var maintenance = MaintenanceGrpc.newBlockingStub(member.channel());
         StatusResponse status = maintenance.status(StatusRequest.getDefaultInstance());
-        assertThat(status.getVersion()).isEqualTo("3.6.5");
+        assertThat(status.getVersion()).isEqualTo("3.7.0");
         assertThat(status.getStorageVersion()).isEqualTo("3.6.0");
         assertThat(status.getLeader()).isEqualTo(status.getHeader().getMemberId());
         assertThat(status.getDbSizeInUse()).isPositive().isLessThanOrEqualTo(status.getDbSize());
