@@ -134,6 +134,7 @@
       <dependency><groupId>io.jangada</groupId><artifactId>kubernetes</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.jangada</groupId><artifactId>standby</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.jangada</groupId><artifactId>server</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.jangada</groupId><artifactId>cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.jangada</groupId><artifactId>sim</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.jangada</groupId><artifactId>simtools</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.jangada</groupId><artifactId>web</artifactId><version>${project.version}</version></dependency>
@@ -230,7 +231,7 @@
             <forkedProcessTimeoutInSeconds>${test.seconds.max}</forkedProcessTimeoutInSeconds>
           </configuration>
         </plugin>
-        <!-- Copies a module's runtime dependencies for the launcher; server, client, playground, bench, simtools and examples enable it. -->
+        <!-- Copies a module's runtime dependencies for the launcher; server, cli, playground, bench, simtools and examples enable it. -->
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
@@ -381,6 +382,7 @@
         <module>server/kubernetes</module>
         <module>server/standby</module>
         <module>server/server</module>
+        <module>server/cli</module>
         <module>tools/e2e</module>
         <module>tools/bench</module>
         <module>tools/rules</module>

@@ -116,7 +116,7 @@ create_client_aot_cache() {
   # Cached adapters are machine code for this CPU, as in the cache for members.
   flags+=(-XX:-AOTAdapterCaching)
   if "$jdk/bin/java" "${flags[@]}" -XX:-CreateCoredumpOnCrash "-XX:ErrorFile=$1/train.log" \
-    "-XX:AOTCacheOutput=$cache.new" -cp "$(class_path client)" io.jangada.client.cli.CliTraining \
+    "-XX:AOTCacheOutput=$cache.new" -cp "$(class_path cli)" io.jangada.cli.CliTraining \
     >"$1/client-training.log" 2>&1 </dev/null && [[ -e $cache.new ]]; then
     mv "$cache.new" "$cache"
   else
@@ -132,20 +132,20 @@ create_server_aot_cache() {
   local folder=$1/training
   rm -rf "$server_cache" "$snapshot_cache" "$folder"
   set_program_flags server
-  if train_server_module "$server_cache" "$1" Training "$folder" "$training_seconds" >"$1/training.log"; then
+  if train_server_module "$server_cache" "$1" "$(class_path server)" server.Training "$folder" "$training_seconds" >"$1/training.log"; then
     set_program_flags server snapshot
-    train_server_module "$snapshot_cache" "$1" SnapshotTraining "$folder" >>"$1/training.log" || :
+    train_server_module "$snapshot_cache" "$1" "$(class_path server cli)" cli.SnapshotTraining "$folder" >>"$1/training.log" || :
   fi
   rm -rf "$folder"
 }
 
-# train_server_module CACHE FOLDER CLASS ARGUMENT...
+# train_server_module CACHE FOLDER CLASS_PATH CLASS ARGUMENT...
 train_server_module() (
   local cache=$1
   unset "${!ETCD_@}"
   # Cached adapters are machine code for this CPU, and JDK 25 runs them unchecked on any other (JDK-8388703).
   "$jdk/bin/java" "${flags[@]}" -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -XX:-CreateCoredumpOnCrash "-XX:ErrorFile=$2/train.log" \
-    "-XX:AOTCacheOutput=$cache.new" -cp "$(class_path server)" "io.jangada.server.$3" "${@:4}" 2>&1 </dev/null \
+    "-XX:AOTCacheOutput=$cache.new" -cp "$3" "io.jangada.$4" "${@:5}" 2>&1 </dev/null \
     && [[ -e $cache.new ]] && mv "$cache.new" "$cache" && return
   rm -f "$cache.new" "$cache.new.config"
   return 1

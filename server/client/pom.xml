@@ -11,7 +11,7 @@
   </parent>
   <artifactId>client</artifactId>
   <name>Jangada client</name>
-  <description>The Java client and the command line.</description>
+  <description>The Java client.</description>
   <properties>
     <maven.compiler.release>21</maven.compiler.release>
     <skipTests>${skip.adapters}</skipTests>
@@ -21,13 +21,22 @@
     <dependency><groupId>io.jangada</groupId><artifactId>api</artifactId></dependency>
     <dependency><groupId>io.jangada</groupId><artifactId>tls</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId></dependency>
-    <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
   </dependencies>
   <build>
     <plugins>
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-dependency-plugin</artifactId>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>test-fixtures</id>
+            <phase>generate-test-sources</phase>
+            <goals><goal>add-test-source</goal></goals>
+            <configuration>
+              <sources><source>../../tools/testing/src/test/client</source></sources>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>

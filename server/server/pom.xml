@@ -52,7 +52,6 @@
     <dependency><groupId>io.jsonwebtoken</groupId><artifactId>jjwt-impl</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>io.jsonwebtoken</groupId><artifactId>jjwt-gson</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>org.springframework.security</groupId><artifactId>spring-security-crypto</artifactId></dependency>
-    <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-jdk-platform-logging</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>jul-to-slf4j</artifactId></dependency>
@@ -85,7 +84,7 @@
             <phase>generate-test-sources</phase>
             <goals><goal>add-test-source</goal></goals>
             <configuration>
-              <sources><source>../../tools/testing/src/test/tls</source><source>../../tools/testing/src/test/backup</source><source>../../tools/testing/src/test/frontend</source><source>../../tools/testing/src/test/server</source></sources>
+              <sources><source>../../tools/testing/src/test/tls</source><source>../../tools/testing/src/test/backup</source><source>../../tools/testing/src/test/frontend</source><source>../../tools/testing/src/test/server</source><source>../../tools/testing/src/test/member</source></sources>
             </configuration>
           </execution>
         </executions>

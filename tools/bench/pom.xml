@@ -19,6 +19,7 @@
     <test.tier>1</test.tier>
   </properties>
   <dependencies>
+    <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>io.jangada</groupId><artifactId>server</artifactId></dependency>
     <dependency><groupId>io.jangada</groupId><artifactId>client</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId></dependency>

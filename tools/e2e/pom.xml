@@ -20,7 +20,7 @@
   </properties>
   <dependencies>
     <dependency><groupId>io.jangada</groupId><artifactId>server</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>io.jangada</groupId><artifactId>client</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.jangada</groupId><artifactId>cli</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.jangada</groupId><artifactId>examples</artifactId><scope>test</scope></dependency>
     <!-- Provides the linearizability checker for client histories. -->
     <dependency><groupId>io.jangada</groupId><artifactId>sim</artifactId><scope>test</scope></dependency>

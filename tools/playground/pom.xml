@@ -16,7 +16,6 @@
     <dependency><groupId>io.jangada</groupId><artifactId>sim</artifactId></dependency>
     <dependency><groupId>io.jangada</groupId><artifactId>web</artifactId></dependency>
     <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId></dependency>
-    <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
   </dependencies>
   <build>
     <plugins>

@@ -23,7 +23,7 @@
   </properties>
   <dependencies>
     <dependency><groupId>io.jangada</groupId><artifactId>server</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>io.jangada</groupId><artifactId>client</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.jangada</groupId><artifactId>cli</artifactId><scope>test</scope></dependency>
     <!-- These dependencies only order the build: the rules read class files from the modules' directories. -->
     <dependency><groupId>io.jangada</groupId><artifactId>bench</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <dependency><groupId>io.jangada</groupId><artifactId>examples</artifactId><scope>test</scope></dependency>

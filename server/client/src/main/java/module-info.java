@@ -1,8 +1,7 @@
-/** A Java client for any cluster that speaks the etcd v3 API, and the command line built on it. */
+/** A Java client for any cluster that speaks the etcd v3 API. */
 @SuppressWarnings({"requires-automatic", "requires-transitive-automatic"})
 module io.jangada.client {
     requires transitive com.google.protobuf;
-    requires info.picocli;
     requires io.grpc.netty.shaded;
     requires io.grpc.protobuf;
     requires io.jangada.api;

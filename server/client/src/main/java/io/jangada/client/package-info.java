@@ -8,8 +8,7 @@
  * Watcher}, {@link KeepAlive}, {@link Lock}, {@link Lead} and {@link Observer} are long-lived
  * handles that must be closed.
  *
- * <p>{@code Main} starts the command line, which is in {@code io.jangada.client.cli} and its
- * sub-packages. Neither they nor {@code io.jangada.client.internal} are part of the API.
+ * <p>{@code io.jangada.client.internal} is not part of the API.
  */
 @NullMarked
 package io.jangada.client;

@@ -11,13 +11,6 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.ClientAuth;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslProvider;
-import io.grpc.stub.StreamObserver;
-import io.jangada.api.etcdserverpb.DowngradeRequest;
-import io.jangada.api.etcdserverpb.DowngradeResponse;
-import io.jangada.api.etcdserverpb.MaintenanceGrpc;
-import io.jangada.api.etcdserverpb.StatusRequest;
-import io.jangada.api.etcdserverpb.StatusResponse;
-import io.jangada.client.cli.text.CommandConsole;
 import io.jangada.client.internal.retry.Decision.Outcome;
 import io.jangada.client.internal.retry.Failure;
 import io.jangada.client.testing.FakeServer;
@@ -28,21 +21,17 @@ import io.jangada.tls.internal.Authority;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 
 /** A failed connection or a timeout is explained by its cause and the next step. */
 final class ConnectionDiagnosisTest {
@@ -158,59 +147,5 @@ final class ConnectionDiagnosisTest {
         assertThat(FailureClassifier.toException(Outcome.FAILED, Failure.SLOW, late, "a:1"))
                 .hasMessageStartingWith("a:1: the server did not respond in time")
                 .hasMessageNotContaining("CallOptions");
-    }
-
-    @Test
-    void commandLineBlamesAMissingLeaderOnlyIfThereIsNone() throws IOException {
-        assertThat(timedOutCommand(0)).contains(": no leader: a majority of the members is down");
-        assertThat(timedOutCommand(7)).doesNotContain(": no leader:").contains("did not respond");
-    }
-
-    /** Returns the standard error of a command that times out at a member with this leader. */
-    private static String timedOutCommand(long leader) throws IOException {
-        Server server =
-                server().addService(
-                                new MaintenanceGrpc.MaintenanceImplBase() {
-                                    @Override
-                                    public void status(
-                                            StatusRequest request,
-                                            StreamObserver<StatusResponse> out) {
-                                        out.onNext(
-                                                StatusResponse.newBuilder()
-                                                        .setLeader(leader)
-                                                        .build());
-                                        out.onCompleted();
-                                    }
-
-                                    @Override
-                                    public void downgrade(
-                                            DowngradeRequest request,
-                                            StreamObserver<DowngradeResponse> out) {
-                                        out.onError(Status.DEADLINE_EXCEEDED.asException());
-                                    }
-                                })
-                        .build()
-                        .start();
-        try {
-            ByteArrayOutputStream err = new ByteArrayOutputStream();
-            CommandConsole console =
-                    new CommandConsole(
-                            new ByteArrayInputStream(new byte[0]),
-                            new ByteArrayOutputStream(),
-                            err);
-            List<String> command =
-                    List.of(
-                            "--endpoints=127.0.0.1:" + server.getPort(),
-                            "--command-timeout=1m",
-                            "--dial-timeout=1m",
-                            "downgrade",
-                            "cancel");
-            assertThat(TestCommands.run(command, Map.of(), console)).isEqualTo(1);
-            String text = err.toString(StandardCharsets.UTF_8);
-            assertThat(text).endsWith("Error: context deadline exceeded\n");
-            return text;
-        } finally {
-            server.shutdownNow();
-        }
     }
 }

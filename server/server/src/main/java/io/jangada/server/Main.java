@@ -1,50 +1,16 @@
 package io.jangada.server;
 
-import io.jangada.api.internal.ToolMemoryGuard;
 import io.jangada.frontend.memory.MemoryBudget;
-import io.jangada.server.cli.BackupCommand;
-import io.jangada.server.cli.CertificatesCommand;
-import io.jangada.server.cli.DemoCommand;
-import io.jangada.server.cli.RaftCommand;
-import io.jangada.server.cli.RaftVerifyCommand;
-import io.jangada.server.cli.RepairCommand;
-import io.jangada.server.cli.ReplayCommand;
-import io.jangada.server.cli.ResetRootPasswordCommand;
-import io.jangada.server.cli.ServerCommand;
-import io.jangada.server.cli.ServerOutput;
-import io.jangada.server.cli.SnapshotCommand;
-import io.jangada.server.cli.VerifyCommand;
 import io.jangada.server.config.StartupException;
-import io.jangada.server.etcd.state.ReportedVersions;
 import io.jangada.server.member.ProcessTerminator;
-import io.jangada.transport.internal.text.ExceptionMessages;
-
-import picocli.CommandLine;
-import picocli.CommandLine.Command;
+import io.jangada.server.process.ServerCommand;
+import io.jangada.server.process.ServerOutput;
 
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 
-/**
- * The entry point of the server, the demo and the offline tools for data directories and backups.
- */
-@Command(
-        name = "jangada",
-        subcommands = {
-            ServerCommand.class,
-            DemoCommand.class,
-            ReplayCommand.class,
-            BackupCommand.class,
-            VerifyCommand.class,
-            RepairCommand.class,
-            ResetRootPasswordCommand.class,
-            CertificatesCommand.class,
-            RaftCommand.class
-        },
-        description = "A replicated key-value database that speaks the etcd v3 API.",
-        version = "jangada " + ReportedVersions.JANGADA + ", etcd API " + ReportedVersions.SERVER,
-        mixinStandardHelpOptions = true)
+/** The entry point of a member. All other commands are in the module {@code cli}. */
 public final class Main {
     /** The exit status after a usage or start-up error. */
     static final int EXIT_FAILURE = 1;
@@ -59,27 +25,15 @@ public final class Main {
 
     private Main() {}
 
-    /**
-     * Runs a command and exits with its status: 0 for success and 1 for a usage or start-up error.
-     * A running member and some tools have further codes.
-     */
+    /** Runs {@code server FLAG...}, and exits with the member's status. */
+    @SuppressWarnings("SystemOut")
     public static void main(String[] arguments) throws InterruptedException {
+        if (arguments.length == 0 || !arguments[0].equals("server")) {
+            System.err.println("jangada: this class runs only the command \"server\"");
+            System.exit(EXIT_FAILURE);
+        }
         configureLibraries();
-        boolean isServer = arguments.length > 0 && arguments[0].equals("server");
-        if (!isServer) {
-            ToolMemoryGuard.install();
-        }
-        int status =
-                isServer ? serve(List.of(arguments).subList(1, arguments.length)) : run(arguments);
-        if (isSnapshot(arguments)) {
-            // The command has cleaned up. System.exit would set up logging, to log the exit.
-            Runtime.getRuntime().halt(status);
-        }
-        System.exit(status);
-    }
-
-    private static boolean isSnapshot(String[] arguments) {
-        return arguments.length > 0 && arguments[0].equals("snapshot");
+        System.exit(serve(List.of(arguments).subList(1, arguments.length)));
     }
 
     /** Sets the system properties that libraries read when they are loaded. */
@@ -97,10 +51,6 @@ public final class Main {
         System.getProperties().putIfAbsent("io.netty.jfr.enabled", "false");
     }
 
-    /**
-     * Bypasses picocli, which parses none of the server's flags and would take a sixth of the
-     * start-up time.
-     */
     private static int serve(List<String> flags) throws InterruptedException {
         ServerOutput output = new ServerOutput(flags);
         AtomicReference<MemoryBudget> budget = new AtomicReference<>(MemoryBudget.ofJvm());
@@ -117,61 +67,5 @@ public final class Main {
                             unexpected));
             return EXIT_FAILURE;
         }
-    }
-
-    @SuppressWarnings("SystemOut")
-    public static int run(String... arguments) {
-        int status = isSnapshot(arguments) ? runSnapshot(arguments) : runWithPicocli(arguments);
-        if (status == 0 && System.out.checkError()) {
-            var _ = printError("cannot write to standard output");
-            // The launcher sets this for the tools whose status 1 means that the data is corrupt.
-            return Integer.getInteger("jangada.tool.exitStatus", EXIT_FAILURE);
-        }
-        return status;
-    }
-
-    private static int runSnapshot(String... arguments) {
-        try {
-            SnapshotCommand.run(List.of(arguments).subList(1, arguments.length));
-            return 0;
-        } catch (StartupException | RuntimeException failure) {
-            return report(failure);
-        }
-    }
-
-    private static int runWithPicocli(String... arguments) {
-        CommandLine line = new CommandLine(new Main());
-        line.setExpandAtFiles(false);
-        // Only "server" has parameters: what follows it are etcd's flags, not picocli's.
-        line.setUnmatchedOptionsArePositionalParams(true);
-        line.setExecutionExceptionHandler((failure, _, _) -> report(failure));
-        line.setParameterExceptionHandler((invalid, _) -> {
-            Object command = invalid.getCommandLine().getCommand();
-            boolean tool =
-                    command instanceof VerifyCommand
-                            || command instanceof RepairCommand
-                            || command instanceof RaftVerifyCommand;
-            int refused = printError(String.valueOf(invalid.getMessage()));
-            return tool ? VerifyCommand.EXIT_USAGE : refused;
-        });
-        return line.execute(arguments);
-    }
-
-    private static int report(Exception failure) {
-        if (failure instanceof StartupException refused) {
-            return printError(refused.userMessage());
-        }
-        return printError(
-                "the command failed: "
-                        + ExceptionMessages.describe(failure)
-                        + " (at "
-                        + ExceptionMessages.location(failure)
-                        + ")");
-    }
-
-    @SuppressWarnings("SystemOut")
-    private static int printError(String message) {
-        System.err.println("jangada: " + message);
-        return EXIT_FAILURE;
     }
 }

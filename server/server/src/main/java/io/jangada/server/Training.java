@@ -1,14 +1,14 @@
 package io.jangada.server;
 
 import io.jangada.frontend.memory.MemoryBudget;
-import io.jangada.server.cli.ServerCommand;
-import io.jangada.server.cli.ServerOutput;
 import io.jangada.server.config.Flags;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.ConfigLoader;
 import io.jangada.server.datadir.ServerEnvironment;
 import io.jangada.server.member.MemberServer;
 import io.jangada.server.member.ProcessTerminator;
+import io.jangada.server.process.ServerCommand;
+import io.jangada.server.process.ServerOutput;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -41,7 +41,7 @@ public final class Training {
     static final String KEY = "training.key";
 
     // The clients leave these in the directory: a backup, and the gRPC methods that they called.
-    static final String BACKUP = "backup.db";
+    public static final String BACKUP = "backup.db";
     static final String CALLED_METHODS = "called-methods";
 
     private static final int MEMBERS = 3;

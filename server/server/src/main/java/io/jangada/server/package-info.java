@@ -4,7 +4,7 @@
  * shutdown) and {@code member.ClientRoutes} (what each client port serves).
  *
  * <ul>
- *   <li>{@link io.jangada.server.cli}: the commands, including the offline tools
+ *   <li>{@link io.jangada.server.process}: the command {@code server}, its output and signals
  *   <li>{@link io.jangada.server.config}: flags and the configuration file
  *   <li>{@link io.jangada.server.member}: wires, starts and stops one member
  *   <li>{@link io.jangada.server.datadir}: the data directory

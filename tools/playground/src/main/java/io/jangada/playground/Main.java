@@ -7,63 +7,64 @@ import io.jangada.playground.http.PlaygroundServer;
 
 import org.jspecify.annotations.Nullable;
 
-import picocli.CommandLine;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
-
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.concurrent.Callable;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CountDownLatch;
 
 /** {@code jangada playground}: serves the playground until it is interrupted. */
-@Command(
-        name = "jangada playground",
-        description =
-                "Serves a page on 127.0.0.1 on which simulated members run the real Raft core. The"
-                        + " page also steps through a member's flight recording or a failure of the"
-                        + " simulator.",
-        footer = "%nExit status: 1 if the file or the port is unusable, 130 if interrupted.")
 @SuppressWarnings("SystemOut")
-public final class Main implements Callable<Integer> {
+public final class Main {
     private static final int PORT_MAX = 65_535;
 
-    @Parameters(
-            arity = "0..1",
-            paramLabel = "FILE",
-            description =
-                    "A flight recording (member/blackbox), a member's data directory, or a failure"
-                            + " that \"jangada sim\" has saved. At most 32 MiB.")
-    @Nullable Path file;
+    private static final String HELP =
+            """
+            Usage: jangada playground [--port PORT] [FILE]
 
-    @Option(
-            names = "--port",
-            paramLabel = "PORT",
-            description = "Port to listen on, or 0 for any free port (default: ${DEFAULT-VALUE}).")
-    int port = 2378;
+            Serves a page on 127.0.0.1 on which simulated members run the real Raft core.
+            The page also steps through FILE: a flight recording (member/blackbox), a
+            member's data directory, or a failure that "jangada sim" has saved. At most
+            32 MiB.
 
-    @Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "Show this help and exit.")
-    boolean help;
+            Flags:
+              --port=PORT  Port to listen on, or 0 for any free port (default: 2378).
+
+            Exit status: 1 if the file or the port is unusable, 130 if interrupted.
+            """;
 
     private Main() {}
 
     /** Runs the command. */
-    public static void main(String[] arguments) {
-        CommandLine line = new CommandLine(new Main());
-        line.setExpandAtFiles(false);
-        line.setParameterExceptionHandler((wrong, _) -> fail(String.valueOf(wrong.getMessage())));
-        System.exit(line.execute(arguments));
+    public static void main(String[] arguments) throws InterruptedException {
+        System.exit(run(new ArrayDeque<>(List.of(arguments))));
     }
 
-    @Override
-    public Integer call() throws InterruptedException {
-        if (port < 0 || port > PORT_MAX) {
+    private static int run(Queue<String> words) throws InterruptedException {
+        String port = "2378";
+        Path file = null;
+        for (String word = words.poll(); word != null; word = words.poll()) {
+            if (word.equals("-h") || word.equals("--help")) {
+                System.out.print(HELP);
+                return 0;
+            } else if (word.equals("--port")) {
+                port = words.isEmpty() ? "" : words.remove();
+            } else if (word.startsWith("--port=")) {
+                port = word.substring("--port=".length());
+            } else if (file == null && !word.startsWith("-")) {
+                file = Path.of(word);
+            } else {
+                return fail("unexpected argument: " + word);
+            }
+        }
+        if (!port.matches("\\d{1,5}") || Integer.parseInt(port) > PORT_MAX) {
             return fail("--port must be between 0 and " + PORT_MAX + ", was " + port);
         }
+        return serve(Integer.parseInt(port), file);
+    }
+
+    private static int serve(int port, @Nullable Path file) throws InterruptedException {
         StepFile opened;
         try {
             opened = file == null ? null : StepFiles.open(file);

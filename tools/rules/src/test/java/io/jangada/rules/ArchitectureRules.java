@@ -1,7 +1,6 @@
 package io.jangada.rules;
 
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.simpleName;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
@@ -289,7 +288,6 @@ final class ArchitectureRules {
                 .ignoreDependency(
                         resideInAPackage("io.jangada.embedded"),
                         resideInAPackage("io.jangada.embedded.internal.."))
-                .ignoreDependency(simpleName("Main"), resideInAPackage("io.jangada.client.cli.."))
                 .allowEmptyShould(true);
     }
 

@@ -51,7 +51,8 @@ final class JavaSourceRules {
 
     /** These search texts that are fixed English: etcd's, RocksDB's, and those of another host. */
     private static final Pattern MAY_SEARCH_MESSAGES =
-            Pattern.compile("server/client/.*|.*/(RocksDbErrors|HostCalls)\\.java");
+            Pattern.compile(
+                    "server/(client|cli)/(?!.*/tool/).*|.*/(RocksDbErrors|HostCalls)\\.java");
 
     private static final Set<String> STRING_SEARCHES =
             Set.of(

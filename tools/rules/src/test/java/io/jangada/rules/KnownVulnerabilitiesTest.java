@@ -36,7 +36,7 @@ final class KnownVulnerabilitiesTest {
     @Test
     void noShippedLibraryIsVulnerable() throws IOException {
         Set<String> jars = new TreeSet<>();
-        for (String module : List.of("server", "client", "playground", "examples")) {
+        for (String module : List.of("server", "cli", "playground", "examples")) {
             Path folder = ProjectModule.folderOf(module).resolve("target/lib");
             try (Stream<Path> files = Files.list(folder)) {
                 files.forEach(file -> jars.add(String.valueOf(file.getFileName())));

@@ -33,7 +33,7 @@ final class LauncherTest {
         sandbox.copy("jangada");
         sandbox.copy("tools/build-clone.sh");
         sandbox.write("pom.xml", "<project/>");
-        sandbox.write("server/client/src/main/java/Main.java", "class Main {}");
+        sandbox.write("server/cli/src/main/java/Main.java", "class Main {}");
     }
 
     @Test
@@ -97,12 +97,12 @@ final class LauncherTest {
             throws Exception {
         sandbox.jdk("jvm/jdk", "25");
         if (installed != null) {
-            sandbox.command("mvn", "echo 'Apache Maven " + installed + "'; " + building("client"));
+            sandbox.command("mvn", "echo 'Apache Maven " + installed + "'; " + building("cli"));
         }
         Path home = folder.resolve("downloaded maven");
         ScriptSandbox.script(
                 Files.createDirectories(home.resolve("bin")).resolve("mvn"),
-                "echo wrapper; " + building("client"));
+                "echo wrapper; " + building("cli"));
         ScriptSandbox.script(
                 sandbox.tree().resolve("mvnw"), "echo 'Maven home: " + home + "'; echo Java");
 
@@ -165,20 +165,20 @@ final class LauncherTest {
     @Test
     void rebuildsOnlyWhenSourceIsNewer() throws Exception {
         sandbox.jdk("jvm/jdk", "25");
-        maven(building("client"));
+        maven(building("cli"));
         assertThat(run("put", "a", "b").err()).contains("jangada: building", "jangada: built");
         assertThat(run("put", "a", "b").err()).isEmpty();
 
         // Test sources do not trigger a build.
         Path test =
-                Files.createDirectories(sandbox.tree().resolve("server/client/src/test/java"))
+                Files.createDirectories(sandbox.tree().resolve("server/cli/src/test/java"))
                         .resolve("MainTest.java");
         Files.writeString(test, "");
         Files.setLastModifiedTime(test, later());
         assertThat(run("put", "a", "b").err()).isEmpty();
 
         Files.setLastModifiedTime(
-                sandbox.tree().resolve("server/client/src/main/java/Main.java"), later());
+                sandbox.tree().resolve("server/cli/src/main/java/Main.java"), later());
         assertThat(run("put", "a", "b").err()).contains("jangada: building");
 
         Path words =
@@ -194,7 +194,7 @@ final class LauncherTest {
     @Test
     void secondRunNeedsNoMaven() throws Exception {
         sandbox.jdk("jvm/jdk", "25");
-        maven(building("client"));
+        maven(building("cli"));
         assertThat(run("version").exit()).isZero();
         Files.delete(sandbox.bin().resolve("mvn"));
         assertThat(run("version").exit()).isZero();
@@ -216,7 +216,7 @@ final class LauncherTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"pom.xml", "server/client/src"})
+    @ValueSource(strings = {"pom.xml", "server/cli/src"})
     void runsACopyWithoutSourcesAndNeverBuildsIt(String missing) throws Exception {
         sandbox.jdk("jvm/jdk", "25");
         maven("exit 1");
@@ -226,7 +226,7 @@ final class LauncherTest {
         Run run = run("version");
 
         assertThat(run.err()).isEmpty();
-        assertThat(run.out()).contains("io.jangada.client.Main");
+        assertThat(run.out()).contains("io.jangada.cli.Main");
         assertThat(jars).allSatisfy(jar -> assertThat(jar).hasContent("previous"));
         assertThat(sandbox.tree().resolve("target")).doesNotExist();
     }
@@ -234,7 +234,7 @@ final class LauncherTest {
     @Test
     void keepsThePreviousBuildWhenMavenFailsHalfway() throws Exception {
         sandbox.jdk("jvm/jdk", "25");
-        maven(building("client") + "; exit 1");
+        maven(building("cli") + "; exit 1");
         List<Path> jars = existingBuild();
 
         assertFails(run("version"), "cannot build");
@@ -248,14 +248,14 @@ final class LauncherTest {
 
     private List<Path> existingBuild() throws IOException {
         return List.of(
-                sandbox.write("server/client/target/client-0.4.0.jar", "previous"),
-                sandbox.write("server/client/target/lib/api-0.4.0.jar", "previous"));
+                sandbox.write("server/cli/target/cli-0.4.0.jar", "previous"),
+                sandbox.write("server/cli/target/lib/api-0.4.0.jar", "previous"));
     }
 
     @Test
     void concurrentLaunchersBuildOnce() throws Exception {
         sandbox.jdk("jvm/jdk", "25");
-        maven("echo build >> " + quoted(folder.resolve("builds")) + "; " + building("client"));
+        maven("echo build >> " + quoted(folder.resolve("builds")) + "; " + building("cli"));
         Process first = sandbox.start(sandbox.tree().resolve("jangada"), folder, "version");
         Process second = sandbox.start(sandbox.tree().resolve("jangada"), folder, "version");
         assertThat(ScriptSandbox.awaitResult(first).exit()).isZero();
@@ -267,7 +267,7 @@ final class LauncherTest {
     void fallsBackToLockDirectoryWithoutFlock() throws Exception {
         Files.delete(sandbox.bin().resolve("flock"));
         sandbox.jdk("jvm/jdk", "25");
-        maven(building("client"));
+        maven(building("cli"));
         // The lock of a launcher that was killed: no process has the owner's pid.
         Path left = Files.createDirectories(sandbox.tree().resolve("target/build.lock.d"));
         Files.writeString(left.resolve("owner"), "99999999\n");
@@ -277,11 +277,15 @@ final class LauncherTest {
 
     @ParameterizedTest
     @CsvSource({
-        "put, client, put", "get, client, get", "member, client, member",
-                "endpoint, client, endpoint",
-        "version, client, version", "server, server, server", "demo, server, demo",
-                "replay, server, replay",
-        "bench, bench, ''", "example, examples, ''", "playground, playground, ''"
+        "put, cli, put",
+        "get, cli, get",
+        "member, cli, member",
+        "endpoint, cli, endpoint",
+        "version, cli, version",
+        "server, server, server",
+        "bench, bench, ''",
+        "example, examples, ''",
+        "playground, playground, ''"
     })
     void firstArgumentSelectsProgram(String word, String module, String passed) throws Exception {
         sandbox.jdk("jvm/jdk", "25");
@@ -302,72 +306,51 @@ final class LauncherTest {
     }
 
     /**
-     * Flags may precede the subcommand. Arguments that only look like the subcommand are left
-     * alone.
+     * Flags may precede the command. Arguments that only look like a tool's name are left alone.
      */
     @ParameterizedTest
     @CsvSource({
-        "backup list --from d, server, backup list --from d",
-        "backup --help, server, backup --help",
-        "backup now --endpoints h:1, client, backup now --endpoints h:1",
-        "--endpoints h:1 backup now, client, --endpoints h:1 backup now",
-        "snapshot save f, client, snapshot save f",
-        "snapshot --help, client, snapshot --help",
-        "snapshot, client, snapshot",
-        "snapshot status f -w json, server, snapshot status -w json f",
-        "--data-dir d snapshot --name a restore f, server, snapshot restore --data-dir d --name a"
-                + " f",
-        "snapshot restore f --endpoints h:1 --cacert=c -w json, server, snapshot restore f",
-        "--skip-hash-check snap rest -- f --key, server, snapshot restore --skip-hash-check -- f"
-                + " --key",
-        "-wjson snapshot stat f, server, snapshot status -wjson f",
-        "--auth-jwt-token t snapshot status f, server, snapshot status f",
-        "snapshot s f, client, snapshot s f",
-        "--user snapshot role list, client, --user snapshot role list",
-        "-w table snapshot status f, server, snapshot status -w table f",
-        "--endpoints h:1 --write-out=json --hex snapshot status f,"
-                + "server, snapshot status --write-out=json f",
-        "snapshot restore f --name a, server, snapshot restore f --name a",
-        "--command-timeout=3s --dial-timeout 1s snapshot restore f, server, snapshot restore f",
-        "--insecure-transport=false --max-recv-bytes 9 snapshot status f,"
-                + "server, snapshot status f",
-        "put snapshot status, client, put snapshot status",
-        "get --prefix snapshot restore, client, get --prefix snapshot restore",
-        "-w json get snapshot restore, client, -w json get snapshot restore",
-        "-w, client, -w"
+        "demo, true",
+        "raft status, true",
+        "-w json verify d, true",
+        "diff 1 now, true",
+        "--endpoints h:1 recover, true",
+        "revert --prefix p --from=f, true",
+        "revert --prefix p --to-revision 2, false",
+        "backup list --from now, true",
+        "--endpoints h:1 backup now, false",
+        "snapshot save f, false",
+        "snapshot, false",
+        "snapshot status f -w json, true",
+        "--data-dir d snapshot --name a restore f, true",
+        "--skip-hash-check snap rest -- f --key, true",
+        "-wjson s stat f, true",
+        "--endpoints h:1 --write-out=json --hex snapshot status f, true",
+        "--user snapshot user list, false",
+        "standby verify, false",
+        "put snapshot status, false",
+        "get --prefix snapshot restore, false",
+        "-w json get snapshot restore, false",
+        "-w, false",
+        "help, false",
+        "help raft members, false"
     })
-    void routesOfflineSnapshotCommandsToServer(String line, String module, String passed)
-            throws Exception {
+    void addsTheServersJarsOnlyForTools(String line, boolean isTool) throws Exception {
         sandbox.jdk("jvm/jdk", "25");
-        maven(building(module));
+        maven(building("server") + "; " + building("cli"));
         List<String> arguments = run(line.split(" ")).out().lines().toList();
-        int main = arguments.indexOf("io.jangada." + module + ".Main");
+        int main = arguments.indexOf("io.jangada.cli.Main");
         assertThat(main).isPositive();
-        assertThat(String.join(" ", arguments.subList(main + 1, arguments.size())))
-                .isEqualTo(passed);
+        assertThat(String.join(" ", arguments.subList(main + 1, arguments.size()))).isEqualTo(line);
+        assertThat(arguments.get(main - 1))
+                .startsWith(sandbox.tree() + "/" + targetOf(isTool ? "server" : "cli"))
+                .contains("cli-0.4.0.jar");
     }
 
-    /** These arguments must not make the launcher call itself without end. */
     @ParameterizedTest
-    @ValueSource(strings = {"help help", "help --help", "--help --help", "-h -h"})
-    void helpOnHelpPrintsOverview(String line) throws Exception {
-        assertThat(run(line.split(" ")).out()).isEqualTo(run("help").out()).contains("Usage: ");
-    }
-
-    /**
-     * Each command has its own help; {@code help flags} lists the flags shared by all client
-     * commands.
-     */
-    @ParameterizedTest
-    @CsvSource({
-        "help get, client, get --help",
-        "help lease grant, client, lease grant --help",
-        "help bench store, bench, store --help",
-        "help server, server, server --help",
-        "help raft members, server, raft members --help",
-        "help flags, client, --help"
-    })
-    void helpDelegatesToCommand(String line, String module, String passed) throws Exception {
+    @CsvSource({"help bench store, bench, store --help", "help server, server, server --help"})
+    void otherProgramsPrintTheirOwnHelp(String line, String module, String passed)
+            throws Exception {
         sandbox.jdk("jvm/jdk", "25");
         maven(building(module));
         assertThat(String.join(" ", run(line.split(" ")).out().lines().toList()))
@@ -377,14 +360,14 @@ final class LauncherTest {
     @Test
     void worksThroughSymlinksFromAnyDirectory() throws Exception {
         sandbox.jdk("jvm/jdk", "25");
-        maven(building("client"));
+        maven(building("cli"));
         Path elsewhere = Files.createDirectories(folder.resolve("else where"));
         Files.createSymbolicLink(elsewhere.resolve("first"), sandbox.tree().resolve("jangada"));
         Files.createSymbolicLink(elsewhere.resolve("second"), Path.of("first"));
         Run run =
                 ScriptSandbox.awaitResult(
                         sandbox.start(elsewhere.resolve("second"), elsewhere, "version"));
-        assertThat(run.out()).contains("io.jangada.client.Main");
+        assertThat(run.out()).contains("io.jangada.cli.Main");
         assertThat(run("version").out()).isEqualTo(run.out());
     }
 
@@ -427,7 +410,7 @@ final class LauncherTest {
     @Test
     void commandsButNotMembersExitWithoutWaitingForNativeCode() throws Exception {
         installJdkThatWritesCaches();
-        maven(building("server") + "; " + building("client"));
+        maven(building("server") + "; " + building("cli"));
         String flag = "-XX:UserThreadWaitAttemptsAtExit=0";
         assertThat(run("get", "k").out().lines()).contains(flag);
         assertThat(run("raft", "status").out().lines()).contains(flag);
@@ -437,13 +420,12 @@ final class LauncherTest {
     @Test
     void serverUsesAotCacheFromBuild() throws Exception {
         installJdkThatWritesCaches();
-        maven(building("server"));
+        maven(building("server") + "; " + building("cli"));
         String cache = "-XX:AOTCache=" + sandbox.tree().resolve("server/server/target/server.aot");
         assertThat(run("server").out().lines()).contains(cache);
         assertThat(run("snapshot", "status", "f").out().lines())
                 .contains(
-                        "-XX:AOTCache="
-                                + sandbox.tree().resolve("server/server/target/snapshot.aot"))
+                        "-XX:AOTCache=" + sandbox.tree().resolve("server/cli/target/snapshot.aot"))
                 .doesNotContain(cache);
         // The cache is tied to one collector, and a JVM with another would start without any cached
         // classes.
@@ -454,25 +436,25 @@ final class LauncherTest {
     @Test
     void clientUsesAotCacheFromBuild() throws Exception {
         installJdkThatWritesCaches();
-        maven(building("client"));
-        String cache = "-XX:AOTCache=" + sandbox.tree().resolve("server/client/target/client.aot");
+        maven(building("cli"));
+        String cache = "-XX:AOTCache=" + sandbox.tree().resolve("server/cli/target/client.aot");
         assertThat(run("get", "k").out().lines()).contains(cache);
         assertThat(sandbox.tree().resolve("target/client-training.log"))
                 .content()
-                .contains("-XX:-AOTAdapterCaching", "io.jangada.client.cli.CliTraining");
+                .contains("-XX:-AOTAdapterCaching", "io.jangada.cli.CliTraining");
         // The JVM would refuse to start with both.
         sandbox.environment().put("JAVA_TOOL_OPTIONS", "-Xshare:off");
         assertThat(run("get", "k").out().lines()).contains("get").doesNotContain(cache);
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"client-0.4.0.jar", "lib/api-0.4.0.jar"})
+    @ValueSource(strings = {"cli-0.4.0.jar", "lib/api-0.4.0.jar"})
     void clientIgnoresAotCacheOlderThanAJar(String jar) throws Exception {
         installJdkThatWritesCaches();
-        maven(building("client"));
+        maven(building("cli"));
         assertThat(run("get", "k").out()).contains("-XX:AOTCache=");
-        Files.setLastModifiedTime(sandbox.write("server/client/target/" + jar, "rebuilt"), later());
-        assertThat(run("get", "k").out()).contains("client.Main").doesNotContain("-XX:AOTCache=");
+        Files.setLastModifiedTime(sandbox.write("server/cli/target/" + jar, "rebuilt"), later());
+        assertThat(run("get", "k").out()).contains("cli.Main").doesNotContain("-XX:AOTCache=");
     }
 
     @Test
@@ -592,7 +574,7 @@ final class LauncherTest {
             String cgroup, String file, String heap, String tmpfs, String ignored)
             throws Exception {
         joinCgroup(cgroup);
-        maven(building("server") + "; " + building("client"));
+        maven(building("server") + "; " + building("cli"));
         Path stat =
                 sandbox.write("system/sys/fs/cgroup/" + file, (1 << 30) + "\n")
                         .resolveSibling("memory.stat");
@@ -624,7 +606,7 @@ final class LauncherTest {
     }
 
     private static List<String> heapFlags(Run run) {
-        assertThat(run.out()).contains("io.jangada.server.Main");
+        assertThat(run.out()).contains("io.jangada.");
         return run.out().lines().filter(flag -> flag.startsWith("-Xmx")).toList();
     }
 
@@ -641,20 +623,11 @@ final class LauncherTest {
         assertThat(runPackaged("java-home").out()).isEqualTo(home + "/runtime\n");
     }
 
-    @Test
-    void helpNamesTheCommandThatReadmitsAMember() throws Exception {
-        assertThat(run("help").out()).containsPattern("\n  member list .* readmit");
-    }
-
     @ParameterizedTest
     @ValueSource(strings = {"bench", "example", "sim", "explore", "dist"})
-    void packageNeitherListsNorRunsDevelopmentCommand(String command) throws Exception {
+    void packageRefusesDevelopmentCommand(String command) throws Exception {
         installPackage();
         assertFails(runPackaged(command), '"' + command + "\" is a development command");
-        assertThat(run("help").out()).contains("\n  " + command + " ");
-        assertThat(runPackaged("help").out())
-                .contains("\n  demo ", "\n  server ", "\n  playground ", "JANGADA_JAVA_OPTS")
-                .doesNotContain("\n  " + command + " ", "JANGADA_JAVA_HOME");
     }
 
     @Test
@@ -669,7 +642,7 @@ final class LauncherTest {
         Path home = sandbox.tree().resolve("a package");
         sandbox.jdk(home + "/runtime", "25");
         sandbox.write("a package/lib/server.classpath", "z.jar\na.jar\n");
-        sandbox.write("a package/lib/client.classpath", "a.jar\n");
+        sandbox.write("a package/lib/cli.classpath", "a.jar\n");
         sandbox.write("a package/lib/server.aot", "");
         sandbox.write("a package/lib/client.aot", "");
         Path launcher = Files.createDirectory(home.resolve("bin")).resolve("jangada");
@@ -684,14 +657,14 @@ final class LauncherTest {
     }
 
     @Test
-    void printsHelpWithoutArguments() throws Exception {
-        Run run = run();
-        assertThat(run.exit()).isZero();
-        assertThat(run.err()).isEmpty();
-        assertThat(run.out())
-                .contains("demo", "put KEY VALUE", "endpoint status|health", "server", "bench");
-        assertThat(run("--help")).isEqualTo(run);
-        assertThat(run("help")).isEqualTo(run);
+    void tellsTheHelpWhetherItRunsInAClone() throws Exception {
+        sandbox.jdk("jvm/jdk", "25");
+        maven(building("cli"));
+        installPackage();
+        assertThat(run().out()).contains("-Djangada.root=").endsWith("io.jangada.cli.Main\n");
+        assertThat(runPackaged().out())
+                .doesNotContain("-Djangada.root=")
+                .endsWith("io.jangada.cli.Main\n");
     }
 
     private static void assertFails(Run run, String sentence) {

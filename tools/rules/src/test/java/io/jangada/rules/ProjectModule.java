@@ -37,6 +37,7 @@ enum ProjectModule {
     KUBERNETES,
     STANDBY,
     SERVER,
+    CLI,
     BENCH,
     SIM,
     SIMTOOLS;
@@ -82,7 +83,7 @@ enum ProjectModule {
             case STANDBY -> Set.of(BACKUP);
             case SERVER -> Set.of(BACKUP, FRONTEND, KUBERNETES, STANDBY, ROCKSDB, WEB);
             case PLAYGROUND -> Set.of(SIM, WEB);
-            case BENCH -> Set.of(SERVER, CLIENT);
+            case CLI, BENCH -> Set.of(SERVER, CLIENT);
             case SIM -> Set.of(NODE);
             case SIMTOOLS -> Set.of(SIM, CLIENT, BACKUP, KUBERNETES, STANDBY);
         };

@@ -28,7 +28,7 @@ final class ServerThreadsTest {
                         "server.monitor.BlockingGauge",
                         "frontend.streaming.PieceWriter",
                         // Threads of the process, which precede or outlive a member.
-                        "server.cli.ServerCommand",
+                        "server.process.ServerCommand",
                         "server.datadir.StoreDirectory",
                         "server.log.LogWriter",
                         "server.legacy.LegacyHeap",
@@ -40,7 +40,6 @@ final class ServerThreadsTest {
                         "backup.archive.ChangePrefetcher",
                         "backup.archive.Downloads",
                         "backup.etcdfile.EtcdSnapshotFile",
-                        "server.cli.DemoCommand",
                         "server.datadir.ScratchDirectory",
                         "server.datadir.StoreInspection",
                         "server.Training",

@@ -229,25 +229,17 @@ final class FlagValuesTest {
     @ParameterizedTest
     @ValueSource(strings = {"--version", "-version", "--version=true"})
     void printsVersionAsEtcdDoes(String flag) {
-        CommandResult result = CommandResult.run("server", "--name", "a", flag);
+        CommandResult result = CommandResult.runServer("--name", "a", flag);
         assertThat(result.exit()).isZero();
         assertThat(result.out())
                 .startsWith("etcd Version: " + ReportedVersions.SERVER + "\n")
                 .contains("Jangada Version: " + ReportedVersions.JANGADA + "\n");
     }
 
-    @Test
-    void snapshotCommandsTakeTheLastOfARepeatedFlag() {
-        CommandResult result =
-                CommandResult.run(
-                        "snapshot", "status", "-w", "xml", "-w", "json", folder + "/none");
-        assertThat(result.err()).contains("no such file");
-    }
-
     @ParameterizedTest
     @ValueSource(strings = {"-h", "--h", "-help", "--help"})
     void printsHelp(String flag) {
-        CommandResult result = CommandResult.run("server", flag);
+        CommandResult result = CommandResult.runServer(flag);
         assertThat(result.exit()).isZero();
         assertThat(result.out()).startsWith("Usage: jangada server");
     }

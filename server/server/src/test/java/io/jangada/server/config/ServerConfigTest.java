@@ -401,7 +401,7 @@ final class ServerConfigTest {
 
     @Test
     void helpListsFlagsByTopic() {
-        CommandResult help = CommandResult.run("server", "--help");
+        CommandResult help = CommandResult.runServer("--help");
         assertThat(help.exit()).isZero();
         List<String> order = new ArrayList<>();
         for (ServerFlags.Group group : ServerFlags.GROUPS) {

@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 
-import io.jangada.server.cli.ServerOutput;
 import io.jangada.server.config.Flags;
 import io.jangada.server.config.LogSettings;
 import io.jangada.server.config.StartupException;
+import io.jangada.server.process.ServerOutput;
 import io.netty.handler.codec.DecoderException;
 
 import org.junit.jupiter.api.AfterEach;

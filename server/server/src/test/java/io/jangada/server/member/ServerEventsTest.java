@@ -21,6 +21,7 @@ import io.jangada.server.config.StartupException;
 import io.jangada.server.etcd.state.ReportedVersions;
 import io.jangada.server.peer.PeerPortTest;
 import io.jangada.server.support.TestMember;
+import io.jangada.server.support.VersionProbe;
 import io.jangada.testing.FreePorts;
 import io.jangada.testing.tls.TestCertificates;
 
@@ -151,9 +152,9 @@ final class ServerEventsTest {
         try (TestMember member =
                 TestMember.start(data, certificates.secureSingleMemberFlags(peerPort))) {
             int clientPort = member.address().getPort();
-            assertThatThrownBy(() -> PeerPortTest.getVersion(certificates, "alice", peerPort))
+            assertThatThrownBy(() -> VersionProbe.getVersion(certificates, "alice", peerPort))
                     .isInstanceOf(IOException.class);
-            assertThatThrownBy(() -> PeerPortTest.getVersion(certificates, "db", clientPort))
+            assertThatThrownBy(() -> VersionProbe.getVersion(certificates, "db", clientPort))
                     .isInstanceOf(IOException.class);
             for (int i = 0; i < 100; i++) {
                 PeerPortTest.exchange(

@@ -5,13 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.server.etcd.state.ReportedVersions;
 import io.jangada.server.support.TestMember;
+import io.jangada.server.support.VersionProbe;
 import io.jangada.testing.FreePorts;
 import io.jangada.testing.tls.TestCertificates;
-import io.jangada.tls.Demands;
-import io.jangada.tls.Identity;
-import io.jangada.tls.Trust;
 
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,17 +16,10 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
-
-import javax.net.ssl.KeyManager;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManager;
 
 /** HTTP/1 on the peer port. */
 public final class PeerPortTest {
@@ -41,34 +31,6 @@ public final class PeerPortTest {
             socket.setSoTimeout(60_000);
             socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
             return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        }
-    }
-
-    /** Offers both HTTP/2 and HTTP/1.1, as curl does, and presents the certificate {@code name}. */
-    public static String getVersion(TestCertificates certificates, @Nullable String name, int port)
-            throws Exception {
-        return getVersion(certificates.file(""), name, port);
-    }
-
-    /** The same for a folder with {@code ca.crt}, {@code NAME.crt} and {@code NAME.key}. */
-    public static String getVersion(Path folder, @Nullable String name, int port) throws Exception {
-        SSLContext tls = SSLContext.getInstance("TLS");
-        tls.init(
-                name == null
-                        ? null
-                        : new KeyManager[] {
-                            Identity.of(
-                                    folder.resolve(name + ".crt"), folder.resolve(name + ".key"))
-                        },
-                new TrustManager[] {Trust.of(folder.resolve("ca.crt"), null, Demands.NONE)},
-                null);
-        try (HttpClient http = HttpClient.newBuilder().sslContext(tls).build()) {
-            return http.send(
-                            HttpRequest.newBuilder(
-                                            URI.create("https://127.0.0.1:" + port + "/version"))
-                                    .build(),
-                            HttpResponse.BodyHandlers.ofString())
-                    .body();
         }
     }
 
@@ -111,11 +73,11 @@ public final class PeerPortTest {
         TestCertificates certificates = new TestCertificates(folder).member("db").client("alice");
         int port = FreePorts.free();
         try (TestMember _ = TestMember.start(data, certificates.secureSingleMemberFlags(port))) {
-            assertThat(getVersion(certificates, "db", port))
+            assertThat(VersionProbe.getVersion(certificates, "db", port))
                     .startsWith("{\"etcdserver\":\"" + ReportedVersions.SERVER);
-            assertThatThrownBy(() -> getVersion(certificates, "alice", port))
+            assertThatThrownBy(() -> VersionProbe.getVersion(certificates, "alice", port))
                     .isInstanceOf(IOException.class);
-            assertThatThrownBy(() -> getVersion(certificates, null, port))
+            assertThatThrownBy(() -> VersionProbe.getVersion(certificates, null, port))
                     .isInstanceOf(IOException.class);
             assertThat(exchange(port, "GET /version HTTP/1.1\r\n\r\n")).doesNotContain("HTTP");
         }

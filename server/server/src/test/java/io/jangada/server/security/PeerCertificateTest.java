@@ -8,8 +8,8 @@ import io.jangada.server.config.MemberCertificateRule;
 import io.jangada.server.config.SecurityConfig;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.ConfigLoader;
-import io.jangada.server.peer.PeerPortTest;
 import io.jangada.server.support.TestMember;
+import io.jangada.server.support.VersionProbe;
 import io.jangada.testing.FreePorts;
 import io.jangada.tls.internal.Authority;
 import io.jangada.tls.internal.Pem;
@@ -179,11 +179,11 @@ final class PeerCertificateTest {
                 TestMember two = TestMember.launch(flags(2, second, "ca"))) {
             one.awaitReady();
             two.awaitReady();
-            assertThat(PeerPortTest.getVersion(folder, second, ports.getFirst())).contains("etcd");
+            assertThat(VersionProbe.getVersion(folder, second, ports.getFirst())).contains("etcd");
             for (String client : List.of("app", "app-both", "app-host", "server")) {
                 assertThatIOException()
                         .isThrownBy(
-                                () -> PeerPortTest.getVersion(folder, client, ports.getFirst()));
+                                () -> VersionProbe.getVersion(folder, client, ports.getFirst()));
             }
         }
     }

@@ -70,8 +70,10 @@ final class RevertFromBackupIT {
 
             assertThat(revert(member, 1, own, "--to-revision=" + (old - 1)))
                     .contains("its history begins at revision " + old, "nothing was changed");
-            assertThat(pairs(own, "--to-revision=" + bad)).contains("ends at revision " + good);
-            assertThat(pairs(own, "--to-time=" + time)).contains("needs a continuous backup");
+            assertThat(revert(member, 1, own, "--to-revision=" + bad))
+                    .contains("ends at revision " + good);
+            assertThat(revert(member, 1, own, "--to-time=" + time))
+                    .contains("needs a continuous backup");
             assertThat(keys(client)).containsExactly("p/a=good", "p/b=old");
         } finally {
             member.shutDown();
@@ -97,10 +99,6 @@ final class RevertFromBackupIT {
                                                 .out())
                                 .results()
                                 .anyMatch(end -> Long.parseLong(end.group(1)) >= revision));
-    }
-
-    private String pairs(Path backup, String flag) {
-        return JangadaCommand.runTool(folder, "backup", "pairs", "--from=" + backup, flag).out();
     }
 
     private static List<String> keys(Client client) {

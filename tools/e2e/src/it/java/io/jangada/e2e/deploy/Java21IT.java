@@ -44,23 +44,6 @@ final class Java21IT {
         assertThat(run(JAVA_21, "examples", "client", CLUSTER.endpoint(0))).isNotEmpty();
     }
 
-    @Test
-    void commandLineWritesAKey() {
-        String out =
-                run(
-                        JAVA_21,
-                        "client",
-                        "--endpoints=" + CLUSTER.endpoint(0),
-                        "--dial-timeout=1m",
-                        "--command-timeout=1m",
-                        "put",
-                        "a",
-                        "21");
-
-        assertThat(out).isEqualToIgnoringNewLines("OK");
-        assertThat(CLUSTER.client().get("a").orElseThrow().text()).isEqualTo("21");
-    }
-
     /** The workload drives raft, node, kv and database. */
     @Test
     void seedGivesTheSameRunAsOnJava25() {

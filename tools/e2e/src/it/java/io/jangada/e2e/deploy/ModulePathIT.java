@@ -120,26 +120,10 @@ final class ModulePathIT {
         assertThat(run.status()).as(run.out()).isZero();
     }
 
-    @Test
-    void theCommandLineWritesAKey() {
-        ExitResult run =
-                java(
-                        "io.jangada.client/io.jangada.client.Main",
-                        "--endpoints=" + CLUSTER.endpoint(0),
-                        "--dial-timeout=1m",
-                        "--command-timeout=1m",
-                        "put",
-                        "module",
-                        "path");
-
-        assertThat(run.status()).as(run.out()).isZero();
-        assertThat(CLUSTER.client().get("module").orElseThrow().text()).isEqualTo("path");
-    }
-
     /** The jars of the libraries and of their dependencies, each once. */
     private static String libraries() throws IOException {
         Map<String, String> jars = new TreeMap<>();
-        List<Path> candidates = new ArrayList<>(list(ROOT.resolve("server/client/target/lib")));
+        List<Path> candidates = new ArrayList<>(list(ROOT.resolve("server/cli/target/lib")));
         for (String module :
                 List.of(
                         "library/raft",

@@ -17,29 +17,39 @@ record Installation(Path java, String classPath, List<String> options, List<Stri
     /** An unpacked archive, with its own runtime. */
     static Installation ofArchive(Path home) {
         Path lib = home.resolve("lib");
+        return new Installation(
+                home.resolve("runtime/bin/java"),
+                classPathIn(home, "server"),
+                List.of("-Djava.library.path=" + lib.resolve("native")),
+                List.of(
+                        "-XX:+UseCompactObjectHeaders",
+                        "-XX:AOTCache=" + lib.resolve("server.aot"),
+                        "-XX:ArchiveRelocationMode=0", // The processes then share its pages.
+                        "-Xlog:aot*=off",
+                        "-Xlog:cds*=off"));
+    }
+
+    /** Returns the class path of a module in an unpacked archive. */
+    static String classPathIn(Path home, String module) {
+        Path lib = home.resolve("lib");
         try {
-            return new Installation(
-                    home.resolve("runtime/bin/java"),
-                    Files.readAllLines(lib.resolve("server.classpath")).stream()
-                            .map(jar -> lib.resolve(jar).toString())
-                            .collect(Collectors.joining(":")),
-                    List.of("-Djava.library.path=" + lib.resolve("native")),
-                    List.of(
-                            "-XX:+UseCompactObjectHeaders",
-                            "-XX:AOTCache=" + lib.resolve("server.aot"),
-                            "-XX:ArchiveRelocationMode=0", // The processes then share its pages.
-                            "-Xlog:aot*=off",
-                            "-Xlog:cds*=off"));
+            return Files.readAllLines(lib.resolve(module + ".classpath")).stream()
+                    .map(jar -> lib.resolve(jar).toString())
+                    .collect(Collectors.joining(":"));
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }
+    }
+
+    static String classPathOfJars(Path folder) {
+        return folder + "/*:" + folder.resolve("lib") + "/*";
     }
 
     /** A folder with the server's jar and its {@code lib}, on the JDK of the tests. */
     static Installation ofJars(Path folder) {
         return new Installation(
                 Path.of(System.getProperty("java.home"), "bin", "java"),
-                folder + "/*:" + folder.resolve("lib") + "/*",
+                classPathOfJars(folder),
                 EngineLibrary.options(folder.resolve("lib")),
                 List.of());
     }

@@ -1,7 +1,7 @@
 package io.jangada.e2e.support;
 
-import io.jangada.client.TestCommands;
-import io.jangada.client.cli.text.CommandConsole;
+import io.jangada.cli.CommandRunner;
+import io.jangada.cli.text.CommandConsole;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -31,6 +31,14 @@ public final class JangadaCommand {
     private static final Installation CURRENT =
             ARCHIVE.map(Installation::ofArchive)
                     .orElseGet(() -> Installation.ofJars(CLONE.resolve("server/server/target")));
+
+    private static final String TOOLS_CLASS_PATH =
+            CURRENT.classPath()
+                    + ":"
+                    + ARCHIVE.map(home -> Installation.classPathIn(home, "cli"))
+                            .orElseGet(() ->
+                                    Installation.classPathOfJars(
+                                            CLONE.resolve("server/cli/target")));
 
     /** Huge pages save most page faults of a start. This JVM has them where the system does. */
     private static final List<String> HUGE_PAGES =
@@ -70,17 +78,26 @@ public final class JangadaCommand {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         CommandConsole console =
                 new CommandConsole(new ByteArrayInputStream(new byte[0]), out, out);
-        int status = TestCommands.run(List.of(arguments), Map.of(), console);
+        int status = CommandRunner.run(List.of(arguments), Map.of(), console);
         return new TestProcess.ExitResult(out.toString(StandardCharsets.UTF_8), status);
     }
 
     /** Returns an offline command, such as {@code verify}, with these JVM options. */
     public static List<String> tool(List<String> options, String... arguments) {
-        return main(CURRENT, options, arguments);
+        return java(CURRENT, options, TOOLS_CLASS_PATH, "io.jangada.cli.Main", arguments);
     }
 
     /** Returns the command that runs the server module of any build with these arguments. */
     static List<String> main(Installation files, List<String> options, String... arguments) {
+        return java(files, options, files.classPath(), "io.jangada.server.Main", arguments);
+    }
+
+    private static List<String> java(
+            Installation files,
+            List<String> options,
+            String classPath,
+            String mainClass,
+            String... arguments) {
         List<String> command = new ArrayList<>();
         command.add(files.java().toString());
         command.addAll(List.of("-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
@@ -97,7 +114,7 @@ public final class JangadaCommand {
         command.addAll(files.options());
         command.addAll(options);
         command.add("-Djangada.stopAtEndOfInput=true");
-        command.addAll(List.of("-cp", files.classPath(), "io.jangada.server.Main"));
+        command.addAll(List.of("-cp", classPath, mainClass));
         command.addAll(List.of(arguments));
         return command;
     }

@@ -1,0 +1,213 @@
+package io.jangada.cli.command;
+
+import io.jangada.api.internal.ByteSize;
+import io.jangada.api.internal.ProgressLine;
+import io.jangada.cli.args.CommandFlags;
+import io.jangada.cli.args.GlobalFlags;
+import io.jangada.cli.text.ByteText;
+import io.jangada.cli.text.CommandConsole;
+import io.jangada.cli.text.CommandException;
+import io.jangada.client.BackupFormat;
+import io.jangada.client.CallException;
+import io.jangada.client.Client;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.util.Arrays;
+
+/**
+ * Runs {@code snapshot save}. The file appears complete or not at all: the snapshot is written to a
+ * temporary file, fsynced, verified against its checksum, and then renamed.
+ */
+public record SnapshotCommands(Client client, GlobalFlags settings, CommandConsole console) {
+
+    private static final int CHECKSUM_BYTES = 32;
+
+    /** The snapshot, without its checksum, is padded to a multiple of this size. */
+    private static final int BLOCK_BYTES = 512;
+
+    private static final int BUFFER_BYTES = 1 << 16;
+
+    /** Validates the arguments before any request is sent, and returns the target file. */
+    public static Path parseTargetFile(CommandFlags flags, GlobalFlags settings) {
+        String text = flags.onlyArgument("snapshot save expects one argument");
+        if (settings.endpoints().size() != 1) {
+            throw new CommandException(
+                    "snapshot must be requested to one selected node, not multiple ["
+                            + String.join(" ", settings.endpoints())
+                            + "]");
+        }
+        return Path.of(ByteText.decode(text));
+    }
+
+    /** Returns the format that the flags ask for, or null to leave the choice to the server. */
+    public static @Nullable BackupFormat parseFormat(CommandFlags flags) {
+        String name = flags.text("--backup-format", "");
+        for (BackupFormat format : BackupFormat.values()) {
+            if (format.toString().equals(name)) {
+                return format;
+            }
+        }
+        if (!name.isEmpty()) {
+            throw new CommandException(
+                    "--backup-format must be etcd or jangada, was \"" + name + "\"");
+        }
+        return null;
+    }
+
+    /**
+     * @param local whether the backup may lack acknowledged writes
+     */
+    public void save(Path file, @Nullable BackupFormat format, boolean local) {
+        String version = write(file, settings.endpoints().getFirst(), format, local);
+        console.out("Snapshot saved at " + ByteText.of(file.toString()) + "\n");
+        if (!version.isEmpty()) {
+            console.out("Server version " + ByteText.of(version) + "\n");
+        }
+    }
+
+    /** Returns once the file is durable, with the server's storage version if it reports one. */
+    String write(Path file, String endpoint, @Nullable BackupFormat format, boolean local) {
+        Path part = file.resolveSibling(file.getFileName() + ".part");
+        String version;
+        try {
+            Files.deleteIfExists(part);
+            try (ProgressLine progress = ProgressLine.onTerminal(console::err)) {
+                version = download(part, endpoint, format, local, progress);
+                verifyChecksum(part, progress);
+            }
+            Files.move(
+                    part,
+                    file,
+                    StandardCopyOption.ATOMIC_MOVE,
+                    StandardCopyOption.REPLACE_EXISTING);
+            fsyncDirectory(file.toAbsolutePath().getParent());
+        } catch (IOException failed) {
+            remove(part);
+            throw new CommandException(
+                    "could not save to " + ByteText.of(file + ": " + reason(failed)));
+        } catch (CallException | CommandException failed) {
+            remove(part);
+            throw failed;
+        }
+        return version;
+    }
+
+    /**
+     * Downloads into a file that only its owner can read. Returns the server's storage version, if
+     * reported.
+     */
+    private String download(
+            Path part,
+            String endpoint,
+            @Nullable BackupFormat format,
+            boolean local,
+            ProgressLine progress)
+            throws IOException {
+        boolean posix = part.getFileSystem().supportedFileAttributeViews().contains("posix");
+        if (posix) {
+            Files.createFile(
+                    part,
+                    PosixFilePermissions.asFileAttribute(
+                            PosixFilePermissions.fromString("rw-------")));
+        }
+        Duration limit = settings.commandTimeoutSet() ? settings.commandTimeout() : null;
+        progress.show("waiting for " + endpoint);
+        try (FileChannel channel =
+                FileChannel.open(part, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            Client.Backup sink =
+                    (blob, remaining) -> {
+                        blob.writeTo(Channels.newOutputStream(channel));
+                        showProgress(progress, "saved", channel.position(), remaining);
+                    };
+            String version =
+                    local
+                            ? client.snapshotLocal(endpoint, limit, format, sink)
+                            : format == null
+                                    ? client.snapshot(endpoint, limit, sink)
+                                    : client.snapshot(endpoint, limit, format, sink);
+            channel.force(true);
+            return version;
+        }
+    }
+
+    static void showProgress(ProgressLine progress, String verb, long done, long remaining) {
+        progress.update(() ->
+                verb + " " + ByteSize.format(done) + " of " + ByteSize.format(done + remaining));
+    }
+
+    /** Reads the file back and verifies the SHA-256 checksum at its end. */
+    private static void verifyChecksum(Path part, ProgressLine progress) throws IOException {
+        try (var in = Files.newInputStream(part)) {
+            long bytes = Files.size(part);
+            if (bytes % BLOCK_BYTES != CHECKSUM_BYTES) {
+                throw new CommandException("sha256 checksum not found [bytes: " + bytes + "]");
+            }
+            MessageDigest digest = sha256();
+            byte[] piece = new byte[BUFFER_BYTES];
+            for (long left = bytes - CHECKSUM_BYTES; left > 0; left -= BUFFER_BYTES) {
+                digest.update(
+                        piece, 0, in.readNBytes(piece, 0, (int) Math.min(left, BUFFER_BYTES)));
+                showProgress(progress, "checked", bytes - CHECKSUM_BYTES - left, left);
+            }
+            byte[] sum = in.readNBytes(CHECKSUM_BYTES);
+            if (sum.length < CHECKSUM_BYTES) {
+                throw new IOException("the file was truncated while it was being verified");
+            }
+            if (!Arrays.equals(sum, digest.digest())) {
+                throw new CommandException(
+                        "the downloaded snapshot does not match its sha256 checksum; try again");
+            }
+        }
+    }
+
+    private static MessageDigest sha256() {
+        try {
+            return MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException impossible) {
+            throw new IllegalStateException(impossible);
+        }
+    }
+
+    static void fsyncDirectory(@Nullable Path directory) throws IOException {
+        if (directory != null) {
+            try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
+                channel.force(true);
+            }
+        }
+    }
+
+    private void remove(Path part) {
+        try {
+            if (Files.exists(part)) {
+                Files.delete(part);
+            }
+        } catch (IOException failed) {
+            console.err("warning: " + ByteText.of(part + " cannot be removed") + "\n");
+        }
+    }
+
+    /** Describes an I/O error without repeating the file name. */
+    static String reason(IOException failed) {
+        return switch (failed) {
+            case NoSuchFileException ignored -> "no such file or directory";
+            case AccessDeniedException ignored -> "permission denied";
+            case FileSystemException system when system.getReason() != null -> system.getReason();
+            default -> String.valueOf(failed.getMessage());
+        };
+    }
+}

@@ -1,0 +1,192 @@
+package io.jangada.cli.command;
+
+import io.jangada.api.jangadapb.StandbyCancelRequest;
+import io.jangada.api.jangadapb.StandbyGrpc;
+import io.jangada.api.jangadapb.StandbyPromoteRequest;
+import io.jangada.api.jangadapb.StandbyStatusRequest;
+import io.jangada.api.jangadapb.StandbyStatusResponse;
+import io.jangada.api.jangadapb.StandbySwitchoverRequest;
+import io.jangada.api.jangadapb.StandbyVerifyRequest;
+import io.jangada.api.jangadapb.StandbyVerifyResponse;
+import io.jangada.cli.args.CommandFlags;
+import io.jangada.cli.args.GlobalFlags;
+import io.jangada.cli.output.StandbyFormatter;
+import io.jangada.cli.text.CommandConsole;
+import io.jangada.cli.text.CommandException;
+import io.jangada.client.CallException;
+import io.jangada.client.Client;
+import io.jangada.client.UnaryCaller;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** Runs the {@code standby} commands. */
+public record StandbyCommands(
+        CommandFlags flags,
+        GlobalFlags settings,
+        CommandConsole console,
+        Function<List<String>, Client.Builder> clients) {
+    private static final Duration LONG_RUNNING_TIMEOUT = Duration.ofMinutes(30);
+    private static final Set<String> HEALTHY_STATES =
+            Set.of("copying", "following", "promoting", "promoted");
+
+    /** Returns false if the standby needs an operator, or differs from its source. */
+    public boolean run(String command) throws InterruptedException {
+        if (!isJson() && !settings.format().equals("simple")) {
+            throw new CommandException(settings.format() + " not supported as output format");
+        }
+        try {
+            return command.equals("rejoin") ? rejoin() : runWithoutArguments(command);
+        } catch (CallException failure) {
+            throw switch (failure.code()) {
+                case "FAILED_PRECONDITION" -> new CommandException(refusalText(failure));
+                case "UNIMPLEMENTED" ->
+                        new CommandException(
+                                "this server lacks the command, so it is etcd or an older Jangada;"
+                                        + " give --endpoints the members of "
+                                        + (command.equals("rejoin")
+                                                ? "the cluster that is to follow"
+                                                : "the standby, not of its source"));
+                default -> failure;
+            };
+        }
+    }
+
+    private boolean runWithoutArguments(String command) throws InterruptedException {
+        flags.requireArguments(0, "standby " + command + " command accepts no arguments");
+        boolean cancels = command.equals("promote") && flags.isEnabled("--cancel");
+        if (cancels && flags.isEnabled("--force")) {
+            throw new CommandException("--cancel and --force exclude each other");
+        }
+        try (Client client = clients.apply(members()).build()) {
+            UnaryCaller patient = longRunningCaller(client);
+            return switch (command) {
+                case "status" -> status(new UnaryCaller(client));
+                case "verify" -> verify(patient);
+                case "switchover" -> switchOver(patient);
+                default -> cancels ? cancel(patient) : promote(patient);
+            };
+        }
+    }
+
+    private List<String> members() throws InterruptedException {
+        return new SingleClusterCheck(settings, clients).members();
+    }
+
+    private boolean status(UnaryCaller caller) {
+        StandbyStatusResponse status =
+                caller.call(
+                        StandbyGrpc.getStatusMethod(), StandbyStatusRequest.getDefaultInstance());
+        if (status.getState().equals("none")) {
+            throw new CommandException("this cluster is not a standby");
+        }
+        print(status, StandbyFormatter::status);
+        boolean lacksWrites =
+                status.getState().equals("promoted") && !status.getProblem().isEmpty();
+        return HEALTHY_STATES.contains(status.getState()) && !lacksWrites;
+    }
+
+    private boolean verify(UnaryCaller caller) {
+        StandbyVerifyResponse result =
+                caller.callLongRunning(
+                        StandbyGrpc.getVerifyMethod(), StandbyVerifyRequest.getDefaultInstance());
+        console.out(isJson() ? StandbyFormatter.json(result) : StandbyFormatter.comparison(result));
+        return result.getDifference().isEmpty();
+    }
+
+    private boolean promote(UnaryCaller caller) {
+        boolean isForced = flags.isEnabled("--force");
+        StandbyPromoteRequest request =
+                StandbyPromoteRequest.newBuilder().setForce(isForced).build();
+        print(
+                advising(
+                        isForced
+                                ? "the promotion may still happen; repeat the command to finish it"
+                                : finishOrUndo("promotion"),
+                        () -> caller.callLongRunning(StandbyGrpc.getPromoteMethod(), request)),
+                StandbyFormatter::promotion);
+        return true;
+    }
+
+    private boolean switchOver(UnaryCaller caller) {
+        print(
+                advising(
+                        finishOrUndo("switchover"),
+                        () ->
+                                caller.callLongRunning(
+                                        StandbyGrpc.getSwitchoverMethod(),
+                                        StandbySwitchoverRequest.getDefaultInstance())),
+                StandbyFormatter::switchover);
+        return true;
+    }
+
+    private static String finishOrUndo(String what) {
+        return "the "
+                + what
+                + " may still happen, and the source may be fenced; repeat the command to finish"
+                + " it, or run \"jangada standby promote --cancel\" to undo it";
+    }
+
+    private boolean cancel(UnaryCaller caller) {
+        print(
+                advising(
+                        "the source may still be fenced; repeat the command",
+                        () ->
+                                caller.callLongRunning(
+                                        StandbyGrpc.getCancelMethod(),
+                                        StandbyCancelRequest.getDefaultInstance())),
+                StandbyFormatter::cancellation);
+        return true;
+    }
+
+    /** Prints the advice if a signal or a failure leaves the outcome of the call open. */
+    private <R> R advising(String advice, Supplier<R> call) {
+        try (UnfinishedWarning warning = new UnfinishedWarning(console, advice)) {
+            try {
+                R response = call.get();
+                warning.dismiss();
+                return response;
+            } catch (CallException failure) {
+                warning.dismissIfRefused(failure);
+                throw failure;
+            }
+        }
+    }
+
+    /**
+     * One member serves all calls, so that even its local backup has the revision that it has
+     * named.
+     */
+    private boolean rejoin() throws InterruptedException {
+        RejoinCommand rejoin = new RejoinCommand(flags, settings, console);
+        String member = members().getFirst();
+        try (Client client =
+                clients.apply(List.of(member)).userAgent(RejoinCommand.USER_AGENT).build()) {
+            rejoin.run(client, member, longRunningCaller(client));
+        }
+        return true;
+    }
+
+    private void print(
+            StandbyStatusResponse status, Function<StandbyStatusResponse, String> simple) {
+        console.out(isJson() ? StandbyFormatter.json(status) : simple.apply(status));
+    }
+
+    private UnaryCaller longRunningCaller(Client client) {
+        return new UnaryCaller(
+                settings.commandTimeoutSet() ? client : client.withTimeout(LONG_RUNNING_TIMEOUT));
+    }
+
+    private boolean isJson() {
+        return settings.format().equals("json");
+    }
+
+    /** Drops the endpoint that the client puts first, because the refusal is the cluster's. */
+    private static String refusalText(CallException failure) {
+        String message = String.valueOf(failure.getMessage());
+        return StandbyFormatter.printable(message.replaceFirst("^(?!etcdserver: )\\S+: ", ""));
+    }
+}

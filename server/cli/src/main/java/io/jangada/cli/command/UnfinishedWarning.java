@@ -1,0 +1,53 @@
+package io.jangada.cli.command;
+
+import io.jangada.cli.text.CommandConsole;
+import io.jangada.client.CallException;
+
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/** Tells the operator how to go on if a command ends halfway, by a signal or by a failure. */
+final class UnfinishedWarning implements AutoCloseable {
+    private static final Set<String> REFUSALS =
+            Set.of(
+                    "FAILED_PRECONDITION",
+                    "UNIMPLEMENTED",
+                    "INVALID_ARGUMENT",
+                    "PERMISSION_DENIED",
+                    "UNAUTHENTICATED");
+
+    private final AtomicBoolean isDue = new AtomicBoolean(true);
+    private final CommandConsole console;
+    private final String advice;
+    private final ShutdownHook hook;
+
+    UnfinishedWarning(CommandConsole console, String advice) {
+        this.console = console;
+        this.advice = advice;
+        this.hook = ShutdownHook.register(this::print);
+    }
+
+    void dismiss() {
+        isDue.set(false);
+    }
+
+    /** A refusal says itself what has happened. */
+    void dismissIfRefused(CallException failure) {
+        if (REFUSALS.contains(failure.code())) {
+            dismiss();
+        }
+    }
+
+    private void print() {
+        if (isDue.getAndSet(false)) {
+            console.err("warning: " + advice + "\n");
+        }
+    }
+
+    /** Prints the advice, unless it was dismissed. */
+    @Override
+    public void close() {
+        hook.close();
+        print();
+    }
+}

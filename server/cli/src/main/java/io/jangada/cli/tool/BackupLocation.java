@@ -1,0 +1,179 @@
+package io.jangada.cli.tool;
+
+import io.jangada.api.internal.ProgressLine;
+import io.jangada.backup.StoreBackupHeader;
+import io.jangada.backup.archive.BackupKeys;
+import io.jangada.backup.archive.BackupTarget;
+import io.jangada.backup.archive.BackupTargets;
+import io.jangada.backup.archive.Downloads;
+import io.jangada.backup.archive.Moment;
+import io.jangada.backup.archive.Replay;
+import io.jangada.backup.archive.RestorePoint;
+import io.jangada.backup.archive.Timeline;
+import io.jangada.backup.archive.TimelineReport;
+import io.jangada.database.DurableDatabase;
+import io.jangada.database.StoreImage;
+import io.jangada.embedded.internal.backup.BackupWriter;
+import io.jangada.kv.engine.EngineException;
+import io.jangada.raft.Bytes;
+import io.jangada.rocksdb.RocksDbDirectory;
+import io.jangada.server.config.StartupException;
+import io.jangada.server.datadir.ScratchDirectory;
+import io.jangada.server.etcd.state.ReportedVersions;
+import io.jangada.standby.backup.StandbyReplayer;
+import io.jangada.transport.internal.text.ExceptionMessages;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** The continuous backup that a tool's {@code --from} names. */
+@SuppressWarnings("SystemOut")
+final class BackupLocation implements AutoCloseable {
+    /** Under a memory limit, the launcher leaves about as much native memory as heap. */
+    private static final long ENGINE_BYTES =
+            Math.clamp(
+                    Runtime.getRuntime().maxMemory() / 2,
+                    RocksDbDirectory.MEMORY_BYTES_MIN,
+                    64 << 20);
+
+    private static final long CACHE_BYTES = ENGINE_BYTES / 4;
+    private static final String ENGINE = "store";
+
+    /** Uses a rebuilt store, which is closed afterwards. */
+    interface StoreAction {
+        void run(Timeline timeline, Replay.Result store) throws IOException;
+    }
+
+    private final BackupTarget target;
+
+    BackupLocation(String location, BackupKeys keys) throws StartupException {
+        try {
+            target = BackupTargets.openForTool(location, keys, BackupLocation::warn);
+        } catch (IllegalArgumentException malformed) {
+            throw new StartupException("--from: " + malformed.getMessage());
+        }
+    }
+
+    /** Returns at least one timeline, oldest first. */
+    List<Timeline> timelines() throws StartupException {
+        try {
+            List<Timeline> found = Timeline.findAll(target);
+            if (found.isEmpty()) {
+                throw new StartupException(
+                        target + " holds no continuous backup; give the value of --backup-to");
+            }
+            return found;
+        } catch (IOException failed) {
+            throw new StartupException("cannot read " + target, failed);
+        }
+    }
+
+    /** Refuses to guess, since a host that restores late would guess differently. */
+    private Timeline onlyTimeline() throws StartupException, IOException {
+        List<Timeline> found = timelines();
+        if (found.size() == 1) {
+            return found.getFirst();
+        }
+        StringBuilder choices = new StringBuilder();
+        for (Timeline timeline : found) {
+            choices.append("\n  --from ").append(timeline).append("  ");
+            choices.append(
+                    TimelineReport.list(timeline).spans().stream()
+                            .map(span -> "(" + span.first() + " to " + span.last() + ")")
+                            .reduce((earlier, later) -> earlier + " " + later)
+                            .orElse("(nothing to restore)"));
+        }
+        throw new StartupException(
+                "%s holds %d timelines; choose one:%s".formatted(target, found.size(), choices));
+    }
+
+    /** Rebuilds the store of {@code point} in {@code scratch}, and deletes it after the action. */
+    void replay(RestorePoint point, ScratchDirectory scratch, StoreAction action)
+            throws StartupException {
+        try {
+            replay(onlyTimeline(), point, scratch, action);
+        } catch (IOException failed) {
+            throw new StartupException(ExceptionMessages.describe(failed));
+        }
+    }
+
+    static void replay(
+            Timeline timeline, RestorePoint point, ScratchDirectory scratch, StoreAction action)
+            throws StartupException {
+        RocksDbDirectory engines = RocksDbDirectory.of(scratch.resolve(ENGINE), ENGINE_BYTES);
+        try (DurableDatabase database = new DurableDatabase(engines, CACHE_BYTES)) {
+            database.open();
+            Replay.Result result;
+            try (ProgressLine progress = ProgressLine.onStderr()) {
+                Consumer<String> warnings = warning -> warnInPlaceOf(progress, warning);
+                result =
+                        new Replay(
+                                        timeline,
+                                        point,
+                                        database,
+                                        new StandbyReplayer(database),
+                                        warnings)
+                                .run(
+                                        Downloads.parallel(
+                                                scratch.resolve("full.db"), progress::update));
+            }
+            try (StoreImage _ = result.snapshot()) {
+                action.run(timeline, result);
+            }
+        } catch (IOException | UncheckedIOException | EngineException failed) {
+            throw new StartupException(ExceptionMessages.describe(failed));
+        } finally {
+            scratch.delete(ENGINE);
+        }
+    }
+
+    private static void warnInPlaceOf(ProgressLine progress, String warning) {
+        progress.close();
+        warn(warning);
+    }
+
+    private static void warn(String warning) {
+        System.err.println("jangada: warning: " + warning);
+    }
+
+    /** Writes the store of {@code point} as a backup file, and says which moment that is. */
+    void export(RestorePoint point, ScratchDirectory scratch, Path file) throws StartupException {
+        replay(
+                point,
+                scratch,
+                (timeline, store) -> {
+                    BackupWriter.write(header(timeline, store), store.snapshot().reopen(), file);
+                    Moment moment = store.moment();
+                    System.out.println("Replayed " + timeline + " up to " + moment);
+                });
+    }
+
+    /**
+     * The header has no log index, which would depend on the full backup that the replay began
+     * with. Equal stores thus give equal files, from which a restore derives equal IDs.
+     */
+    private static StoreBackupHeader header(Timeline timeline, Replay.Result store) {
+        StoreImage measured = store.snapshot().reopenForMeasuring();
+        long bytes = 0;
+        for (Bytes piece = measured.next(); piece != null; piece = measured.next()) {
+            bytes += piece.size();
+        }
+        return new StoreBackupHeader(
+                timeline.clusterId(),
+                measured.revision(),
+                measured.compactRevision(),
+                measured.keys(),
+                bytes,
+                0,
+                ReportedVersions.STORAGE,
+                store.clusterVersion());
+    }
+
+    @Override
+    public void close() {
+        target.close();
+    }
+}

@@ -1,0 +1,73 @@
+package io.jangada.cli.tool;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.grpc.Status;
+import io.jangada.api.jangadapb.AdminGrpc;
+import io.jangada.api.jangadapb.BackupNowRequest;
+import io.jangada.api.jangadapb.BackupNowResponse;
+import io.jangada.cli.TestCommands;
+import io.jangada.client.Client;
+import io.jangada.server.support.CommandResult;
+import io.jangada.server.support.TestMember;
+import io.jangada.testing.Await;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** The call behind {@code backup now}, and what the tools then show. */
+final class BackupNowTest {
+    @TempDir private Path folder;
+
+    private static BackupNowResponse backUp(TestMember member) {
+        return AdminGrpc.newBlockingStub(member.channel())
+                .backupNow(BackupNowRequest.getDefaultInstance());
+    }
+
+    @Test
+    void toolsSeeEveryAcknowledgedWriteWithItsHistoryAndAge() throws Exception {
+        String target = folder.resolve("target").toString();
+        try (TestMember member = TestMember.start(folder.resolve("data"), "--backup-to=" + target);
+                Client client = member.client().build()) {
+            Await.until(() -> member.replica().store().histories().current() != null);
+            backUp(member);
+            client.put("key", "value");
+            BackupNowResponse saved = backUp(member);
+
+            assertThat(saved.getRevision()).isEqualTo(2);
+            assertThat(TestCommands.run("backup", "list", "--from", saved.getTimeline()).out())
+                    .containsPattern("history \\p{XDigit}{16}, no parent, founded at 2")
+                    .contains("to revision 2 ");
+        }
+        assertThat(TestCommands.run("backup", "verify", "--from", target, "--max-age=1h").exit())
+                .isZero();
+        CommandResult old = TestCommands.run("backup", "verify", "--from", target, "--max-age=1ns");
+        assertThat(old.out()).contains("beyond --max-age 1ns");
+        assertThat(old.exit()).isOne();
+    }
+
+    @Test
+    void failsWithTheErrorOfTheTarget() throws Exception {
+        Path file = Files.createFile(folder.resolve("file"));
+        try (TestMember member = TestMember.start(folder.resolve("data"), "--backup-to=" + file)) {
+            assertThatThrownBy(() -> backUp(member))
+                    .hasMessageContainingAll("FAILED_PRECONDITION", file.toString());
+        }
+    }
+
+    @Test
+    void needsATargetAndRoot() throws Exception {
+        try (TestMember member = TestMember.start(folder.resolve("data"))) {
+            TestMember.assertRejected(
+                    () -> backUp(member),
+                    Status.Code.FAILED_PRECONDITION,
+                    "jangada: cannot back up: this member has no --backup-to");
+            member.enableAuth();
+            assertThatThrownBy(() -> backUp(member)).hasMessageContaining("user name is empty");
+        }
+    }
+}

@@ -1,9 +1,0 @@
-/**
- * Reads key ranges of any size in bounded memory.
- *
- * <p>Internal to Jangada: not exported, and outside the compatibility promise.
- */
-@NullMarked
-package io.jangada.client.cli.range;
-
-import org.jspecify.annotations.NullMarked;
