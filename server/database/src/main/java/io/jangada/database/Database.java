@@ -60,7 +60,8 @@ public final class Database implements StateMachine<Result> {
     /**
      * Applies a command written by {@link Commands#encode}. Called on the apply thread.
      *
-     * @throws MalformedCommand if the command cannot be decoded, which stops the member
+     * @throws io.jangada.database.internal.codec.MalformedCommand if the command cannot be decoded,
+     *     which stops the member
      */
     @Override
     public Result apply(long index, Bytes command) {

@@ -3,7 +3,6 @@ package io.jangada.kv.store;
 import io.jangada.kv.Key;
 import io.jangada.kv.KeyValue;
 
-
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
@@ -19,7 +18,7 @@ public final class KeyTreePage {
     private static final int NAME_BYTES_MAX = 64 << 10;
 
     /**
-     * A key or a folder. Only {@link KeyTree.usage} gives sizes, which count as in {@code
+     * A key or a folder. Only {@link KeyTree#usage} gives sizes, which count as in {@code
      * Store.bytes}.
      */
     public static final class Entry {
@@ -60,7 +59,7 @@ public final class KeyTreePage {
             return historyBytes;
         }
 
-        /** A key that {@link KeyTree.list} found, without its value; otherwise null. */
+        /** A key that {@link KeyTree#list} found, without its value; otherwise null. */
         public @Nullable KeyValue pair() {
             return pair;
         }
