@@ -1,6 +1,5 @@
 package io.jangada.kv;
 
-
 import java.nio.ByteBuffer;
 
 /** The content of a {@link Value} that has no array of its own, such as a part of a request. */

@@ -1,7 +1,5 @@
 package io.jangada.kv;
 
-
-
 /**
  * A version of a key whose value may not have been read yet; {@code VersionReader.load} reads it.
  * The methods mean what they do in {@link KeyValue}.

@@ -1,6 +1,5 @@
 package io.jangada.kv;
 
-
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;

@@ -1,10 +1,10 @@
 package io.jangada.kv;
 
 import static io.jangada.kv.StoreFixtures.delete;
+import static io.jangada.kv.StoreFixtures.keyRange;
 import static io.jangada.kv.StoreFixtures.put;
 import static io.jangada.kv.StoreFixtures.read;
 import static io.jangada.kv.StoreFixtures.singleKey;
-import static io.jangada.kv.StoreFixtures.keyRange;
 import static io.jangada.kv.StoreFixtures.txn;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -30,7 +30,8 @@ class RequestValidatorTest {
     void everyOperationNeedsKey() {
         KeyRange none = KeyRange.of(Key.EMPTY, Key.of("b"));
         assertThat(RequestValidator.check(Range.of(none))).isEqualTo(Refusal.KEY_NOT_PROVIDED);
-        assertThat(RequestValidator.check(DeleteRange.of(none))).isEqualTo(Refusal.KEY_NOT_PROVIDED);
+        assertThat(RequestValidator.check(DeleteRange.of(none)))
+                .isEqualTo(Refusal.KEY_NOT_PROVIDED);
         assertThat(RequestValidator.check(put("", "1"))).isEqualTo(Refusal.KEY_NOT_PROVIDED);
         assertThat(check(txn(Range.of(none)))).isEqualTo(Refusal.KEY_NOT_PROVIDED);
         assertThat(check(txn(txn(put("", "1"))))).isEqualTo(Refusal.KEY_NOT_PROVIDED);
@@ -47,7 +48,8 @@ class RequestValidatorTest {
         assertThat(RequestValidator.check(value)).isEqualTo(Refusal.VALUE_PROVIDED);
         assertThat(RequestValidator.check(lease)).isEqualTo(Refusal.LEASE_PROVIDED);
         assertThat(check(txn(lease))).isEqualTo(Refusal.LEASE_PROVIDED);
-        assertThat(RequestValidator.check(new Put(Key.of("a"), Value.EMPTY, 0, true, true, true))).isNull();
+        assertThat(RequestValidator.check(new Put(Key.of("a"), Value.EMPTY, 0, true, true, true)))
+                .isNull();
     }
 
     @Test

@@ -1,12 +1,11 @@
 package io.jangada.kv;
 
-import io.jangada.kv.store.Store;
-import io.jangada.kv.store.StoreBuilder;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.kv.internal.mvcc.SizeAccounting;
+import io.jangada.kv.store.Store;
+import io.jangada.kv.store.StoreBuilder;
 
 import org.junit.jupiter.api.Test;
 

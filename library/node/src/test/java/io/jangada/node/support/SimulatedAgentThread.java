@@ -3,7 +3,8 @@ package io.jangada.node.support;
 import io.jangada.node.internal.runtime.Agent;
 
 /**
- * Runs an agent either at every call, or as its thread would: only when woken or after its idle time.
+ * Runs an agent either at every call, or as its thread would: only when woken or after its idle
+ * time.
  */
 public final class SimulatedAgentThread {
     public long idleNanosMax = 50 * VirtualCluster.MILLISECOND;

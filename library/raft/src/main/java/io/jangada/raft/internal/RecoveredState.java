@@ -1,11 +1,10 @@
 package io.jangada.raft.internal;
 
-import io.jangada.raft.internal.check.Check;
-
 import io.jangada.raft.Entries;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Snapshot;
+import io.jangada.raft.internal.check.Check;
 
 /**
  * The recovered state from which a server starts: its snapshot, hard state and log as found on

@@ -6,6 +6,7 @@ import io.jangada.kv.Compare;
 import io.jangada.kv.DeleteRange;
 import io.jangada.kv.Disarm;
 import io.jangada.kv.Fork;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.LeaseCheckpoint;
 import io.jangada.kv.LeaseGrant;
 import io.jangada.kv.LeaseKeeper;
@@ -14,9 +15,8 @@ import io.jangada.kv.Operation;
 import io.jangada.kv.Put;
 import io.jangada.kv.Range;
 import io.jangada.kv.Refusal;
-import io.jangada.kv.KeyRange;
-import io.jangada.kv.store.Store;
 import io.jangada.kv.Txn;
+import io.jangada.kv.store.Store;
 
 import org.jspecify.annotations.Nullable;
 

@@ -2,10 +2,9 @@ package io.jangada.kv.store;
 
 import io.jangada.kv.Key;
 import io.jangada.kv.KeyRange;
-import io.jangada.kv.Value;
-
-import io.jangada.kv.internal.mvcc.KeyInterval;
 import io.jangada.kv.KeyVersion;
+import io.jangada.kv.Value;
+import io.jangada.kv.internal.mvcc.KeyInterval;
 import io.jangada.kv.internal.mvcc.KeyVersions;
 import io.jangada.kv.internal.mvcc.RevisionPin;
 import io.jangada.kv.internal.mvcc.RevisionView;

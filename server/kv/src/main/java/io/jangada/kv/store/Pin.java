@@ -4,7 +4,6 @@ import io.jangada.kv.KeyRange;
 import io.jangada.kv.Page;
 import io.jangada.kv.Range;
 import io.jangada.kv.Result;
-
 import io.jangada.kv.internal.mvcc.RevisionPin;
 
 /**

@@ -3,10 +3,9 @@ package io.jangada.kv.store;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
-import io.jangada.kv.internal.record.StoredPairs;
-
 import io.jangada.kv.internal.mvcc.ResultMeter;
 import io.jangada.kv.internal.mvcc.SizeAccounting;
+import io.jangada.kv.internal.record.StoredPairs;
 
 import java.util.List;
 import java.util.function.LongPredicate;

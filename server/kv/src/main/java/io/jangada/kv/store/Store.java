@@ -1,5 +1,7 @@
 package io.jangada.kv.store;
 
+import static java.util.Objects.requireNonNull;
+
 import io.jangada.kv.Command;
 import io.jangada.kv.Histories;
 import io.jangada.kv.Key;
@@ -10,10 +12,6 @@ import io.jangada.kv.RequestValidator;
 import io.jangada.kv.Result;
 import io.jangada.kv.Txn;
 import io.jangada.kv.Value;
-import io.jangada.kv.internal.record.StoredPairs;
-
-import static java.util.Objects.requireNonNull;
-
 import io.jangada.kv.engine.EngineException;
 import io.jangada.kv.engine.MemoryEngineDirectory;
 import io.jangada.kv.engine.NotCachedException;
@@ -29,6 +27,7 @@ import io.jangada.kv.internal.mvcc.RevisionPin;
 import io.jangada.kv.internal.mvcc.SizeAccounting;
 import io.jangada.kv.internal.mvcc.StoreHistory;
 import io.jangada.kv.internal.mvcc.StoreState;
+import io.jangada.kv.internal.record.StoredPairs;
 
 import org.jspecify.annotations.Nullable;
 
@@ -158,10 +157,10 @@ public final class Store {
     }
 
     /**
-     * Runs {@code whenUnused} once, as soon as no read, {@link Pin}, {@link StoreSnapshot} or {@link
-     * StoredPairs} of this store is open: now, or on the thread that closes the last. The owner
-     * calls this after it has replaced the store, to close the engine. A read that starts even
-     * later may throw {@link EngineException}, and should be repeated on the new store.
+     * Runs {@code whenUnused} once, as soon as no read, {@link Pin}, {@link StoreSnapshot} or
+     * {@link StoredPairs} of this store is open: now, or on the thread that closes the last. The
+     * owner calls this after it has replaced the store, to close the engine. A read that starts
+     * even later may throw {@link EngineException}, and should be repeated on the new store.
      */
     public void retire(Runnable whenUnused) {
         storage.pins().whenUnused(whenUnused);
@@ -169,8 +168,8 @@ public final class Store {
 
     /**
      * Applies a command atomically. Only the writer may call this. The command must have passed
-     * {@link RequestValidator}; it is then either applied or rejected with a {@link Refusal}, and throws only
-     * if the engine fails.
+     * {@link RequestValidator}; it is then either applied or rejected with a {@link Refusal}, and
+     * throws only if the engine fails.
      *
      * @param quotaBytes the quota of the member that proposed the command, which is stored with it
      *     so that all members decide alike

@@ -1,5 +1,7 @@
 package io.jangada.kv.store;
 
+import static io.jangada.kv.internal.mvcc.StoreHistory.FIRST_WRITE_REVISION;
+
 import io.jangada.kv.EventOrder;
 import io.jangada.kv.Histories;
 import io.jangada.kv.History;
@@ -7,9 +9,6 @@ import io.jangada.kv.KeyValue;
 import io.jangada.kv.Lease;
 import io.jangada.kv.LeaseKeeper;
 import io.jangada.kv.RequestValidator;
-
-import static io.jangada.kv.internal.mvcc.StoreHistory.FIRST_WRITE_REVISION;
-
 import io.jangada.kv.engine.StorageEngine;
 import io.jangada.kv.internal.disk.EngineStoreBuilder;
 import io.jangada.kv.internal.lease.SortedLeases;
@@ -19,9 +18,10 @@ import io.jangada.kv.internal.mvcc.StoreState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A snapshot restorer: builds a store from the contents of an {@link StoreSnapshot}. The new store behaves
- * like the original. Every method throws {@link IllegalArgumentException} for contents that no
- * store could have produced, so a snapshot of the new store has the same contents. Not thread-safe.
+ * A snapshot restorer: builds a store from the contents of an {@link StoreSnapshot}. The new store
+ * behaves like the original. Every method throws {@link IllegalArgumentException} for contents that
+ * no store could have produced, so a snapshot of the new store has the same contents. Not
+ * thread-safe.
  */
 public final class StoreBuilder {
 

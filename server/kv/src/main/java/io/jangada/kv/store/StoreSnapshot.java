@@ -5,11 +5,11 @@ import io.jangada.kv.Histories;
 import io.jangada.kv.Key;
 import io.jangada.kv.KeyRange;
 import io.jangada.kv.KeyValue;
+import io.jangada.kv.KeyVersion;
 import io.jangada.kv.Lease;
 import io.jangada.kv.LeaseKeeper;
 import io.jangada.kv.RequestValidator;
 import io.jangada.kv.Value;
-
 import io.jangada.kv.internal.disk.BatchLoader;
 import io.jangada.kv.internal.disk.EngineVersionReader;
 import io.jangada.kv.internal.disk.VersionsBeforeCompaction;
@@ -17,7 +17,6 @@ import io.jangada.kv.internal.lease.LeaseTable;
 import io.jangada.kv.internal.mvcc.ChangeCursor;
 import io.jangada.kv.internal.mvcc.EventCursor;
 import io.jangada.kv.internal.mvcc.KeyOrderMerge;
-import io.jangada.kv.KeyVersion;
 import io.jangada.kv.internal.mvcc.KeyVersions;
 import io.jangada.kv.internal.mvcc.PairCollector;
 import io.jangada.kv.internal.mvcc.ResultMeter;
@@ -35,8 +34,8 @@ import java.util.function.Supplier;
 
 /**
  * A snapshot of a store between two commands: its revisions, its leases and every uncompacted
- * version. {@link StoreBuilder} restores a store from it. Equal stores have equal snapshots, however
- * far their garbage collection has got.
+ * version. {@link StoreBuilder} restores a store from it. Equal stores have equal snapshots,
+ * however far their garbage collection has got.
  *
  * <p>The snapshot keeps its versions from being freed until it is closed. One thread at a time may
  * iterate over it; that need not be the writer.
@@ -278,8 +277,8 @@ public final class StoreSnapshot implements AutoCloseable {
     }
 
     /**
-     * False only if a transaction that bypassed {@link RequestValidator} wrote the key again in the compact
-     * revision.
+     * False only if a transaction that bypassed {@link RequestValidator} wrote the key again in the
+     * compact revision.
      */
     private boolean isRetained(KeyVersion event) {
         if (event.modRevision() != compactRevision()) {

@@ -1,11 +1,11 @@
 package io.jangada.kv.watch;
 
 import io.jangada.kv.Fork;
-import io.jangada.kv.watch.Watches.Count;
 import io.jangada.kv.engine.EngineException;
 import io.jangada.kv.internal.mvcc.EventCursor;
 import io.jangada.kv.internal.mvcc.RevisionPin;
 import io.jangada.kv.internal.mvcc.StoreHistory;
+import io.jangada.kv.watch.Watches.Count;
 
 import org.jspecify.annotations.Nullable;
 

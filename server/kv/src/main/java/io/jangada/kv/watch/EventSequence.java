@@ -3,9 +3,9 @@ package io.jangada.kv.watch;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.kv.Event;
+import io.jangada.kv.KeyVersion;
 import io.jangada.kv.Value;
 import io.jangada.kv.internal.mvcc.EventCursor;
-import io.jangada.kv.KeyVersion;
 import io.jangada.kv.internal.mvcc.RevisionPin;
 import io.jangada.kv.internal.mvcc.StoreHistory;
 

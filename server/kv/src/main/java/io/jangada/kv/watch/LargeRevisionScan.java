@@ -1,7 +1,7 @@
 package io.jangada.kv.watch;
 
-import io.jangada.kv.internal.mvcc.EventCursor;
 import io.jangada.kv.KeyVersion;
+import io.jangada.kv.internal.mvcc.EventCursor;
 import io.jangada.kv.internal.mvcc.StoreHistory;
 
 import org.jspecify.annotations.Nullable;

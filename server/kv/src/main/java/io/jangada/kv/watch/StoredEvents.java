@@ -3,7 +3,6 @@ package io.jangada.kv.watch;
 import io.jangada.kv.Event;
 import io.jangada.kv.store.Pin;
 
-
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;

@@ -4,7 +4,6 @@ import io.jangada.kv.internal.mvcc.StoreHistory;
 
 import org.jspecify.annotations.Nullable;
 
-
 /** What the dispatching thread knows of one watcher. */
 public final class Subscription {
     enum State {
@@ -20,7 +19,6 @@ public final class Subscription {
     public final EventFilter filter;
     public final Watcher.Listener listener;
 
-
     /**
      * The first revision not yet delivered; not updated while synced. Owned by the dispatching
      * thread.
@@ -32,10 +30,7 @@ public final class Subscription {
     /** Where its events are in the last large revision, so that a resume does not search again. */
     @Nullable EventLocation located;
 
-    public Subscription(
-            EventFilter filter,
-            long from,
-            Watcher.Listener listener) {
+    public Subscription(EventFilter filter, long from, Watcher.Listener listener) {
         this.filter = filter;
         this.nextRevision = from;
         this.listener = listener;

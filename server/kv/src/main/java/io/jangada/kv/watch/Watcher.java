@@ -3,7 +3,6 @@ package io.jangada.kv.watch;
 import io.jangada.kv.Event;
 import io.jangada.kv.KeyRange;
 
-
 import java.util.List;
 
 /**

@@ -2,7 +2,6 @@ package io.jangada.kv.watch;
 
 import io.jangada.kv.store.Store;
 
-
 import java.util.List;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;

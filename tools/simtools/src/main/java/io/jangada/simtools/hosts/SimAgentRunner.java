@@ -32,7 +32,8 @@ final class SimAgentRunner implements AgentRunner {
     }
 
     @Override
-    public void startNonBlocking(String agentName, Agent agent, WakeSignal signal, long idleNanosMax) {
+    public void startNonBlocking(
+            String agentName, Agent agent, WakeSignal signal, long idleNanosMax) {
         new RunningAgent(process.raftLoop, agentName, agent, signal, idleNanosMax).thread.wake();
     }
 

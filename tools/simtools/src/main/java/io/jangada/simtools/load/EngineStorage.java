@@ -8,9 +8,9 @@ import io.jangada.kv.engine.MemoryEngineDirectory;
 import io.jangada.kv.engine.StorageEngine;
 import io.jangada.node.DurableStateMachine;
 import io.jangada.sim.chance.Choice;
-import io.jangada.sim.internal.world.DurableCase;
 import io.jangada.sim.internal.cluster.HostProcess;
 import io.jangada.sim.internal.cluster.MachineStorage;
+import io.jangada.sim.internal.world.DurableCase;
 
 import org.jspecify.annotations.Nullable;
 

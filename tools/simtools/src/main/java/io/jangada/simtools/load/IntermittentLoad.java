@@ -1,8 +1,8 @@
 package io.jangada.simtools.load;
-import io.jangada.sim.internal.seed.LoadSize;
 
 import io.jangada.kv.Result;
 import io.jangada.sim.chance.Choice;
+import io.jangada.sim.internal.seed.LoadSize;
 import io.jangada.sim.world.Cluster;
 
 import java.util.function.BooleanSupplier;

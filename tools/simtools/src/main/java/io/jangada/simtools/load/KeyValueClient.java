@@ -1,5 +1,4 @@
 package io.jangada.simtools.load;
-import io.jangada.sim.internal.seed.LoadSize;
 
 import io.jangada.client.internal.retry.Decision;
 import io.jangada.client.internal.retry.Endpoints;
@@ -16,6 +15,7 @@ import io.jangada.sim.internal.history.ClientOperation;
 import io.jangada.sim.internal.history.Condition;
 import io.jangada.sim.internal.history.Request;
 import io.jangada.sim.internal.history.Response;
+import io.jangada.sim.internal.seed.LoadSize;
 import io.jangada.sim.world.Answer;
 import io.jangada.sim.world.Cluster;
 

@@ -1,21 +1,21 @@
 package io.jangada.simtools.load;
-import io.jangada.sim.internal.seed.Scene;
-import io.jangada.sim.internal.seed.LoadSize;
-import io.jangada.sim.internal.run.ConfiguredWorld;
 
 import io.jangada.database.Database;
 import io.jangada.kv.Result;
 import io.jangada.kv.store.Store;
 import io.jangada.node.StateMachine;
 import io.jangada.raft.Bytes;
+import io.jangada.sim.internal.cluster.MachineStorage;
+import io.jangada.sim.internal.cluster.StoreWorkload;
 import io.jangada.sim.internal.history.ClientHistory;
 import io.jangada.sim.internal.history.ClientOperation;
 import io.jangada.sim.internal.history.CommittedRevision;
 import io.jangada.sim.internal.history.KeyChange;
 import io.jangada.sim.internal.history.RevisionOrderChecker;
 import io.jangada.sim.internal.history.Wgl;
-import io.jangada.sim.internal.cluster.MachineStorage;
-import io.jangada.sim.internal.cluster.StoreWorkload;
+import io.jangada.sim.internal.run.ConfiguredWorld;
+import io.jangada.sim.internal.seed.LoadSize;
+import io.jangada.sim.internal.seed.Scene;
 import io.jangada.sim.world.Cluster;
 
 import org.jspecify.annotations.Nullable;

@@ -7,12 +7,12 @@ import io.jangada.node.SessionOutcome;
 import io.jangada.node.session.RequestId;
 import io.jangada.node.session.SessionError;
 import io.jangada.node.session.SessionId;
-import io.jangada.simtools.load.WriteLedger.Write;
-import io.jangada.sim.internal.world.SessionCase;
 import io.jangada.sim.internal.run.SessionLifetimeCheck;
+import io.jangada.sim.internal.world.SessionCase;
 import io.jangada.sim.world.Answer;
 import io.jangada.sim.world.Answer.Failure;
 import io.jangada.sim.world.Cluster;
+import io.jangada.simtools.load.WriteLedger.Write;
 
 import java.time.Duration;
 import java.util.function.Consumer;

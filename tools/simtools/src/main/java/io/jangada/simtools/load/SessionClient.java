@@ -15,10 +15,10 @@ import io.jangada.node.session.SessionError;
 import io.jangada.node.session.SessionId;
 import io.jangada.node.session.SessionLimits;
 import io.jangada.sim.chance.Choice;
-import io.jangada.simtools.load.SessionCalls.Request;
 import io.jangada.sim.internal.world.SessionCase;
 import io.jangada.sim.world.Answer;
 import io.jangada.sim.world.Cluster;
+import io.jangada.simtools.load.SessionCalls.Request;
 
 import org.jspecify.annotations.Nullable;
 

@@ -6,8 +6,8 @@ import io.jangada.node.SessionOutcome;
 import io.jangada.node.session.SessionLimits;
 import io.jangada.raft.Bytes;
 import io.jangada.sim.chance.Choice;
-import io.jangada.simtools.load.SessionCalls.Request;
 import io.jangada.sim.world.Answer;
+import io.jangada.simtools.load.SessionCalls.Request;
 
 import java.util.ArrayDeque;
 import java.util.function.Supplier;

@@ -1,5 +1,4 @@
 package io.jangada.simtools.load;
-import io.jangada.sim.internal.seed.LoadSize;
 
 import io.jangada.database.Database;
 import io.jangada.kv.Result;
@@ -8,13 +7,14 @@ import io.jangada.node.StateMachine;
 import io.jangada.node.session.SessionLimits;
 import io.jangada.raft.Bytes;
 import io.jangada.sim.chance.Choice;
+import io.jangada.sim.internal.cluster.MachineStorage;
+import io.jangada.sim.internal.cluster.StoreWorkload;
 import io.jangada.sim.internal.run.ConfiguredWorld;
 import io.jangada.sim.internal.run.Features;
-import io.jangada.sim.internal.cluster.MachineStorage;
 import io.jangada.sim.internal.run.SessionLifetimeCheck;
-import io.jangada.sim.internal.world.Setup;
-import io.jangada.sim.internal.cluster.StoreWorkload;
+import io.jangada.sim.internal.seed.LoadSize;
 import io.jangada.sim.internal.world.Fault;
+import io.jangada.sim.internal.world.Setup;
 import io.jangada.sim.world.Cluster;
 
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package io.jangada.simtools.model;
 
-import io.jangada.kv.Refusal;
 import io.jangada.kv.KeyRange;
+import io.jangada.kv.Refusal;
 import io.jangada.kv.auth.AuthCommand;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.kv.auth.Caller;
@@ -161,7 +161,9 @@ public final class AuthModel {
             case AuthCommand.DeleteRole(var role) -> requireRole(role);
             case AuthCommand.GrantPermission(var role, var permission) when !roles.contains(role) ->
                     Refusal.ROLE_NOT_FOUND;
-            case AuthCommand.GrantPermission(var unusedRole, Permission(KeyRange keyRange, var type)) ->
+            case AuthCommand.GrantPermission(
+                            var unusedRole,
+                            Permission(KeyRange keyRange, var type)) ->
                     unless(
                             !keyRange.key().isEmpty() && !KeyRangeModel.isEmpty(keyRange),
                             Refusal.INVALID_AUTH_MANAGEMENT);
@@ -170,7 +172,8 @@ public final class AuthModel {
                     Refusal.ROLE_NOT_FOUND;
             case AuthCommand.RevokePermission(var role, var keyRange) ->
                     unless(
-                            permissionsOf(role).stream().anyMatch(each -> each.keyRange().equals(keyRange)),
+                            permissionsOf(role).stream()
+                                    .anyMatch(each -> each.keyRange().equals(keyRange)),
                             Refusal.PERMISSION_NOT_GRANTED);
         };
     }
@@ -236,7 +239,7 @@ public final class AuthModel {
     }
 
     private void revoke(String role, KeyRange keyRange) {
-        grants.removeIf(
-                grant -> grant.role().equals(role) && grant.permission().keyRange().equals(keyRange));
+        grants.removeIf(grant ->
+                grant.role().equals(role) && grant.permission().keyRange().equals(keyRange));
     }
 }

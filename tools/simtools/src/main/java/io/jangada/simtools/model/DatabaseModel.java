@@ -5,6 +5,7 @@ import io.jangada.kv.Compact;
 import io.jangada.kv.DeleteRange;
 import io.jangada.kv.Disarm;
 import io.jangada.kv.Fork;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.LeaseCheckpoint;
 import io.jangada.kv.LeaseGrant;
 import io.jangada.kv.LeaseKeeper;
@@ -14,7 +15,6 @@ import io.jangada.kv.Put;
 import io.jangada.kv.Range;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
-import io.jangada.kv.KeyRange;
 import io.jangada.kv.Txn;
 import io.jangada.kv.auth.AuthCommand;
 import io.jangada.kv.auth.Caller;
@@ -118,7 +118,9 @@ public final class DatabaseModel {
     }
 
     private List<Permission> onLeasedKeys(long lease, Permission.Type type) {
-        return store.leased(lease).stream().map(key -> new Permission(KeyRange.of(key), type)).toList();
+        return store.leased(lease).stream()
+                .map(key -> new Permission(KeyRange.of(key), type))
+                .toList();
     }
 
     /** Every permission that an operation needs, in both branches of a transaction. */
@@ -132,7 +134,8 @@ public final class DatabaseModel {
                     needs.addAll(onLeasedKeys(put.lease(), Permission.Type.WRITE));
                 }
             }
-            case DeleteRange(KeyRange keyRange, boolean prevKv) -> needs.addAll(toWrite(keyRange, prevKv));
+            case DeleteRange(KeyRange keyRange, boolean prevKv) ->
+                    needs.addAll(toWrite(keyRange, prevKv));
             case Txn(var compares, var success, var failure) -> {
                 compares.forEach(
                         each -> needs.add(new Permission(each.keyRange(), Permission.Type.READ)));
@@ -145,7 +148,9 @@ public final class DatabaseModel {
 
     private static List<Permission> toWrite(KeyRange keyRange, boolean prevKv) {
         Permission write = new Permission(keyRange, Permission.Type.WRITE);
-        return prevKv ? List.of(write, new Permission(keyRange, Permission.Type.READ)) : List.of(write);
+        return prevKv
+                ? List.of(write, new Permission(keyRange, Permission.Type.READ))
+                : List.of(write);
     }
 
     private @Nullable Refusal check(Caller caller, List<Permission> needs) {

@@ -2,10 +2,10 @@ package io.jangada.simtools.model;
 
 import io.jangada.kv.Compare;
 import io.jangada.kv.Key;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Range;
 import io.jangada.kv.Result;
-import io.jangada.kv.KeyRange;
 import io.jangada.kv.Value;
 
 import java.util.Comparator;
@@ -18,7 +18,9 @@ final class QueryModel {
 
     /** The keys of {@code keyRange}, in ascending order. */
     static List<KeyValue> select(SortedMap<Key, KeyValue> keys, KeyRange keyRange) {
-        return keys.values().stream().filter(kv -> KeyRangeModel.contains(keyRange, kv.key())).toList();
+        return keys.values().stream()
+                .filter(kv -> KeyRangeModel.contains(keyRange, kv.key()))
+                .toList();
     }
 
     static Result.RangeResult range(SortedMap<Key, KeyValue> keys, Range range, long revision) {

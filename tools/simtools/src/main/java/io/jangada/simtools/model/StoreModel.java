@@ -7,6 +7,7 @@ import io.jangada.kv.Disarm;
 import io.jangada.kv.Event;
 import io.jangada.kv.Fork;
 import io.jangada.kv.Key;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Lease;
 import io.jangada.kv.LeaseCheckpoint;
@@ -18,7 +19,6 @@ import io.jangada.kv.Put;
 import io.jangada.kv.Range;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
-import io.jangada.kv.KeyRange;
 import io.jangada.kv.Txn;
 
 import java.util.ArrayList;
@@ -104,8 +104,8 @@ public final class StoreModel {
     }
 
     /**
-     * The events of {@code keyRange} in the revisions {@code first} to {@code last} inclusive, ordered
-     * by revision and key. Each has its previous version, even if that is compacted.
+     * The events of {@code keyRange} in the revisions {@code first} to {@code last} inclusive,
+     * ordered by revision and key. Each has its previous version, even if that is compacted.
      */
     public List<Event> events(KeyRange keyRange, long first, long last) {
         List<Event> events = new ArrayList<>();

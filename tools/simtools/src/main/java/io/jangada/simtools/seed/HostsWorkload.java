@@ -1,16 +1,15 @@
 package io.jangada.simtools.seed;
 
-import io.jangada.sim.internal.seed.Scene;
-
 import io.jangada.kv.Result;
 import io.jangada.sim.internal.chance.KeyedRandom;
 import io.jangada.sim.internal.cluster.HostedGroups;
-import io.jangada.simtools.load.IntermittentLoad;
 import io.jangada.sim.internal.run.ConfiguredWorld;
 import io.jangada.sim.internal.run.Features;
+import io.jangada.sim.internal.run.Variant;
+import io.jangada.sim.internal.seed.Scene;
 import io.jangada.sim.internal.world.Setup;
 import io.jangada.sim.internal.world.Setups;
-import io.jangada.sim.internal.run.Variant;
+import io.jangada.simtools.load.IntermittentLoad;
 
 import java.util.List;
 

@@ -1,7 +1,6 @@
 package io.jangada.simtools.seed;
 
 import io.jangada.sim.internal.seed.SceneGenerator;
-
 import io.jangada.sim.seed.Family;
 
 import java.util.ArrayList;

@@ -1,9 +1,8 @@
 package io.jangada.simtools.seed;
 
-import io.jangada.sim.internal.seed.Scene;
-
 import io.jangada.sim.check.Violation;
 import io.jangada.sim.internal.script.DeltaDebugger;
+import io.jangada.sim.internal.seed.Scene;
 import io.jangada.sim.internal.world.Fault;
 
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,7 @@
 package io.jangada.simtools.seed;
 
-import io.jangada.sim.internal.seed.SceneGenerator;
-
 import io.jangada.sim.check.Violation;
+import io.jangada.sim.internal.seed.SceneGenerator;
 import io.jangada.sim.seed.Family;
 import io.jangada.sim.world.World;
 

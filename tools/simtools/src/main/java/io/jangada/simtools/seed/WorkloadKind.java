@@ -1,20 +1,19 @@
 package io.jangada.simtools.seed;
 
+import io.jangada.kv.Result;
+import io.jangada.sim.internal.run.ConfiguredWorld;
 import io.jangada.sim.internal.seed.LoadSize;
 import io.jangada.sim.internal.seed.Scene;
-
-import io.jangada.kv.Result;
+import io.jangada.sim.internal.world.DurableCase;
+import io.jangada.sim.internal.world.Fault;
+import io.jangada.sim.internal.world.Setup;
+import io.jangada.sim.internal.world.Setups;
+import io.jangada.sim.seed.Family;
 import io.jangada.simtools.load.KeyValueLoad;
 import io.jangada.simtools.load.SessionLoad;
 import io.jangada.simtools.load.TimerWorkload;
 import io.jangada.simtools.load.consistency.ConsistencyLoad;
 import io.jangada.simtools.load.database.DatabaseLoad;
-import io.jangada.sim.internal.run.ConfiguredWorld;
-import io.jangada.sim.internal.world.DurableCase;
-import io.jangada.sim.internal.world.Setup;
-import io.jangada.sim.internal.world.Setups;
-import io.jangada.sim.internal.world.Fault;
-import io.jangada.sim.seed.Family;
 
 import java.util.EnumSet;
 import java.util.List;
@@ -22,9 +21,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/**
- * The built-in workloads. A seed gives each of them the same cluster and the same faults.
- */
+/** The built-in workloads. A seed gives each of them the same cluster and the same faults. */
 public enum WorkloadKind {
     /** {@link KeyValueLoad}. */
     KEY_VALUE,
@@ -63,7 +60,8 @@ public enum WorkloadKind {
         Setup chunked = Setups.withSmallChunks(scene.setup());
         ConfiguredWorld<Result> world =
                 switch (this) {
-                    case KEY_VALUE, ROLLING_UPGRADE, DISK_ROLLBACK, REPAIR -> KeyValueLoad.world(scene);
+                    case KEY_VALUE, ROLLING_UPGRADE, DISK_ROLLBACK, REPAIR ->
+                            KeyValueLoad.world(scene);
                     case DATABASE ->
                             new ConfiguredWorld<>(
                                     seed, scene.setup(), faults, new DatabaseLoad(scene.load()));

@@ -1,19 +1,19 @@
 package io.jangada.simtools.storage;
 
 import io.jangada.node.internal.storage.RecoveryResult;
-import io.jangada.raft.internal.check.Check;
 import io.jangada.raft.internal.HardState;
+import io.jangada.raft.internal.check.Check;
 import io.jangada.sim.internal.disk.Landing;
 import io.jangada.sim.internal.disk.SimDisk;
 import io.jangada.sim.internal.disk.SimDisk.Fault;
 import io.jangada.sim.internal.disk.SimDisk.Faults;
 import io.jangada.sim.internal.disk.SimDisk.Kind;
 import io.jangada.sim.internal.disk.SimDisk.Later;
+import io.jangada.simtools.storage.Tally.Part;
 import io.jangada.testing.wal.WalHarness;
 import io.jangada.testing.wal.WalModel;
 import io.jangada.testing.wal.WalModel.ModelEntry;
 import io.jangada.testing.wal.WalRecoveryChecker;
-import io.jangada.simtools.storage.Tally.Part;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -70,7 +70,8 @@ final class FileCorruptions {
             int warningCount) {
         static StoredDirectory of(String name, SimDisk disk, boolean singleMember) {
             SimDisk copy = disk.copy();
-            if (!(WalHarness.open(copy, singleMember) instanceof RecoveryResult.Recovered recovered)) {
+            if (!(WalHarness.open(copy, singleMember)
+                    instanceof RecoveryResult.Recovered recovered)) {
                 throw new IllegalStateException("recovery refused the uncorrupted data directory");
             }
             WalModel found = new WalModel();

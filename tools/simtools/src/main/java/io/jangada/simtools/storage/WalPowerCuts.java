@@ -8,9 +8,9 @@ import io.jangada.sim.internal.disk.Landing;
 import io.jangada.sim.internal.disk.SimDisk;
 import io.jangada.sim.internal.disk.SimDisk.Faults;
 import io.jangada.sim.internal.disk.SimDisk.Later;
+import io.jangada.simtools.storage.Tally.Part;
 import io.jangada.testing.wal.WalModel;
 import io.jangada.testing.wal.WalRecoveryChecker;
-import io.jangada.simtools.storage.Tally.Part;
 
 import java.util.ArrayList;
 import java.util.List;

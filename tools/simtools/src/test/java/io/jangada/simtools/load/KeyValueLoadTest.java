@@ -1,8 +1,8 @@
 package io.jangada.simtools.load;
-import io.jangada.sim.internal.cluster.SimWorld;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.sim.internal.cluster.SimWorld;
 import io.jangada.sim.internal.history.Wgl;
 import io.jangada.sim.internal.seed.Scene;
 import io.jangada.sim.internal.seed.SceneGenerator;

@@ -1,5 +1,4 @@
 package io.jangada.simtools.nemesis;
-import io.jangada.sim.internal.cluster.SimWorld;
 
 import static io.jangada.simtools.nemesis.FaultScenarioRun.SECOND;
 import static io.jangada.simtools.nemesis.FaultScenarioRun.SETTLED;
@@ -7,9 +6,9 @@ import static io.jangada.simtools.nemesis.FaultScenarioRun.SETTLED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.sim.internal.chance.KeyedRandom;
-import io.jangada.sim.internal.run.ConfiguredWorld;
-import io.jangada.sim.internal.world.Setup;
+import io.jangada.sim.internal.cluster.SimWorld;
 import io.jangada.sim.internal.world.Fault;
+import io.jangada.sim.internal.world.Setup;
 import io.jangada.simtools.storage.Cases;
 import io.jangada.simtools.storage.Tally;
 import io.jangada.testing.Sampling;

@@ -1,16 +1,16 @@
 package io.jangada.simtools.nemesis;
-import io.jangada.sim.internal.seed.LoadSize;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.sim.internal.chance.KeyedRandom;
-import io.jangada.simtools.load.KeyValueLoad;
+import io.jangada.sim.internal.seed.LoadSize;
 import io.jangada.sim.internal.seed.Scene;
 import io.jangada.sim.internal.seed.SceneGenerator;
-import io.jangada.sim.internal.world.Setup;
 import io.jangada.sim.internal.world.Fault;
+import io.jangada.sim.internal.world.Setup;
 import io.jangada.sim.seed.Family;
 import io.jangada.sim.world.World;
+import io.jangada.simtools.load.KeyValueLoad;
 import io.jangada.simtools.storage.Cases;
 import io.jangada.simtools.storage.Tally;
 
@@ -50,7 +50,8 @@ final class ClusterPowerCutSimulationTest {
             cuts.add(new Fault.PowerCut((6 * cut + 1) * SECOND + moment, all, SECOND / 10));
         }
         LoadSize busy = new LoadSize(8, 8, SECOND / 20, 256);
-        World.Run run = KeyValueLoad.world(new Scene(seed, withSlowDisks(calm.setup()), busy, cuts)).run();
+        World.Run run =
+                KeyValueLoad.world(new Scene(seed, withSlowDisks(calm.setup()), busy, cuts)).run();
         tally.count("cuts of power", CUTS);
         tally.count("units pending at cuts", run.coverage().of("power cut units pending"));
         FaultScenarioRun.record(tally, "seed " + seed, run, Stream.of(HAS_LEADER_AGAIN));

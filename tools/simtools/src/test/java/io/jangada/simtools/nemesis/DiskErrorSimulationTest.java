@@ -1,15 +1,15 @@
 package io.jangada.simtools.nemesis;
-import io.jangada.sim.internal.seed.LoadSize;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.sim.internal.disk.SimDisk;
-import io.jangada.simtools.load.KeyValueLoad;
+import io.jangada.sim.internal.seed.LoadSize;
 import io.jangada.sim.internal.seed.Scene;
 import io.jangada.sim.internal.seed.SceneGenerator;
 import io.jangada.sim.internal.world.Fault;
 import io.jangada.sim.seed.Family;
 import io.jangada.sim.world.World;
+import io.jangada.simtools.load.KeyValueLoad;
 import io.jangada.simtools.storage.Cases;
 import io.jangada.simtools.storage.Tally;
 import io.jangada.simtools.storage.Tally.Part;
@@ -63,7 +63,9 @@ final class DiskErrorSimulationTest {
         Scene calm = SceneGenerator.scene(Family.CALM, SEED, seconds * SECOND);
         LoadSize busy = new LoadSize(3, 4, SECOND / 20, 256);
         List<Fault> faults = List.of(new Fault.NthFault(0, 1, kind, number));
-        World.Run run = KeyValueLoad.world(new Scene(SEED, calm.setup().withMembers(3), busy, faults)).run();
+        World.Run run =
+                KeyValueLoad.world(new Scene(SEED, calm.setup().withMembers(3), busy, faults))
+                        .run();
         if (run.coverage().of("disk fails at a number") == 0) {
             return false;
         }

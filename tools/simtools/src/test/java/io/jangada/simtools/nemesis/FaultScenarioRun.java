@@ -1,16 +1,16 @@
 package io.jangada.simtools.nemesis;
-import io.jangada.sim.internal.seed.LoadSize;
 
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.storage.Limits;
 import io.jangada.raft.Settings;
 import io.jangada.sim.internal.history.ClientOperation;
-import io.jangada.simtools.load.KeyValueLoad;
 import io.jangada.sim.internal.run.ConfiguredWorld;
 import io.jangada.sim.internal.run.Features;
-import io.jangada.sim.internal.world.Setup;
+import io.jangada.sim.internal.seed.LoadSize;
 import io.jangada.sim.internal.world.Fault;
+import io.jangada.sim.internal.world.Setup;
 import io.jangada.sim.world.World;
+import io.jangada.simtools.load.KeyValueLoad;
 import io.jangada.simtools.storage.Tally;
 
 import org.jspecify.annotations.Nullable;
@@ -80,8 +80,7 @@ record FaultScenarioRun(World.Run run, LeaderTimeline leaders, List<ClientOperat
         return of(seed, setup, BUSY, faults);
     }
 
-    static FaultScenarioRun of(
-            long seed, Setup setup, LoadSize load, List<Fault> faults) {
+    static FaultScenarioRun of(long seed, Setup setup, LoadSize load, List<Fault> faults) {
         return of(seed, setup, faults, new KeyValueLoad(load), features -> {});
     }
 

@@ -1,5 +1,4 @@
 package io.jangada.simtools.nemesis;
-import io.jangada.sim.internal.seed.LoadSize;
 
 import static io.jangada.simtools.nemesis.FaultScenarioRun.ELECTION_TIMEOUT;
 import static io.jangada.simtools.nemesis.FaultScenarioRun.MS;
@@ -10,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.sim.internal.chance.KeyedRandom;
 import io.jangada.sim.internal.disk.SimDisk;
-import io.jangada.simtools.load.KeyValueLoad;
+import io.jangada.sim.internal.seed.LoadSize;
 import io.jangada.sim.internal.world.Fault;
 import io.jangada.simtools.storage.Cases;
 import io.jangada.simtools.storage.Cases.SeededPart;
@@ -34,8 +33,7 @@ final class FullDiskSimulationTest {
     private static final long READ_GAP_MAX_NANOS = 5 * ELECTION_TIMEOUT;
 
     /** Heavy enough to use up the preallocated segments quickly. */
-    private static final LoadSize HEAVY_LOAD =
-            new LoadSize(8, 8, SECOND / 25, 12 << 10);
+    private static final LoadSize HEAVY_LOAD = new LoadSize(8, 8, SECOND / 25, 12 << 10);
 
     private static final String CASES = "runs with a full disk";
     private static final String FULL = "times that a disk had no room";

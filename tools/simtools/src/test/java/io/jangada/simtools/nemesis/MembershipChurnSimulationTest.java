@@ -1,15 +1,15 @@
 package io.jangada.simtools.nemesis;
-import io.jangada.simtools.load.KeyValueLoad;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.sim.internal.chance.KeyedRandom;
 import io.jangada.sim.internal.seed.Scene;
 import io.jangada.sim.internal.seed.SceneGenerator;
-import io.jangada.sim.internal.world.Setup;
 import io.jangada.sim.internal.world.Fault;
+import io.jangada.sim.internal.world.Setup;
 import io.jangada.sim.seed.Family;
 import io.jangada.sim.world.World;
+import io.jangada.simtools.load.KeyValueLoad;
 import io.jangada.simtools.storage.Cases;
 import io.jangada.simtools.storage.Tally;
 
@@ -63,7 +63,8 @@ final class MembershipChurnSimulationTest {
             at += choice.between(3 * election, 6 * election);
         }
         faults.sort(Comparator.comparingLong(Fault::at));
-        World.Run run = KeyValueLoad.world(new Scene(seed, setup.lasting(at), drawn.load(), faults)).run();
+        World.Run run =
+                KeyValueLoad.world(new Scene(seed, setup.lasting(at), drawn.load(), faults)).run();
         tally.count("runs");
         tally.count(LEADERS, run.leaders());
         FaultScenarioRun.record(tally, "seed " + seed, run, Stream.of(DONE, CRASHES, "healed"));

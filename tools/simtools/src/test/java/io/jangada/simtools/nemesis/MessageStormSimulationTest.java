@@ -1,14 +1,13 @@
 package io.jangada.simtools.nemesis;
-import io.jangada.sim.internal.seed.LoadSize;
 
 import static io.jangada.simtools.nemesis.FaultScenarioRun.MS;
 import static io.jangada.simtools.nemesis.FaultScenarioRun.SECOND;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.simtools.load.KeyValueLoad;
-import io.jangada.sim.internal.world.Setup;
+import io.jangada.sim.internal.seed.LoadSize;
 import io.jangada.sim.internal.world.Fault;
+import io.jangada.sim.internal.world.Setup;
 import io.jangada.simtools.storage.Cases;
 import io.jangada.simtools.storage.Tally;
 

@@ -1,5 +1,4 @@
 package io.jangada.simtools.nemesis;
-import io.jangada.sim.internal.seed.LoadSize;
 
 import static io.jangada.simtools.nemesis.FaultScenarioRun.MS;
 import static io.jangada.simtools.nemesis.FaultScenarioRun.SECOND;
@@ -10,12 +9,12 @@ import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.storage.Limits;
 import io.jangada.raft.Settings;
 import io.jangada.sim.internal.chance.KeyedRandom;
-import io.jangada.simtools.load.KeyValueLoad;
-import io.jangada.sim.internal.world.Setup;
-import io.jangada.sim.internal.world.Setups;
+import io.jangada.sim.internal.seed.LoadSize;
 import io.jangada.sim.internal.world.Fault;
 import io.jangada.sim.internal.world.Fault.Activity;
 import io.jangada.sim.internal.world.Fault.CrashInside;
+import io.jangada.sim.internal.world.Setup;
+import io.jangada.sim.internal.world.Setups;
 import io.jangada.simtools.storage.Cases;
 import io.jangada.simtools.storage.Tally;
 

@@ -91,8 +91,7 @@ final class PartialPartitionSimulationTest {
         KeyedRandom choice = KeyedRandom.of(seed, "partial " + topology.label(), 0);
         long at = SETTLED + choice.between(0, SECOND);
         long end = at + FAULT_NANOS;
-        List<Fault> cuts =
-                topology == Topology.FLAPS ? flaps(choice, at, end) : cut(topology, at);
+        List<Fault> cuts = topology == Topology.FLAPS ? flaps(choice, at, end) : cut(topology, at);
         FaultScenarioRun result =
                 FaultScenarioRun.of(seed, FaultScenarioRun.setup(topology.members(), end), cuts);
         tally.count(CASES);
@@ -140,15 +139,11 @@ final class PartialPartitionSimulationTest {
     private static List<Fault> flaps(KeyedRandom choice, long at, long end) {
         List<Fault.Link> links =
                 new ArrayList<>(
-                        List.of(
-                                new Fault.Link(1, 2),
-                                new Fault.Link(2, 3),
-                                new Fault.Link(3, 1)));
+                        List.of(new Fault.Link(1, 2), new Fault.Link(2, 3), new Fault.Link(3, 1)));
         links.remove(choice.below(links.size()));
         List<Fault> flaps = new ArrayList<>();
         for (Fault.Link link : links) {
-            Fault.Link way =
-                    choice.happens(0.5) ? link : new Fault.Link(link.to(), link.from());
+            Fault.Link way = choice.happens(0.5) ? link : new Fault.Link(link.to(), link.from());
             long longest = choice.spread(ELECTION_TIMEOUT / 10, 5 * ELECTION_TIMEOUT);
             for (long moment = at; moment < end; ) {
                 long down = Math.min(end - moment, choice.between(longest / 4, longest));

@@ -7,8 +7,8 @@ import static io.jangada.simtools.nemesis.FaultScenarioRun.SETTLED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.sim.internal.chance.KeyedRandom;
-import io.jangada.sim.internal.world.Setup;
 import io.jangada.sim.internal.world.Fault;
+import io.jangada.sim.internal.world.Setup;
 import io.jangada.simtools.storage.Cases;
 import io.jangada.simtools.storage.Tally;
 

@@ -1,24 +1,23 @@
 package io.jangada.simtools.nemesis;
-import io.jangada.sim.internal.seed.LoadSize;
 
 import static io.jangada.simtools.nemesis.FaultScenarioRun.SECOND;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.node.SnapshotPolicy;
-import io.jangada.simtools.load.KeyValueLoad;
-import io.jangada.simtools.load.SessionLoad;
+import io.jangada.sim.internal.run.ConfiguredWorld;
+import io.jangada.sim.internal.seed.LoadSize;
 import io.jangada.sim.internal.seed.Scene;
 import io.jangada.sim.internal.seed.SceneGenerator;
-import io.jangada.simtools.seed.SeedRunner;
-import io.jangada.simtools.seed.WorkloadKind;
-import io.jangada.sim.internal.run.ConfiguredWorld;
+import io.jangada.sim.internal.world.Fault;
 import io.jangada.sim.internal.world.SessionCase;
 import io.jangada.sim.internal.world.Setup;
 import io.jangada.sim.internal.world.Setups;
-import io.jangada.sim.internal.world.Fault;
 import io.jangada.sim.seed.Family;
 import io.jangada.sim.world.World;
+import io.jangada.simtools.load.SessionLoad;
+import io.jangada.simtools.seed.SeedRunner;
+import io.jangada.simtools.seed.WorkloadKind;
 import io.jangada.simtools.storage.Cases;
 import io.jangada.simtools.storage.Tally;
 import io.jangada.simtools.storage.Tally.Part;

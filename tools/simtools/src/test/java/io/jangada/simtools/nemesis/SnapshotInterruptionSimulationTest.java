@@ -1,5 +1,4 @@
 package io.jangada.simtools.nemesis;
-import io.jangada.sim.internal.seed.LoadSize;
 
 import static io.jangada.simtools.nemesis.FaultScenarioRun.SECOND;
 
@@ -7,13 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.storage.Limits;
-import io.jangada.simtools.load.KeyValueLoad;
 import io.jangada.sim.internal.run.Features;
-import io.jangada.sim.internal.world.Setup;
-import io.jangada.sim.internal.world.Setups;
+import io.jangada.sim.internal.seed.LoadSize;
 import io.jangada.sim.internal.world.Fault;
 import io.jangada.sim.internal.world.Fault.Interrupt;
+import io.jangada.sim.internal.world.Setup;
+import io.jangada.sim.internal.world.Setups;
 import io.jangada.sim.world.Coverage;
+import io.jangada.simtools.load.KeyValueLoad;
 import io.jangada.simtools.storage.Cases;
 import io.jangada.simtools.storage.Tally;
 import io.jangada.simtools.storage.Tally.Part;
@@ -45,8 +45,7 @@ final class SnapshotInterruptionSimulationTest {
     private static final SnapshotPolicy SNAPSHOTS =
             new SnapshotPolicy(64 << 20, 400, 600 * SECOND, 0, 0, 64 << 20, SECOND / 5);
 
-    private static final LoadSize LOAD =
-            new LoadSize(8, 48, SECOND / 20, 4 << 10);
+    private static final LoadSize LOAD = new LoadSize(8, 48, SECOND / 20, 4 << 10);
 
     @Test
     void resumesAfterSampledChunks() {

@@ -1,12 +1,11 @@
 package io.jangada.simtools.seed;
 
-import io.jangada.sim.internal.seed.SceneGenerator;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.simtools.load.ConsistencyCase;
+import io.jangada.sim.internal.seed.SceneGenerator;
 import io.jangada.sim.seed.Family;
 import io.jangada.sim.world.World;
+import io.jangada.simtools.load.ConsistencyCase;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

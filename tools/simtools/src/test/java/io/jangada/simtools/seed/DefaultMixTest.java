@@ -1,20 +1,19 @@
 package io.jangada.simtools.seed;
 
-import io.jangada.sim.internal.seed.Scene;
-import io.jangada.sim.internal.seed.SceneGenerator;
-import io.jangada.simtools.load.KeyValueLoad;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.sim.internal.run.ConfiguredWorld;
-import io.jangada.sim.internal.world.DurableCase;
-import io.jangada.sim.internal.world.SessionCase;
-import io.jangada.sim.internal.world.Fault;
 import io.jangada.sim.internal.run.Variant;
+import io.jangada.sim.internal.seed.Scene;
+import io.jangada.sim.internal.seed.SceneGenerator;
+import io.jangada.sim.internal.world.DurableCase;
+import io.jangada.sim.internal.world.Fault;
+import io.jangada.sim.internal.world.SessionCase;
 import io.jangada.sim.seed.Family;
 import io.jangada.sim.world.Coverage;
 import io.jangada.sim.world.World;
+import io.jangada.simtools.load.KeyValueLoad;
 
 import org.junit.jupiter.api.Test;
 

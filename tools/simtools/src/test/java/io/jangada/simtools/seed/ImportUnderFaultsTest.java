@@ -1,15 +1,14 @@
 package io.jangada.simtools.seed;
 
-import io.jangada.sim.internal.seed.Scene;
-import io.jangada.sim.internal.seed.SceneGenerator;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.sim.internal.cluster.DurabilityCheck;
-import io.jangada.sim.internal.world.Setup;
-import io.jangada.sim.internal.world.Fault;
 import io.jangada.sim.internal.run.Variant;
+import io.jangada.sim.internal.seed.Scene;
+import io.jangada.sim.internal.seed.SceneGenerator;
+import io.jangada.sim.internal.world.Fault;
+import io.jangada.sim.internal.world.Setup;
 import io.jangada.sim.seed.Family;
 import io.jangada.sim.world.World;
 

@@ -1,10 +1,9 @@
 package io.jangada.simtools.seed;
 
-import io.jangada.sim.internal.seed.SceneGenerator;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.sim.internal.seed.SceneGenerator;
 import io.jangada.sim.seed.Family;
 
 import org.junit.jupiter.api.Test;

@@ -1,11 +1,10 @@
 package io.jangada.simtools.seed;
 
-import io.jangada.sim.internal.seed.Scene;
-import io.jangada.sim.internal.seed.SceneGenerator;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.sim.check.Violation;
+import io.jangada.sim.internal.seed.Scene;
+import io.jangada.sim.internal.seed.SceneGenerator;
 import io.jangada.sim.internal.world.Fault;
 import io.jangada.sim.seed.Family;
 

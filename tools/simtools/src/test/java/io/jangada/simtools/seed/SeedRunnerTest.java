@@ -1,13 +1,12 @@
 package io.jangada.simtools.seed;
 
-import io.jangada.sim.internal.seed.SceneGenerator;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.jangada.sim.internal.run.Variant;
+import io.jangada.sim.internal.seed.SceneGenerator;
 import io.jangada.sim.seed.Family;
 import io.jangada.sim.world.World;
 import io.jangada.testing.Sampling;

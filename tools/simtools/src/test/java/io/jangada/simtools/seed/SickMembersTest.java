@@ -1,13 +1,12 @@
 package io.jangada.simtools.seed;
 
-import io.jangada.sim.internal.seed.Scene;
-import io.jangada.sim.internal.seed.SceneGenerator;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.sim.internal.cluster.SickMembers;
 import io.jangada.sim.internal.cluster.GrayFailure;
+import io.jangada.sim.internal.cluster.SickMembers;
 import io.jangada.sim.internal.run.Variant;
+import io.jangada.sim.internal.seed.Scene;
+import io.jangada.sim.internal.seed.SceneGenerator;
 import io.jangada.sim.seed.Family;
 import io.jangada.sim.world.World;
 import io.jangada.testing.Sampling;

@@ -3,8 +3,8 @@ package io.jangada.simtools.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.raft.internal.HardState;
-import io.jangada.testing.wal.WalModel;
 import io.jangada.simtools.storage.FileCorruptions.StoredDirectory;
+import io.jangada.testing.wal.WalModel;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -1,12 +1,12 @@
 package io.jangada.testing.wal;
-import io.jangada.node.internal.wal.WalListener;
 
+import io.jangada.node.internal.snapshotfile.Manifest;
+import io.jangada.node.internal.storage.Recovery;
+import io.jangada.node.internal.storage.RecoveryResult;
+import io.jangada.node.internal.storage.Snapshots;
 import io.jangada.node.internal.storage.WriteAheadLog;
 import io.jangada.node.internal.wal.Lane;
-import io.jangada.node.internal.snapshotfile.Manifest;
-import io.jangada.node.internal.storage.RecoveryResult;
-import io.jangada.node.internal.storage.Recovery;
-import io.jangada.node.internal.storage.Snapshots;
+import io.jangada.node.internal.wal.WalListener;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Limits;
@@ -16,9 +16,9 @@ import io.jangada.raft.Entries;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Sizes;
-import io.jangada.raft.internal.check.Check;
 import io.jangada.raft.internal.Codec;
 import io.jangada.raft.internal.HardState;
+import io.jangada.raft.internal.check.Check;
 import io.jangada.testing.wal.WalModel.ModelEntry;
 
 import java.util.ArrayList;

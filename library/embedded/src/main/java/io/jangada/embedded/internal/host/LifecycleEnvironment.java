@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * The threads and the time that a {@link MemberLifecycle} runs on. Hosts may share one, and never shut it
- * down.
+ * The threads and the time that a {@link MemberLifecycle} runs on. Hosts may share one, and never
+ * shut it down.
  *
  * @param clock tells the time, and runs the parts of the members
  * @param timer runs short tasks after a delay on that clock

@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 
 /**
- * What a product's settings decide while {@link MemberLifecycle#open} runs, in the order of the calls.
+ * What a product's settings decide while {@link MemberLifecycle#open} runs, in the order of the
+ * calls.
  *
  * @param <E> the exception with which the product refuses to start
  */

@@ -138,7 +138,8 @@ public final class MemberLifecycle<E extends Exception> implements Closeable {
     private BootGuard openBootGuard(RecoveryResult.Recovered recovered) throws E {
         try {
             BootGuard guard =
-                    BootGuard.open(recovered, environment.clock().newRandomSource(), environment.clock());
+                    BootGuard.open(
+                            recovered, environment.clock().newRandomSource(), environment.clock());
             guard.setWording(directory.wording());
             guard.setWriteExecutor(directory.writeExecutor());
             PeersFileMigration.run(directory.path(), guard);

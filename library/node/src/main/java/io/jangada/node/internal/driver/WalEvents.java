@@ -1,9 +1,9 @@
 package io.jangada.node.internal.driver;
-import io.jangada.node.internal.wal.WalListener;
 
 import io.jangada.node.internal.budget.MemberBudget;
 import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.internal.wal.Lane;
+import io.jangada.node.internal.wal.WalListener;
 import io.jangada.raft.internal.HardState;
 
 import java.util.function.Consumer;

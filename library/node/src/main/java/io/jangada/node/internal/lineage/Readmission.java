@@ -1,6 +1,5 @@
 package io.jangada.node.internal.lineage;
 
-
 /**
  * The cluster's decision that one copy of a data directory is the member from now on. It is part of
  * the configuration; see {@code Readmissions}.

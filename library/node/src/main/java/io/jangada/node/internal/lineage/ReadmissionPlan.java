@@ -1,6 +1,5 @@
 package io.jangada.node.internal.lineage;
 
-
 /** The result of {@code BootGuard.planReadmission}. */
 public sealed interface ReadmissionPlan {
     /** Commit the configuration that {@code Readmissions.with} makes of this re-admission. */

@@ -4,8 +4,9 @@ import io.jangada.node.Config;
 import io.jangada.node.internal.runtime.Agent;
 
 /**
- * The queue depths of a member, sampled between two calls of {@link Agent#doWork}. The limits are in
- * {@link Config} and {@link io.jangada.node.storage.Limits}; the simulator checks that they hold.
+ * The queue depths of a member, sampled between two calls of {@link Agent#doWork}. The limits are
+ * in {@link Config} and {@link io.jangada.node.storage.Limits}; the simulator checks that they
+ * hold.
  *
  * @param proposals this member's pending proposals
  * @param proposalBytes the bytes of their commands

@@ -1,9 +1,9 @@
 package io.jangada.node.internal.runtime;
 
 /**
- * A passive component of a member that works only when {@link #doWork} is called. In
- * production an agent has its own thread or shares an event loop; the simulator runs the agents in an
- * order of its choice.
+ * A passive component of a member that works only when {@link #doWork} is called. In production an
+ * agent has its own thread or shares an event loop; the simulator runs the agents in an order of
+ * its choice.
  */
 @FunctionalInterface
 public interface Agent {

@@ -1,7 +1,6 @@
 package io.jangada.node.internal.storage;
 
 import io.jangada.node.internal.snapshotfile.Manifest;
-
 import io.jangada.node.storage.Identity;
 import io.jangada.raft.Entries;
 import io.jangada.raft.ServerId;
@@ -21,8 +20,8 @@ public sealed interface RecoveryResult {
      * @param log the entries that have not been compacted
      * @param prevTerm the term of the entry before {@code log}; 0 if that starts at index 1
      * @param suspectFrom the first damaged entry that may have been acknowledged, as {@link
-     *     io.jangada.raft.internal.RecoveredState} expects it; {@code log.last() + 1} if there is none, and
-     *     {@code log.first() - 1} if the snapshot of the compacted entries is lost
+     *     io.jangada.raft.internal.RecoveredState} expects it; {@code log.last() + 1} if there is
+     *     none, and {@code log.first() - 1} if the snapshot of the compacted entries is lost
      * @param snapshot the newest usable snapshot, or null. Its last entry is in {@code log} or
      *     directly precedes it
      * @param warnings one line each, for the operator; empty after a clean shutdown

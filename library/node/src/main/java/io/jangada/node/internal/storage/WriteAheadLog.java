@@ -2,10 +2,8 @@ package io.jangada.node.internal.storage;
 
 import io.jangada.node.internal.snapshotfile.Manifest;
 import io.jangada.node.internal.wal.DamagedEntry;
-import io.jangada.node.internal.wal.Lane;
-import io.jangada.node.internal.wal.WalListener;
 import io.jangada.node.internal.wal.FetchCallback;
-
+import io.jangada.node.internal.wal.Lane;
 import io.jangada.node.internal.wal.OpenedWal;
 import io.jangada.node.internal.wal.SuspectEntries;
 import io.jangada.node.internal.wal.WalAppender;
@@ -13,14 +11,15 @@ import io.jangada.node.internal.wal.WalContext;
 import io.jangada.node.internal.wal.WalEntryCache;
 import io.jangada.node.internal.wal.WalFetcher;
 import io.jangada.node.internal.wal.WalLanes;
+import io.jangada.node.internal.wal.WalListener;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Limits;
 import io.jangada.node.storage.MachinePosition;
 import io.jangada.node.storage.Payload;
 import io.jangada.node.storage.ScrubPolicy;
 import io.jangada.raft.Entries;
-import io.jangada.raft.internal.check.Check;
 import io.jangada.raft.internal.HardState;
+import io.jangada.raft.internal.check.Check;
 
 import org.jspecify.annotations.Nullable;
 
@@ -113,8 +112,9 @@ public final class WriteAheadLog implements AutoCloseable {
     }
 
     /**
-     * The manifest of the snapshot that {@link Recovery} found {@linkplain RecoveryResult.Recovered#isLost
-     * lost}, if it is intact and the log continues from it; otherwise null.
+     * The manifest of the snapshot that {@link Recovery} found {@linkplain
+     * RecoveryResult.Recovered#isLost lost}, if it is intact and the log continues from it;
+     * otherwise null.
      */
     public @Nullable Manifest lostSnapshot() {
         return opened.lostSnapshot();
@@ -181,9 +181,9 @@ public final class WriteAheadLog implements AutoCloseable {
     }
 
     /**
-     * Queues entries for writing; {@link WalListener#persisted} reports when they are durable. Never
-     * blocks and applies no backpressure: the caller must check {@link #full} before it accepts
-     * more work.
+     * Queues entries for writing; {@link WalListener#persisted} reports when they are durable.
+     * Never blocks and applies no backpressure: the caller must check {@link #full} before it
+     * accepts more work.
      *
      * <p>Entries that repeat the suspect ones, starting at the first of those and with the same
      * terms, replace them in place. The suspect entries after them are kept.
@@ -267,8 +267,8 @@ public final class WriteAheadLog implements AutoCloseable {
     }
 
     /**
-     * Allows the WAL to delete the entries up to {@code upTo}. A durable snapshot must cover
-     * them, so that they are never truncated. {@link Lane#PREPARE} deletes whole segments, once all
+     * Allows the WAL to delete the entries up to {@code upTo}. A durable snapshot must cover them,
+     * so that they are never truncated. {@link Lane#PREPARE} deletes whole segments, once all
      * queued changes at or below {@code upTo} are durable. A segment that also holds later entries
      * is kept.
      */
@@ -325,9 +325,7 @@ public final class WriteAheadLog implements AutoCloseable {
         return lanes().appender.isSealRequested();
     }
 
-    /**
-     * Returns the snapshot store in the WAL's directory. It must be used by a single thread.
-     */
+    /** Returns the snapshot store in the WAL's directory. It must be used by a single thread. */
     public Snapshots snapshots() {
         return started(snapshots);
     }
@@ -356,11 +354,10 @@ public final class WriteAheadLog implements AutoCloseable {
     }
 
     /**
-     * How long the WAL has had entries or a vote to make durable without progress, in
-     * nanoseconds; 0 if it has neither. The time counts from {@link #append}, {@link #reset} or
-     * {@link #save}, or from the last completed write if that is later, for the log and the vote
-     * separately. A wait for free space does not count, because {@link #isDiskFull} reports it.
-     * Never blocks.
+     * How long the WAL has had entries or a vote to make durable without progress, in nanoseconds;
+     * 0 if it has neither. The time counts from {@link #append}, {@link #reset} or {@link #save},
+     * or from the last completed write if that is later, for the log and the vote separately. A
+     * wait for free space does not count, because {@link #isDiskFull} reports it. Never blocks.
      *
      * @param now the current time on the clock given to {@link #start}
      */
@@ -374,7 +371,8 @@ public final class WriteAheadLog implements AutoCloseable {
     }
 
     /**
-     * Queues the term and vote for writing; {@link WalListener#saved} follows for each call, in order.
+     * Queues the term and vote for writing; {@link WalListener#saved} follows for each call, in
+     * order.
      */
     public void save(HardState hardState) {
         lanes().votes.save(hardState);
@@ -463,8 +461,7 @@ public final class WriteAheadLog implements AutoCloseable {
     }
 
     /**
-     * The WAL's directory, in which callers may keep files of their own. Closing the WAL
-     * closes it.
+     * The WAL's directory, in which callers may keep files of their own. Closing the WAL closes it.
      */
     public Disk disk() {
         return disk;
@@ -481,6 +478,4 @@ public final class WriteAheadLog implements AutoCloseable {
             // The next start recovers as after a crash.
         }
     }
-
-
 }

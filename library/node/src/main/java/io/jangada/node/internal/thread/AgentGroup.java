@@ -43,12 +43,17 @@ final class AgentGroup implements AgentRunner {
     }
 
     @Override
-    public void startNonBlocking(String agentName, Agent agent, WakeSignal signal, long idleNanosMax) {
+    public void startNonBlocking(
+            String agentName, Agent agent, WakeSignal signal, long idleNanosMax) {
         add(agentName, agent, signal, idleNanosMax, true);
     }
 
     private void add(
-            String agentName, Agent agent, WakeSignal signal, long idleNanosMax, boolean nonBlocking) {
+            String agentName,
+            Agent agent,
+            WakeSignal signal,
+            long idleNanosMax,
+            boolean nonBlocking) {
         String threadName = Threads.name(agentName, memberId);
         PlacedAgent placed =
                 placer.apply(

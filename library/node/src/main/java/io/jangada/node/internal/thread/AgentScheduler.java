@@ -1,8 +1,8 @@
 package io.jangada.node.internal.thread;
 
 import io.jangada.node.internal.budget.HostBudget;
-import io.jangada.node.internal.runtime.RandomSource;
 import io.jangada.node.internal.runtime.Clock;
+import io.jangada.node.internal.runtime.RandomSource;
 
 import org.jspecify.annotations.Nullable;
 
@@ -10,8 +10,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BiConsumer;
 
 /**
- * A clock that also decides on which threads a member's agents run. The two belong together, because
- * an idle agent is due again after a time on this clock. Any number of members may share a
+ * A clock that also decides on which threads a member's agents run. The two belong together,
+ * because an idle agent is due again after a time on this clock. Any number of members may share a
  * scheduler.
  *
  * <p>By default, each agent runs as {@link Placement#DEDICATED} says.

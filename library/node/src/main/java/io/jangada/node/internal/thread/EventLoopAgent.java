@@ -129,8 +129,8 @@ public final class EventLoopAgent implements PlacedAgent {
     }
 
     /**
-     * If the agent has thrown or the loop has ended, reports that, and gives the agent a last turn on
-     * the calling thread, in which a driver stops its member.
+     * If the agent has thrown or the loop has ended, reports that, and gives the agent a last turn
+     * on the calling thread, in which a driver stops its member.
      */
     void reportFailure() {
         Throwable thrown = failure;

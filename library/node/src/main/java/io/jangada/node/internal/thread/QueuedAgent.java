@@ -52,7 +52,9 @@ final class QueuedAgent extends Job implements PlacedAgent {
             spec.signal().clear();
             boolean busy = spec.agent().doWork();
             if (busy && spec.nonBlocking() && !stopped) {
-                busy = spec.agent().doWork(); // Usually empty, and cheaper than a poll of the sockets.
+                busy =
+                        spec.agent()
+                                .doWork(); // Usually empty, and cheaper than a poll of the sockets.
             }
             return !stopped && (busy || !sleep());
         } catch (Throwable thrown) {

@@ -1,9 +1,8 @@
 package io.jangada.node.internal.storage;
 
-import io.jangada.node.internal.wal.Lane;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.node.internal.wal.Lane;
 import io.jangada.node.internal.wal.WalRecordHeader;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.FileDisk;
@@ -242,7 +241,8 @@ final class WriteAheadLogTest {
         for (int start = 0; start < 3; start++) {
             disk.accesses.clear();
             RecoveryResult.Recovered found =
-                    (RecoveryResult.Recovered) Recovery.open(disk, WalHarness.IDENTITY, false, limits);
+                    (RecoveryResult.Recovered)
+                            Recovery.open(disk, WalHarness.IDENTITY, false, limits);
             assertThat(disk.accesses)
                     .filteredOn(access -> access.kind().equals("read"))
                     .allMatch(access -> access.to() - access.from() < large.size() + 4096);

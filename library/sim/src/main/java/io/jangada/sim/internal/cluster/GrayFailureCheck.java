@@ -80,7 +80,8 @@ final class GrayFailureCheck {
     private final List<Observed> observed;
     private final Standstill clusterCommit;
 
-    GrayFailureCheck(SimWorld<?> world, GrayFailure grayFailure, List<ServerId> sick, long untilNanos) {
+    GrayFailureCheck(
+            SimWorld<?> world, GrayFailure grayFailure, List<ServerId> sick, long untilNanos) {
         this.world = world;
         this.grayFailure = grayFailure;
         this.sick = sick;

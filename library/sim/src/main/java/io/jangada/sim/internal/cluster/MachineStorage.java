@@ -1,9 +1,8 @@
 package io.jangada.sim.internal.cluster;
 
-import io.jangada.sim.internal.world.DurableCase;
-
 import io.jangada.node.DurableStateMachine;
 import io.jangada.sim.chance.Choice;
+import io.jangada.sim.internal.world.DurableCase;
 
 /**
  * What one host's {@link DurableStateMachine} keeps on disk. It outlives the host's processes.

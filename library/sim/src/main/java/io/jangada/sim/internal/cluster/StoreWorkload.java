@@ -1,9 +1,8 @@
 package io.jangada.sim.internal.cluster;
 
-import io.jangada.sim.internal.world.HealingGoal;
-
 import io.jangada.node.StateMachine;
 import io.jangada.sim.chance.Choice;
+import io.jangada.sim.internal.world.HealingGoal;
 import io.jangada.sim.world.Workload;
 
 import org.jspecify.annotations.Nullable;

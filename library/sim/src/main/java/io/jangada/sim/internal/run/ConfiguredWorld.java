@@ -1,13 +1,12 @@
 package io.jangada.sim.internal.run;
 
+import io.jangada.node.Config;
 import io.jangada.sim.internal.cluster.MachineStorage;
+import io.jangada.sim.internal.cluster.SimWorld;
 import io.jangada.sim.internal.world.Fault;
 import io.jangada.sim.internal.world.HealingGoal;
 import io.jangada.sim.internal.world.Setup;
 import io.jangada.sim.internal.world.Witness;
-
-import io.jangada.node.Config;
-import io.jangada.sim.internal.cluster.SimWorld;
 import io.jangada.sim.world.Workload;
 import io.jangada.sim.world.World;
 
@@ -24,7 +23,6 @@ import java.util.function.Function;
  * @param <R> the result type of the state machine
  */
 public final class ConfiguredWorld<R> implements World<R> {
-
 
     private final SimWorld<R> world;
     private final Features<R> features;

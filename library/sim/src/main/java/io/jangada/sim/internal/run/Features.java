@@ -1,16 +1,15 @@
 package io.jangada.sim.internal.run;
 
-import io.jangada.sim.internal.cluster.MachineStorage;
-import io.jangada.sim.internal.cluster.StoreWorkload;
-import io.jangada.sim.internal.world.HealingGoal;
-
 import io.jangada.sim.internal.cluster.Extension;
 import io.jangada.sim.internal.cluster.HostedGroups;
+import io.jangada.sim.internal.cluster.MachineStorage;
 import io.jangada.sim.internal.cluster.SimWorld;
+import io.jangada.sim.internal.cluster.StoreWorkload;
 import io.jangada.sim.internal.extension.DurableMachines;
 import io.jangada.sim.internal.extension.FailoverEnvironment;
 import io.jangada.sim.internal.extension.ProgressCheck;
 import io.jangada.sim.internal.extension.ReadinessCheck;
+import io.jangada.sim.internal.world.HealingGoal;
 import io.jangada.sim.world.Workload;
 
 import org.jspecify.annotations.Nullable;

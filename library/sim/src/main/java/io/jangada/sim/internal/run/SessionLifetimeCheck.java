@@ -1,7 +1,5 @@
 package io.jangada.sim.internal.run;
 
-import io.jangada.sim.internal.world.SessionCase;
-
 import io.jangada.node.internal.wire.NodeCommand;
 import io.jangada.node.session.SessionId;
 import io.jangada.node.session.SessionLimits;
@@ -9,6 +7,7 @@ import io.jangada.raft.internal.Raft;
 import io.jangada.sim.internal.cluster.CoreStep;
 import io.jangada.sim.internal.cluster.SimHost;
 import io.jangada.sim.internal.cluster.SimWorld;
+import io.jangada.sim.internal.world.SessionCase;
 
 import java.time.Duration;
 import java.util.ArrayList;

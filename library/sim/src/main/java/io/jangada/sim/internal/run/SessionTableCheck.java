@@ -1,7 +1,5 @@
 package io.jangada.sim.internal.run;
 
-import io.jangada.sim.internal.world.SessionCase;
-
 import io.jangada.node.internal.member.Member;
 import io.jangada.node.session.RequestId;
 import io.jangada.node.session.SessionId;
@@ -14,6 +12,7 @@ import io.jangada.sim.internal.cluster.LostResults;
 import io.jangada.sim.internal.cluster.MonitoredStateMachine;
 import io.jangada.sim.internal.cluster.SimHost;
 import io.jangada.sim.internal.cluster.SimWorld;
+import io.jangada.sim.internal.world.SessionCase;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

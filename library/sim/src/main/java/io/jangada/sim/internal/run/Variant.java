@@ -1,7 +1,5 @@
 package io.jangada.sim.internal.run;
 
-import io.jangada.sim.internal.cluster.StoreWorkload;
-
 import io.jangada.sim.internal.chance.KeyedRandom;
 import io.jangada.sim.internal.cluster.CatchUpRaces;
 import io.jangada.sim.internal.cluster.Extension;
@@ -9,6 +7,7 @@ import io.jangada.sim.internal.cluster.LogDamageInjector;
 import io.jangada.sim.internal.cluster.SickMembers;
 import io.jangada.sim.internal.cluster.SimWorld;
 import io.jangada.sim.internal.cluster.SnapshotFailures;
+import io.jangada.sim.internal.cluster.StoreWorkload;
 import io.jangada.sim.internal.extension.ApplyStalls;
 import io.jangada.sim.internal.extension.DiskRollbacks;
 import io.jangada.sim.internal.extension.FoundingAccidents;

@@ -1,8 +1,5 @@
 package io.jangada.sim.internal.run;
 
-import io.jangada.sim.internal.world.Setup;
-
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.node.Image;
@@ -14,6 +11,7 @@ import io.jangada.node.storage.Limits;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Settings;
 import io.jangada.sim.internal.cluster.SimHost;
+import io.jangada.sim.internal.world.Setup;
 import io.jangada.sim.world.Answer;
 import io.jangada.sim.world.Cluster;
 import io.jangada.sim.world.Workload;

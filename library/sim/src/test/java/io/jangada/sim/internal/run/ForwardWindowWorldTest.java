@@ -1,10 +1,5 @@
 package io.jangada.sim.internal.run;
 
-import io.jangada.sim.internal.world.Fault;
-import io.jangada.sim.internal.world.Setup;
-import io.jangada.sim.internal.world.Witness;
-
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.node.Image;
@@ -19,6 +14,9 @@ import io.jangada.raft.Settings;
 import io.jangada.raft.Standing;
 import io.jangada.raft.internal.Input;
 import io.jangada.raft.internal.Raft;
+import io.jangada.sim.internal.world.Fault;
+import io.jangada.sim.internal.world.Setup;
+import io.jangada.sim.internal.world.Witness;
 import io.jangada.sim.world.Answer;
 import io.jangada.sim.world.Answer.Failure;
 import io.jangada.sim.world.Cluster;

@@ -1,8 +1,7 @@
 package io.jangada.kv.internal.disk;
 
-import io.jangada.kv.EventOrders;
-
 import io.jangada.kv.EventOrder;
+import io.jangada.kv.EventOrders;
 import io.jangada.kv.Histories;
 import io.jangada.kv.Key;
 import io.jangada.kv.KeyValue;

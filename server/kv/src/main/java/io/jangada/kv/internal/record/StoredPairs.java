@@ -1,11 +1,10 @@
 package io.jangada.kv.internal.record;
 
 import io.jangada.kv.KeyValue;
+import io.jangada.kv.KeyVersion;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
 import io.jangada.kv.Value;
-
-import io.jangada.kv.KeyVersion;
 import io.jangada.kv.internal.mvcc.RevisionPin;
 import io.jangada.kv.internal.mvcc.SizeAccounting;
 import io.jangada.kv.internal.mvcc.VersionReader;
@@ -21,10 +20,10 @@ import java.util.List;
  * it where a result outgrows {@code ResultBudget.streamAbove}.
  *
  * <p>If {@link #scanBytes} is 0, the list takes about 8 to 16 bytes of heap for each pair, or up to
- * 256 KiB if it is short, or what its keys were granted,
- * and only {@link #get} reads the disk. Otherwise it takes constant memory and finds its pairs by
- * scanning again. Every method that takes an index may then
- * wait for the disk and throw as {@link #get} does, and is fast only if the indexes do not fall.
+ * 256 KiB if it is short, or what its keys were granted, and only {@link #get} reads the disk.
+ * Otherwise it takes constant memory and finds its pairs by scanning again. Every method that takes
+ * an index may then wait for the disk and throw as {@link #get} does, and is fast only if the
+ * indexes do not fall.
  *
  * <p>The list pins its versions until it is closed, so the receiver of a result must {@link
  * #release} it. Any thread may read or close the list. It is unmodifiable.

@@ -3,8 +3,8 @@ package io.jangada.simtools.load.consistency;
 import io.jangada.database.consistency.StoreTrust;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
-import io.jangada.simtools.load.ConsistencyCase;
 import io.jangada.sim.internal.world.HealingGoal;
+import io.jangada.simtools.load.ConsistencyCase;
 
 import org.jspecify.annotations.Nullable;
 

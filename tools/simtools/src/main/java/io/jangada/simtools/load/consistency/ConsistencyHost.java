@@ -15,10 +15,10 @@ import io.jangada.raft.ServerId;
 import io.jangada.raft.Standing;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.cluster.CatchUpRaces;
+import io.jangada.sim.internal.cluster.HostProcess;
 import io.jangada.simtools.load.ConsistencyCase;
 import io.jangada.simtools.load.SimThread;
 import io.jangada.simtools.load.ViolationReporter;
-import io.jangada.sim.internal.cluster.HostProcess;
 
 import org.jspecify.annotations.Nullable;
 

@@ -8,14 +8,14 @@ import io.jangada.node.StateMachine;
 import io.jangada.raft.ServerId;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.chance.KeyedRandom;
-import io.jangada.simtools.load.ClientLoad;
-import io.jangada.simtools.load.EngineStorage;
-import io.jangada.sim.internal.run.ConfiguredWorld;
 import io.jangada.sim.internal.cluster.MachineStorage;
-import io.jangada.sim.internal.world.Setup;
+import io.jangada.sim.internal.run.ConfiguredWorld;
 import io.jangada.sim.internal.world.Fault;
+import io.jangada.sim.internal.world.Setup;
 import io.jangada.sim.world.Answer;
 import io.jangada.sim.world.Cluster;
+import io.jangada.simtools.load.ClientLoad;
+import io.jangada.simtools.load.EngineStorage;
 
 import java.util.List;
 import java.util.Map;

@@ -5,8 +5,8 @@ import io.jangada.database.consistency.ConsistencyChecker;
 import io.jangada.kv.Result;
 import io.jangada.raft.Bytes;
 import io.jangada.sim.chance.Choice;
-import io.jangada.simtools.load.EngineDatabase;
 import io.jangada.sim.internal.cluster.HostProcess;
+import io.jangada.simtools.load.EngineDatabase;
 
 import org.jspecify.annotations.Nullable;
 

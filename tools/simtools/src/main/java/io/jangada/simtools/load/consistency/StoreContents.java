@@ -1,14 +1,14 @@
 package io.jangada.simtools.load.consistency;
 
 import io.jangada.database.DurableDatabase;
-import io.jangada.kv.store.StoreSnapshot;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Lease;
 import io.jangada.kv.Range;
 import io.jangada.kv.Result;
-import io.jangada.kv.KeyRange;
-import io.jangada.kv.store.Store;
 import io.jangada.kv.auth.AuthStore;
+import io.jangada.kv.store.Store;
+import io.jangada.kv.store.StoreSnapshot;
 
 import java.util.ArrayList;
 import java.util.Comparator;

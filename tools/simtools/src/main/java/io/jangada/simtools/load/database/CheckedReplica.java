@@ -2,31 +2,31 @@ package io.jangada.simtools.load.database;
 
 import io.jangada.database.Database;
 import io.jangada.database.DurableDatabase;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Lease;
 import io.jangada.kv.Operation;
 import io.jangada.kv.Range;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
-import io.jangada.kv.store.ResultBudget;
-import io.jangada.kv.KeyRange;
-import io.jangada.kv.store.Store;
 import io.jangada.kv.Txn;
 import io.jangada.kv.auth.AuthStore;
-import io.jangada.kv.auth.Caller;
 import io.jangada.kv.auth.Authorizer;
+import io.jangada.kv.auth.Caller;
 import io.jangada.kv.engine.EngineException;
+import io.jangada.kv.store.ResultBudget;
+import io.jangada.kv.store.Store;
 import io.jangada.node.Image;
 import io.jangada.node.Loader;
 import io.jangada.node.StateMachine;
 import io.jangada.node.session.ResultCodec;
 import io.jangada.raft.Bytes;
+import io.jangada.sim.world.Cluster;
 import io.jangada.simtools.load.DatabaseCase;
 import io.jangada.simtools.load.EngineDatabase;
 import io.jangada.simtools.load.ViolationReporter;
 import io.jangada.simtools.model.DatabaseModel;
 import io.jangada.simtools.model.StoreModel;
-import io.jangada.sim.world.Cluster;
 
 import org.jspecify.annotations.Nullable;
 
@@ -250,7 +250,8 @@ final class CheckedReplica implements EngineDatabase.Checker {
     /** The store counts a list's first page with its index, and the second from the first. */
     private void comparePageCounts(long revision, List<KeyValue> keys) {
         for (int page = 0; page < Math.min(2, keys.size()); page++) {
-            KeyRange rest = page == 0 ? KeyRange.ALL : KeyRange.from(keys.getFirst().key().successor());
+            KeyRange rest =
+                    page == 0 ? KeyRange.ALL : KeyRange.from(keys.getFirst().key().successor());
             Result found = store().range(Range.of(rest).at(revision).limit(1));
             compare(
                     "the count of a page of revision " + revision,

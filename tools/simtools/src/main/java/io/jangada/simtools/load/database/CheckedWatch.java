@@ -1,8 +1,8 @@
 package io.jangada.simtools.load.database;
 
 import io.jangada.kv.Event;
-import io.jangada.kv.KeyValue;
 import io.jangada.kv.KeyRange;
+import io.jangada.kv.KeyValue;
 import io.jangada.kv.watch.Watcher;
 import io.jangada.simtools.load.DatabaseCase;
 import io.jangada.simtools.load.ViolationReporter;

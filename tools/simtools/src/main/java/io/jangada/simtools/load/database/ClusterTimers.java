@@ -8,11 +8,11 @@ import io.jangada.node.Outcome;
 import io.jangada.node.internal.member.Member;
 import io.jangada.raft.ServerId;
 import io.jangada.sim.chance.Choice;
+import io.jangada.sim.internal.cluster.HostProcess;
+import io.jangada.sim.internal.world.HealingGoal;
 import io.jangada.simtools.load.DatabaseCase;
 import io.jangada.simtools.load.ViolationReporter;
 import io.jangada.simtools.model.StoreModel;
-import io.jangada.sim.internal.world.HealingGoal;
-import io.jangada.sim.internal.cluster.HostProcess;
 
 import org.jspecify.annotations.Nullable;
 

@@ -3,9 +3,9 @@ package io.jangada.simtools.load.database;
 import io.jangada.kv.Compact;
 import io.jangada.kv.Result;
 import io.jangada.kv.auth.Caller;
-import io.jangada.simtools.load.ViolationReporter;
 import io.jangada.sim.world.Answer;
 import io.jangada.sim.world.Cluster;
+import io.jangada.simtools.load.ViolationReporter;
 
 /**
  * Compacts all history after the clients have stopped, and checks that every running member frees

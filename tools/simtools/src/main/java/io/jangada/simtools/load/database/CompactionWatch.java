@@ -27,7 +27,11 @@ final class CompactionWatch {
         watchedRevision = revision;
         CheckedWatch watch =
                 new CheckedWatch(
-                        () -> replica.model().store(), reporter, KeyRange.ALL, revision, () -> true);
+                        () -> replica.model().store(),
+                        reporter,
+                        KeyRange.ALL,
+                        revision,
+                        () -> true);
         Watches watches = new Watches(replica::store);
         watches.add(watch.watcher());
         while (watches.doWork()) {}

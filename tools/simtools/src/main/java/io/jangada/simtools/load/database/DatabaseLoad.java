@@ -1,18 +1,18 @@
 package io.jangada.simtools.load.database;
-import io.jangada.sim.internal.seed.LoadSize;
 
 import io.jangada.database.Database;
 import io.jangada.kv.Result;
 import io.jangada.node.StateMachine;
 import io.jangada.sim.chance.Choice;
-import io.jangada.simtools.load.ClientLoad;
-import io.jangada.simtools.load.DatabaseCase;
-import io.jangada.simtools.load.EngineStorage;
-import io.jangada.sim.internal.world.HealingGoal;
 import io.jangada.sim.internal.cluster.HostProcess;
 import io.jangada.sim.internal.cluster.MachineStorage;
 import io.jangada.sim.internal.cluster.StoreWorkload;
+import io.jangada.sim.internal.seed.LoadSize;
+import io.jangada.sim.internal.world.HealingGoal;
 import io.jangada.sim.world.Cluster;
+import io.jangada.simtools.load.ClientLoad;
+import io.jangada.simtools.load.DatabaseCase;
+import io.jangada.simtools.load.EngineStorage;
 
 import org.jspecify.annotations.Nullable;
 

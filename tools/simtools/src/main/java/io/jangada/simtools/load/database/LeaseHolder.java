@@ -6,9 +6,9 @@ import io.jangada.kv.Result;
 import io.jangada.kv.auth.Caller;
 import io.jangada.node.Outcome;
 import io.jangada.sim.chance.Choice;
-import io.jangada.simtools.load.DatabaseCase;
 import io.jangada.sim.world.Answer;
 import io.jangada.sim.world.Cluster;
+import io.jangada.simtools.load.DatabaseCase;
 
 /**
  * A client that keeps one lease alive, often at the last moment, and takes another when it is gone.

@@ -8,16 +8,16 @@ import io.jangada.database.internal.timer.LeaseTimer;
 import io.jangada.database.internal.timer.TimerHost;
 import io.jangada.kv.Command;
 import io.jangada.kv.Result;
-import io.jangada.kv.store.Store;
 import io.jangada.kv.auth.Caller;
+import io.jangada.kv.store.Store;
 import io.jangada.node.Outcome;
 import io.jangada.node.ReadMode;
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.internal.runtime.Agent;
 import io.jangada.raft.Status;
 import io.jangada.sim.chance.Choice;
-import io.jangada.simtools.load.SimThread;
 import io.jangada.sim.internal.cluster.HostProcess;
+import io.jangada.simtools.load.SimThread;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,11 +1,11 @@
 package io.jangada.simtools.load.database;
-import io.jangada.sim.internal.seed.LoadSize;
 
 import io.jangada.kv.Command;
 import io.jangada.kv.Compact;
 import io.jangada.kv.Compare;
 import io.jangada.kv.DeleteRange;
 import io.jangada.kv.Key;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.Lease;
 import io.jangada.kv.LeaseCheckpoint;
 import io.jangada.kv.LeaseGrant;
@@ -16,12 +16,12 @@ import io.jangada.kv.Operation;
 import io.jangada.kv.Put;
 import io.jangada.kv.Range;
 import io.jangada.kv.RequestValidator;
-import io.jangada.kv.KeyRange;
 import io.jangada.kv.Txn;
 import io.jangada.kv.Value;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.kv.auth.Caller;
 import io.jangada.sim.chance.Choice;
+import io.jangada.sim.internal.seed.LoadSize;
 import io.jangada.simtools.model.StoreModel;
 
 import java.util.ArrayList;
@@ -163,7 +163,8 @@ final class RequestGenerator {
     KeyRange keyRange() {
         return switch (choice.below(12)) {
             case 0, 1, 2, 3 -> KeyRange.of(key());
-            case 4, 5, 6, 7 -> KeyRange.prefix(Key.of(choice.happens(0.7) ? prefix : oneOf(PREFIXES)));
+            case 4, 5, 6, 7 ->
+                    KeyRange.prefix(Key.of(choice.happens(0.7) ? prefix : oneOf(PREFIXES)));
             case 8, 9 -> KeyRange.of(key(), key());
             case 10 -> KeyRange.from(key());
             default -> KeyRange.ALL;
@@ -188,7 +189,8 @@ final class RequestGenerator {
     }
 
     private DeleteRange delete() {
-        return new DeleteRange(choice.happens(0.4) ? KeyRange.of(key()) : keyRange(), choice.happens(0.6));
+        return new DeleteRange(
+                choice.happens(0.4) ? KeyRange.of(key()) : keyRange(), choice.happens(0.6));
     }
 
     private Range range() {

@@ -1,10 +1,10 @@
 package io.jangada.simtools.load.database;
 
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.LeaseCheckpoint;
 import io.jangada.kv.LeaseRevoke;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
-import io.jangada.kv.KeyRange;
 import io.jangada.kv.Txn;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.simtools.load.DatabaseCase;

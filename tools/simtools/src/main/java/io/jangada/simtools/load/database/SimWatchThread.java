@@ -3,9 +3,9 @@ package io.jangada.simtools.load.database;
 import io.jangada.kv.store.Store;
 import io.jangada.kv.watch.Watches;
 import io.jangada.sim.chance.Choice;
+import io.jangada.sim.world.Cluster;
 import io.jangada.simtools.load.DatabaseCase;
 import io.jangada.simtools.load.ViolationReporter;
-import io.jangada.sim.world.Cluster;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.jangada.simtools.load.database;
 
-import io.jangada.kv.Result;
 import io.jangada.kv.KeyRange;
+import io.jangada.kv.Result;
 import io.jangada.sim.chance.Choice;
-import io.jangada.simtools.load.DatabaseCase;
 import io.jangada.sim.world.Answer;
 import io.jangada.sim.world.Cluster;
+import io.jangada.simtools.load.DatabaseCase;
 
 import org.jspecify.annotations.Nullable;
 

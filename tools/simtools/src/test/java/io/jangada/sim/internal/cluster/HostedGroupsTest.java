@@ -2,11 +2,11 @@ package io.jangada.sim.internal.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.simtools.load.KeyValueLoad;
 import io.jangada.sim.internal.seed.Scene;
 import io.jangada.sim.internal.seed.SceneGenerator;
 import io.jangada.sim.internal.world.Fault;
 import io.jangada.sim.seed.Family;
+import io.jangada.simtools.load.KeyValueLoad;
 
 import org.junit.jupiter.api.Test;
 

@@ -2,10 +2,10 @@ package io.jangada.sim.internal.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.simtools.load.KeyValueLoad;
 import io.jangada.sim.internal.seed.Scene;
 import io.jangada.sim.internal.seed.SceneGenerator;
 import io.jangada.sim.seed.Family;
+import io.jangada.simtools.load.KeyValueLoad;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -1,14 +1,13 @@
 package io.jangada.sim.internal.seed;
 
-import io.jangada.simtools.seed.SeedRunner;
-import io.jangada.simtools.load.KeyValueLoad;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.sim.internal.run.ConfiguredWorld;
 import io.jangada.sim.internal.run.Features;
 import io.jangada.sim.seed.Family;
 import io.jangada.sim.world.World;
+import io.jangada.simtools.load.KeyValueLoad;
+import io.jangada.simtools.seed.SeedRunner;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,7 +20,8 @@ final class GrowingClusterSceneTest {
     @ValueSource(longs = {5, 12})
     void onlyRemovedMemberStopsAndDoesSoAtEachStart(long seed) {
         ConfiguredWorld<?> world =
-                KeyValueLoad.world(SceneGenerator.scene(Family.MEMBERS, seed, SeedRunner.FAULT_PHASE_NANOS));
+                KeyValueLoad.world(
+                        SceneGenerator.scene(Family.MEMBERS, seed, SeedRunner.FAULT_PHASE_NANOS));
         Features.of(world).keepInMemory(); // A member with an engine starts without its snapshots.
         World.Run run = world.run();
 

@@ -1,11 +1,11 @@
 package io.jangada.sim.internal.seed;
-import io.jangada.simtools.load.KeyValueLoad;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.sim.internal.world.Fault;
 import io.jangada.sim.seed.Family;
 import io.jangada.sim.world.World;
+import io.jangada.simtools.load.KeyValueLoad;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -70,8 +70,8 @@ final class ScriptedFaultsTest {
             assertThat(cut.links()).allMatch(link -> link.from() == chosen);
             assertThat(cut.at() + cut.length()).isEqualTo(LENGTH);
             assertThat(last.subList(2, last.size()))
-                    .allMatch(each ->
-                            each instanceof Fault.Crash crash && crash.at() == LENGTH - 1);
+                    .allMatch(
+                            each -> each instanceof Fault.Crash crash && crash.at() == LENGTH - 1);
         }
     }
 }

@@ -2,10 +2,10 @@ package io.jangada.sim.internal.world;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.simtools.seed.SeedRunner;
 import io.jangada.sim.seed.Family;
 import io.jangada.sim.world.Coverage;
 import io.jangada.sim.world.World;
+import io.jangada.simtools.seed.SeedRunner;
 
 import org.junit.jupiter.api.Test;
 

@@ -3,9 +3,9 @@ package io.jangada.simtools.load.database;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.sim.internal.seed.SceneGenerator;
-import io.jangada.simtools.seed.WorkloadKind;
 import io.jangada.sim.seed.Family;
 import io.jangada.sim.world.World;
+import io.jangada.simtools.seed.WorkloadKind;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
