@@ -82,6 +82,11 @@ final class MonitoredDisk implements Disk {
     }
 
     @Override
+    public boolean exists(String file) throws IOException {
+        return disk.exists(file);
+    }
+
+    @Override
     public long size(String file) throws IOException {
         return disk.size(file);
     }

@@ -79,6 +79,7 @@ final class ConfigurationPageTest {
         for (String root :
                 List.of(
                         "src/test/java",
+                        "../cli/src/test/java",
                         "../../tools/e2e/src/it/java",
                         "../../tools/testing/src/test")) {
             try (Stream<Path> files = Files.walk(Path.of(root))) {
