@@ -62,8 +62,11 @@ test_modules() {
   local module simulator='' cores='' adapters='' server=''
   local -a adapter_goals=(-Dskip.cores surefire:test failsafe:integration-test failsafe:verify)
   for module in $1; do
-    if [[ $module == server/server && $part == adapters ]]; then
-      server=$module
+    # The tests of cli that need a member lie in the server's packages, and two processes must not test one module.
+    if [[ $module == server/cli && $part == adapters ]]; then
+      server='server/server server/cli'
+    elif [[ $module == server/server && $part == adapters ]]; then
+      server=${server:-$module}
     elif is_adapter "$module"; then
       adapters+=" $module"
     elif [[ $module == */sim* ]]; then

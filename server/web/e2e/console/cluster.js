@@ -10,7 +10,7 @@ import { promisify } from 'node:util';
 import { expect } from '@playwright/test';
 
 const INSTALLATION = process.env.JANGADA_TEST_INSTALLATION;
-const LAUNCHER = INSTALLATION ? join(INSTALLATION, 'bin/jangada') : fileURLToPath(new URL('../../../jangada', import.meta.url));
+const LAUNCHER = INSTALLATION ? join(INSTALLATION, 'bin/jangada') : fileURLToPath(new URL('../../../../jangada', import.meta.url));
 // These JVMs end before C2 would pay off.
 const QUICK_START = '-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining';
 const ENVIRONMENT = { JANGADA_JAVA_OPTS: QUICK_START, ...process.env, JANGADA_NO_BUILD: '1' };

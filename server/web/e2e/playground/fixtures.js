@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import AxeBuilder from '@axe-core/playwright';
 import { test as base, expect } from '@playwright/test';
 
-export const LAUNCHER = fileURLToPath(new URL('../../../jangada', import.meta.url));
+export const LAUNCHER = fileURLToPath(new URL('../../../../jangada', import.meta.url));
 // These JVMs end before C2 would pay off.
 const ENVIRONMENT = { JANGADA_JAVA_OPTS: '-XX:TieredStopAtLevel=1', ...process.env };
 
