@@ -381,6 +381,27 @@ final class RevertTest {
         }
 
         @Test
+        void warnsOfABackupOfAnotherCluster(@TempDir Path folder) throws Exception {
+            put("p/a", "here");
+            Path backup = folder.resolve("backup.db");
+            try (TestMember other =
+                    TestMember.start(folder.resolve("other"), "--initial-cluster-token=other")) {
+                CommandResult saving =
+                        TestCommands.run(
+                                "--endpoints=" + "127.0.0.1:" + other.address().getPort(),
+                                "--dial-timeout=1m",
+                                "snapshot",
+                                "save",
+                                "--backup-format=jangada",
+                                backup.toString());
+                assertThat(saving.exit()).as(saving.err()).isZero();
+            }
+
+            assertThat(revert("--from " + backup).err())
+                    .contains("the backup is of cluster", "after a restore");
+        }
+
+        @Test
         void changesNothingUnlessTheBackupIsIntact(@TempDir Path folder) throws IOException {
             put("p/a", "good");
             long saved = put("p/z", "good");
