@@ -27,5 +27,15 @@
   <build>
     <sourceDirectory>../../examples/ledger/src/main/java</sourceDirectory>
     <testSourceDirectory>../../examples/ledger/src/test/java</testSourceDirectory>
+    <plugins>
+      <!-- The tutorial's tests do not use the support that the modules share. -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
+        <executions>
+          <execution><id>end-to-end-sources</id><phase>none</phase></execution>
+        </executions>
+      </plugin>
+    </plugins>
   </build>
 </project>
