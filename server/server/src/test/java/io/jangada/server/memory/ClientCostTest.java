@@ -252,7 +252,7 @@ final class ClientCostTest {
 
     /**
      * The heap belongs to the whole JVM, where a thread or a cache of an earlier test may end at
-     * any time. A measurement therefore counts only if it confirms an earlier one.
+     * any time. A measurement therefore counts only if it confirms two earlier ones.
      *
      * @param otherBytes what other connections hold while these clients connect
      */
@@ -262,12 +262,14 @@ final class ClientCostTest {
         while (costs.size() < MEASUREMENTS_MAX) {
             Cost cost = measureOnce(count, secure, otherBytes, script);
             if (costs.stream()
-                    .anyMatch(other -> Math.abs(other.heap - cost.heap) < cost.heap / 100)) {
+                            .filter(other -> Math.abs(other.heap - cost.heap) < cost.heap / 100)
+                            .count()
+                    >= 2) {
                 return cost;
             }
             costs.add(cost);
         }
-        throw new AssertionError("no two measurements agree: " + costs);
+        throw new AssertionError("no three measurements agree: " + costs);
     }
 
     /** Measures what the member frees when the clients leave, while their own objects stay. */
