@@ -150,7 +150,7 @@ public final class OutboundConnection {
 
     /**
      * Connects if this connection is dormant. Most groups of a host never send a snapshot, so their
-     * streams for it would be a third of all handshakes in vain. May be called on any thread.
+     * streams for it would be a third of all handshakes, unused. May be called on any thread.
      */
     void activate() {
         if (dormant) {
