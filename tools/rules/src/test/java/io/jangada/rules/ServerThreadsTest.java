@@ -21,7 +21,7 @@ final class ServerThreadsTest {
                         "server.audit.AuditLog",
                         "server.peer.HostLookup",
                         // Steps of one call, as asynchronous stages of a future.
-                        "backup.archive.S3Connection",
+                        "backup.archive.s3.S3Connection",
                         "server.console.PeerReports",
                         "server.etcd.maintenance.MaintenanceService",
                         "server.etcd.session.SessionService",
@@ -37,8 +37,8 @@ final class ServerThreadsTest {
                         "frontend.memory.JvmRestart",
                         "server.systemd.SystemdNotifier",
                         // Other commands.
-                        "backup.archive.ChangePrefetcher",
-                        "backup.archive.Downloads",
+                        "backup.archive.restore.ChangePrefetcher",
+                        "backup.archive.restore.Downloads",
                         "backup.etcdfile.EtcdSnapshotFile",
                         "server.datadir.ScratchDirectory",
                         "server.datadir.StoreInspection",

@@ -1,5 +1,15 @@
 package io.jangada.backup.archive;
 
+import io.jangada.backup.archive.s3.S3Location;
+import io.jangada.backup.archive.s3.S3Settings;
+import io.jangada.backup.archive.s3.S3Target;
+import io.jangada.backup.archive.targets.BackupKeys;
+import io.jangada.backup.archive.targets.BackupTarget;
+import io.jangada.backup.archive.targets.DirectoryTarget;
+import io.jangada.backup.archive.targets.EncryptingTarget;
+import io.jangada.backup.archive.targets.MountGuard;
+import io.jangada.backup.archive.targets.TargetRetries;
+
 import org.jspecify.annotations.Nullable;
 
 import java.nio.file.Files;

@@ -1,9 +1,9 @@
 package io.jangada.cli.tool;
 
 import io.jangada.api.internal.GoDuration;
-import io.jangada.backup.archive.BackupAge;
-import io.jangada.backup.archive.Timeline;
-import io.jangada.backup.archive.TimelineReport;
+import io.jangada.backup.archive.restore.TimelineReport;
+import io.jangada.backup.archive.timeline.Timeline;
+import io.jangada.backup.archive.upload.BackupAge;
 import io.jangada.server.config.StartupException;
 
 import org.jspecify.annotations.Nullable;

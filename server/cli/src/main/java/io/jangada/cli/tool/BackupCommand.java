@@ -1,13 +1,13 @@
 package io.jangada.cli.tool;
 
 import io.jangada.api.internal.ProgressLine;
-import io.jangada.backup.archive.Downloads;
-import io.jangada.backup.archive.HistoryFile;
-import io.jangada.backup.archive.MissingKeyException;
-import io.jangada.backup.archive.RestorePoint;
-import io.jangada.backup.archive.Timeline;
-import io.jangada.backup.archive.TimelineKeyCheck;
-import io.jangada.backup.archive.TimelineReport;
+import io.jangada.backup.archive.restore.Downloads;
+import io.jangada.backup.archive.restore.RestorePoint;
+import io.jangada.backup.archive.restore.TimelineReport;
+import io.jangada.backup.archive.targets.MissingKeyException;
+import io.jangada.backup.archive.timeline.HistoryFile;
+import io.jangada.backup.archive.timeline.Timeline;
+import io.jangada.backup.archive.timeline.TimelineKeyCheck;
 import io.jangada.embedded.internal.offline.BackupRestorer;
 import io.jangada.kv.History;
 import io.jangada.server.config.StartupException;

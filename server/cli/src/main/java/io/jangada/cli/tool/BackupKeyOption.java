@@ -1,6 +1,6 @@
 package io.jangada.cli.tool;
 
-import io.jangada.backup.archive.BackupKeys;
+import io.jangada.backup.archive.targets.BackupKeys;
 import io.jangada.server.config.ContinuousBackupConfig;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.ScratchDirectory;

@@ -2,7 +2,7 @@ package io.jangada.cli.tool;
 
 import io.jangada.backup.BackupFile;
 import io.jangada.backup.RestoreSource;
-import io.jangada.backup.archive.RestorePoint;
+import io.jangada.backup.archive.restore.RestorePoint;
 import io.jangada.backup.etcdfile.EtcdSnapshotFile.HashCheck;
 import io.jangada.cli.text.ByteText;
 import io.jangada.cli.text.CommandException;

@@ -2,8 +2,8 @@ package io.jangada.cli.tool;
 
 import io.jangada.backup.BackupFile;
 import io.jangada.backup.RestoreSource;
-import io.jangada.backup.archive.RestorePoint;
-import io.jangada.backup.archive.Timeline;
+import io.jangada.backup.archive.restore.RestorePoint;
+import io.jangada.backup.archive.timeline.Timeline;
 import io.jangada.backup.etcdfile.EtcdSnapshotFile.HashCheck;
 import io.jangada.database.ForkRequest;
 import io.jangada.embedded.internal.host.ClusterRecord;

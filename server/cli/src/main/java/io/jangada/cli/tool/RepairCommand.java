@@ -1,8 +1,8 @@
 package io.jangada.cli.tool;
 
 import io.jangada.api.internal.ProgressLine;
-import io.jangada.backup.archive.ChangeSpool;
-import io.jangada.backup.archive.SpoolDirectory;
+import io.jangada.backup.archive.spool.ChangeSpool;
+import io.jangada.backup.archive.spool.SpoolDirectory;
 import io.jangada.database.ForkRequest;
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.host.ClusterRecord.Mode;

@@ -3,7 +3,7 @@ package io.jangada.cli.tool;
 import io.jangada.api.internal.ProgressLine;
 import io.jangada.backup.BackupFile;
 import io.jangada.backup.RestoreSource;
-import io.jangada.backup.archive.RestorePoint;
+import io.jangada.backup.archive.restore.RestorePoint;
 import io.jangada.backup.etcdfile.EtcdSnapshotFile;
 import io.jangada.backup.etcdfile.EtcdSnapshotFile.HashCheck;
 import io.jangada.embedded.internal.host.ClusterRecord;

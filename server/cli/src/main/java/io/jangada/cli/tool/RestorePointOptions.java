@@ -1,6 +1,6 @@
 package io.jangada.cli.tool;
 
-import io.jangada.backup.archive.RestorePoint;
+import io.jangada.backup.archive.restore.RestorePoint;
 import io.jangada.server.config.StartupException;
 
 import org.jspecify.annotations.Nullable;

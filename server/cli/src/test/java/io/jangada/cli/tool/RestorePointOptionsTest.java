@@ -3,7 +3,7 @@ package io.jangada.cli.tool;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.jangada.backup.archive.RestorePoint;
+import io.jangada.backup.archive.restore.RestorePoint;
 import io.jangada.server.config.StartupException;
 
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,9 +1,9 @@
 package io.jangada.server.config;
 
-import io.jangada.backup.archive.BackupKeys;
-import io.jangada.backup.archive.BackupTarget;
 import io.jangada.backup.archive.BackupTargets;
-import io.jangada.backup.archive.BackupUploader;
+import io.jangada.backup.archive.targets.BackupKeys;
+import io.jangada.backup.archive.targets.BackupTarget;
+import io.jangada.backup.archive.upload.BackupUploader;
 import io.jangada.transport.internal.text.ExceptionMessages;
 
 import org.jspecify.annotations.Nullable;

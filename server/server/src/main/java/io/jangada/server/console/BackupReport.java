@@ -1,7 +1,7 @@
 package io.jangada.server.console;
 
-import io.jangada.backup.archive.BackupStatus;
-import io.jangada.backup.archive.Moment;
+import io.jangada.backup.archive.timeline.Moment;
+import io.jangada.backup.archive.upload.BackupStatus;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package io.jangada.server.console;
 
-import io.jangada.backup.archive.BackupStatus;
+import io.jangada.backup.archive.upload.BackupStatus;
 import io.jangada.node.FollowerStatus;
 import io.jangada.node.NodeMetrics;
 import io.jangada.node.Readiness;

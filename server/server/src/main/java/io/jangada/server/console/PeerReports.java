@@ -2,7 +2,7 @@ package io.jangada.server.console;
 
 import com.google.gson.JsonParseException;
 
-import io.jangada.backup.archive.BackupStatus;
+import io.jangada.backup.archive.upload.BackupStatus;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
 import io.jangada.server.etcd.lease.LeaseRenewalBatcher.PeerRpc;

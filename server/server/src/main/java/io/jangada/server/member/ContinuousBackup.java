@@ -1,10 +1,10 @@
 package io.jangada.server.member;
 
-import io.jangada.backup.archive.BackupStatus;
-import io.jangada.backup.archive.BackupUploader;
-import io.jangada.backup.archive.CatchUpProbe;
-import io.jangada.backup.archive.ChangeSpool;
-import io.jangada.backup.archive.LineageExchange;
+import io.jangada.backup.archive.spool.CatchUpProbe;
+import io.jangada.backup.archive.spool.ChangeSpool;
+import io.jangada.backup.archive.upload.BackupStatus;
+import io.jangada.backup.archive.upload.BackupUploader;
+import io.jangada.backup.archive.upload.LineageExchange;
 import io.jangada.embedded.internal.host.MemberLifecycle;
 import io.jangada.node.internal.runtime.Agent;
 import io.jangada.server.config.ContinuousBackupConfig;

@@ -1,6 +1,6 @@
 package io.jangada.server.member;
 
-import io.jangada.backup.archive.ChangeSpool;
+import io.jangada.backup.archive.spool.ChangeSpool;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
 import io.jangada.server.etcd.state.Replica;

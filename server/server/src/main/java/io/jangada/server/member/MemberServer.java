@@ -1,6 +1,6 @@
 package io.jangada.server.member;
 
-import io.jangada.backup.archive.ChangeSpool;
+import io.jangada.backup.archive.spool.ChangeSpool;
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.host.MemberLifecycle;
 import io.jangada.frontend.http.FileDescriptorBudget;

@@ -1,7 +1,7 @@
 package io.jangada.server.member;
 
-import io.jangada.backup.archive.BackupStatus;
-import io.jangada.backup.archive.BackupUploader;
+import io.jangada.backup.archive.upload.BackupStatus;
+import io.jangada.backup.archive.upload.BackupUploader;
 import io.jangada.embedded.internal.host.MemberLifecycle;
 import io.jangada.embedded.internal.stopcheck.StopCheck;
 import io.jangada.frontend.ClientFrontend;

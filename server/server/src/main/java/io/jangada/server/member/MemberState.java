@@ -1,8 +1,8 @@
 package io.jangada.server.member;
 
-import io.jangada.backup.archive.ChangeRecorder;
-import io.jangada.backup.archive.ChangeSpool;
-import io.jangada.backup.archive.SpoolDirectory;
+import io.jangada.backup.archive.spool.ChangeRecorder;
+import io.jangada.backup.archive.spool.ChangeSpool;
+import io.jangada.backup.archive.spool.SpoolDirectory;
 import io.jangada.database.DurableDatabase;
 import io.jangada.database.ForkRequest;
 import io.jangada.database.consistency.ConsistencyChecker;

@@ -2,8 +2,8 @@ package io.jangada.server.member;
 
 import io.jangada.backup.BackupFormat;
 import io.jangada.backup.BackupStream;
-import io.jangada.backup.archive.BackupSource;
-import io.jangada.backup.archive.HashFile;
+import io.jangada.backup.archive.timeline.HashFile;
+import io.jangada.backup.archive.upload.BackupSource;
 import io.jangada.database.ForkRequest;
 import io.jangada.embedded.internal.host.MemberLifecycle;
 import io.jangada.frontend.memory.ClientMemory;

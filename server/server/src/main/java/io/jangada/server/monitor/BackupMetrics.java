@@ -1,6 +1,6 @@
 package io.jangada.server.monitor;
 
-import io.jangada.backup.archive.BackupStatus;
+import io.jangada.backup.archive.upload.BackupStatus;
 import io.jangada.server.metrics.PrometheusWriter;
 
 import org.jspecify.annotations.Nullable;

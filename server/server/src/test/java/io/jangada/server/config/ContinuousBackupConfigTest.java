@@ -3,8 +3,8 @@ package io.jangada.server.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.jangada.backup.archive.BackupKeys;
-import io.jangada.backup.archive.BackupUploader.Schedule;
+import io.jangada.backup.archive.targets.BackupKeys;
+import io.jangada.backup.archive.upload.BackupUploader.Schedule;
 import io.jangada.server.datadir.ConfigLoader;
 
 import org.junit.jupiter.api.Test;

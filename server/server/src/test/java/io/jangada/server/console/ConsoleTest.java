@@ -8,7 +8,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 
-import io.jangada.backup.archive.BackupStatus;
+import io.jangada.backup.archive.upload.BackupStatus;
 import io.jangada.raft.Bytes;
 import io.jangada.server.support.TestMember;
 import io.jangada.testing.FreePorts;

@@ -3,7 +3,7 @@ package io.jangada.server.member;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.contentOf;
 
-import io.jangada.backup.archive.SpoolDirectory;
+import io.jangada.backup.archive.spool.SpoolDirectory;
 import io.jangada.server.config.LogSettings;
 import io.jangada.server.support.TestMember;
 import io.jangada.testing.Await;

@@ -1,6 +1,6 @@
 package io.jangada.standby.backup;
 
-import io.jangada.backup.archive.Discontinuity;
+import io.jangada.backup.archive.timeline.Discontinuity;
 import io.jangada.database.DatabaseMirror;
 import io.jangada.database.DurableDatabase;
 import io.jangada.database.internal.engine.MirrorRecords;

@@ -1,6 +1,6 @@
 package io.jangada.standby.backup;
 
-import io.jangada.backup.archive.Replay;
+import io.jangada.backup.archive.restore.Replay;
 import io.jangada.database.DurableDatabase;
 import io.jangada.database.StoreImage;
 import io.jangada.database.internal.engine.MirrorRecords;

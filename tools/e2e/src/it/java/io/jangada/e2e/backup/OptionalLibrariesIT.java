@@ -40,7 +40,7 @@ final class OptionalLibrariesIT {
             cluster.shutDown();
         }
         assertThat(Files.readAllLines(classes))
-                .anyMatch(line -> line.contains("archive.DirectoryTarget "))
+                .anyMatch(line -> line.contains("targets.DirectoryTarget "))
                 .filteredOn(line ->
                         line.contains("software.amazon.")
                                 || line.contains("crypto.tink.")

@@ -1,9 +1,9 @@
 package io.jangada.simtools.backup;
 
-import io.jangada.backup.archive.BackupUploader;
-import io.jangada.backup.archive.Downloads;
-import io.jangada.backup.archive.RestorePoint;
-import io.jangada.backup.archive.Timeline;
+import io.jangada.backup.archive.restore.Downloads;
+import io.jangada.backup.archive.restore.RestorePoint;
+import io.jangada.backup.archive.timeline.Timeline;
+import io.jangada.backup.archive.upload.BackupUploader;
 import io.jangada.raft.Bytes;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.cluster.SimRun;

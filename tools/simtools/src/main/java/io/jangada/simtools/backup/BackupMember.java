@@ -1,9 +1,9 @@
 package io.jangada.simtools.backup;
 
-import io.jangada.backup.archive.BackupSource;
-import io.jangada.backup.archive.BackupUploader;
-import io.jangada.backup.archive.ChangeSpool;
-import io.jangada.backup.archive.LineageExchange;
+import io.jangada.backup.archive.spool.ChangeSpool;
+import io.jangada.backup.archive.upload.BackupSource;
+import io.jangada.backup.archive.upload.BackupUploader;
+import io.jangada.backup.archive.upload.LineageExchange;
 import io.jangada.kv.History;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Snapshot;

@@ -2,10 +2,10 @@ package io.jangada.simtools.backup;
 
 import static io.jangada.sim.internal.check.ViolationError.require;
 
-import io.jangada.backup.archive.BackupStatus;
-import io.jangada.backup.archive.ChangeSpool;
-import io.jangada.backup.archive.Moment;
-import io.jangada.backup.archive.TimelineReport;
+import io.jangada.backup.archive.restore.TimelineReport;
+import io.jangada.backup.archive.spool.ChangeSpool;
+import io.jangada.backup.archive.timeline.Moment;
+import io.jangada.backup.archive.upload.BackupStatus;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.check.ViolationError;
 

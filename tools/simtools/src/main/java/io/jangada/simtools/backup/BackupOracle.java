@@ -4,12 +4,12 @@ import static io.jangada.sim.internal.check.ViolationError.require;
 
 import static java.util.Objects.requireNonNull;
 
-import io.jangada.backup.archive.Downloads;
-import io.jangada.backup.archive.Moment;
-import io.jangada.backup.archive.RestorePoint;
-import io.jangada.backup.archive.Timeline;
-import io.jangada.backup.archive.TimelineReport;
-import io.jangada.backup.archive.TimelineReport.Span;
+import io.jangada.backup.archive.restore.Downloads;
+import io.jangada.backup.archive.restore.RestorePoint;
+import io.jangada.backup.archive.restore.TimelineReport;
+import io.jangada.backup.archive.restore.TimelineReport.Span;
+import io.jangada.backup.archive.timeline.Moment;
+import io.jangada.backup.archive.timeline.Timeline;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.check.ViolationError;
 import io.jangada.sim.internal.cluster.SimRun;

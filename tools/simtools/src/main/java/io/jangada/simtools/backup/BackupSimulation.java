@@ -2,8 +2,8 @@ package io.jangada.simtools.backup;
 
 import static io.jangada.sim.internal.check.ViolationError.require;
 
-import io.jangada.backup.archive.BackupUploader;
-import io.jangada.backup.archive.Moment;
+import io.jangada.backup.archive.timeline.Moment;
+import io.jangada.backup.archive.upload.BackupUploader;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.check.ViolationError;
 import io.jangada.sim.internal.cluster.SimRun;

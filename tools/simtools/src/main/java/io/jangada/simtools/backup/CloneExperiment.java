@@ -2,11 +2,11 @@ package io.jangada.simtools.backup;
 
 import static io.jangada.sim.internal.check.ViolationError.require;
 
-import io.jangada.backup.archive.BackupStatus;
-import io.jangada.backup.archive.RestorePoint;
-import io.jangada.backup.archive.Timeline;
-import io.jangada.backup.archive.TimelineReport;
-import io.jangada.backup.archive.TimelineReport.Span;
+import io.jangada.backup.archive.restore.RestorePoint;
+import io.jangada.backup.archive.restore.TimelineReport;
+import io.jangada.backup.archive.restore.TimelineReport.Span;
+import io.jangada.backup.archive.timeline.Timeline;
+import io.jangada.backup.archive.upload.BackupStatus;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.check.ViolationError;
 

@@ -1,6 +1,6 @@
 package io.jangada.simtools.backup;
 
-import io.jangada.backup.archive.Discontinuity;
+import io.jangada.backup.archive.timeline.Discontinuity;
 import io.jangada.database.Database;
 import io.jangada.node.Loader;
 import io.jangada.raft.Bytes;

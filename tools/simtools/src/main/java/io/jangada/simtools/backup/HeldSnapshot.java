@@ -1,8 +1,8 @@
 package io.jangada.simtools.backup;
 
 import io.jangada.backup.StoreBackupHeader;
-import io.jangada.backup.archive.BackupSource;
-import io.jangada.backup.archive.HashFile;
+import io.jangada.backup.archive.timeline.HashFile;
+import io.jangada.backup.archive.upload.BackupSource;
 import io.jangada.database.Database;
 import io.jangada.database.StoreImage;
 import io.jangada.embedded.internal.backup.BackupWriter;

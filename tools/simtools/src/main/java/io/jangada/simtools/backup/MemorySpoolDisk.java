@@ -1,6 +1,6 @@
 package io.jangada.simtools.backup;
 
-import io.jangada.backup.archive.SpoolDisk;
+import io.jangada.backup.archive.spool.SpoolDisk;
 import io.jangada.sim.chance.Choice;
 
 import java.io.ByteArrayInputStream;

@@ -1,7 +1,7 @@
 package io.jangada.simtools.backup;
 
-import io.jangada.backup.archive.Moment;
-import io.jangada.backup.archive.RestorePoint;
+import io.jangada.backup.archive.restore.RestorePoint;
+import io.jangada.backup.archive.timeline.Moment;
 import io.jangada.database.StoreImage;
 
 import org.jspecify.annotations.Nullable;

@@ -1,10 +1,10 @@
 package io.jangada.simtools.backup;
 
-import io.jangada.backup.archive.Downloads;
-import io.jangada.backup.archive.Moment;
-import io.jangada.backup.archive.Replay;
-import io.jangada.backup.archive.RestorePoint;
-import io.jangada.backup.archive.Timeline;
+import io.jangada.backup.archive.restore.Downloads;
+import io.jangada.backup.archive.restore.Replay;
+import io.jangada.backup.archive.restore.RestorePoint;
+import io.jangada.backup.archive.timeline.Moment;
+import io.jangada.backup.archive.timeline.Timeline;
 import io.jangada.database.DurableDatabase;
 import io.jangada.database.StoreImage;
 import io.jangada.kv.engine.MemoryEngineDirectory;

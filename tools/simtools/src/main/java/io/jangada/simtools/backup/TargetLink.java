@@ -1,6 +1,6 @@
 package io.jangada.simtools.backup;
 
-import io.jangada.backup.archive.BackupTarget;
+import io.jangada.backup.archive.targets.BackupTarget;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.jangada.simtools.kubernetes;
 
-import io.jangada.backup.archive.ChangeRecorder;
+import io.jangada.backup.archive.spool.ChangeRecorder;
 import io.jangada.database.DurableDatabase;
 import io.jangada.kv.Result;
 import io.jangada.node.DurableStateMachine;

@@ -2,7 +2,7 @@ package io.jangada.simtools.kubernetes;
 
 import static java.util.Objects.requireNonNull;
 
-import io.jangada.backup.archive.BackupUploader;
+import io.jangada.backup.archive.upload.BackupUploader;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.check.ViolationError;
 import io.jangada.simtools.backup.BackupOracle;

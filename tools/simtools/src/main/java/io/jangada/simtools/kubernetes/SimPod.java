@@ -2,7 +2,7 @@ package io.jangada.simtools.kubernetes;
 
 import static java.util.Objects.requireNonNull;
 
-import io.jangada.backup.archive.ChangeSpool;
+import io.jangada.backup.archive.spool.ChangeSpool;
 import io.jangada.database.DurableDatabase;
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.kubernetes.ClusterEntry;

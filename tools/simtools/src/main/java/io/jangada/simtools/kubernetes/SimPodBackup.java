@@ -1,11 +1,11 @@
 package io.jangada.simtools.kubernetes;
 
-import io.jangada.backup.archive.BackupSource;
-import io.jangada.backup.archive.BackupUploader;
-import io.jangada.backup.archive.CatchUpProbe;
-import io.jangada.backup.archive.ChangeSpool;
-import io.jangada.backup.archive.LineageExchange;
-import io.jangada.backup.archive.Moment;
+import io.jangada.backup.archive.spool.CatchUpProbe;
+import io.jangada.backup.archive.spool.ChangeSpool;
+import io.jangada.backup.archive.timeline.Moment;
+import io.jangada.backup.archive.upload.BackupSource;
+import io.jangada.backup.archive.upload.BackupUploader;
+import io.jangada.backup.archive.upload.LineageExchange;
 import io.jangada.database.StoreImage;
 import io.jangada.kv.History;
 import io.jangada.node.ClusterVersion;

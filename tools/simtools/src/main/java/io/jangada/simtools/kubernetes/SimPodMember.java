@@ -1,7 +1,7 @@
 package io.jangada.simtools.kubernetes;
 
-import io.jangada.backup.archive.ChangeRecorder;
-import io.jangada.backup.archive.ChangeSpool;
+import io.jangada.backup.archive.spool.ChangeRecorder;
+import io.jangada.backup.archive.spool.ChangeSpool;
 import io.jangada.database.DurableDatabase;
 import io.jangada.kubernetes.PodMember;
 import io.jangada.kubernetes.PodVolume;

@@ -1,7 +1,7 @@
 package io.jangada.simtools.standby;
 
-import io.jangada.backup.archive.Discontinuity;
-import io.jangada.backup.archive.HashFile;
+import io.jangada.backup.archive.timeline.Discontinuity;
+import io.jangada.backup.archive.timeline.HashFile;
 import io.jangada.database.DurableDatabase;
 import io.jangada.database.StoreImage;
 import io.jangada.kv.Result;

@@ -2,12 +2,12 @@ package io.jangada.simtools.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.backup.archive.BackupAge;
-import io.jangada.backup.archive.BackupStatus;
-import io.jangada.backup.archive.BackupUploader.Schedule;
-import io.jangada.backup.archive.RestorePoint.Latest;
-import io.jangada.backup.archive.Timeline;
-import io.jangada.backup.archive.TimelineReport;
+import io.jangada.backup.archive.restore.RestorePoint.Latest;
+import io.jangada.backup.archive.restore.TimelineReport;
+import io.jangada.backup.archive.timeline.Timeline;
+import io.jangada.backup.archive.upload.BackupAge;
+import io.jangada.backup.archive.upload.BackupStatus;
+import io.jangada.backup.archive.upload.BackupUploader.Schedule;
 import io.jangada.sim.internal.chance.KeyedRandom;
 import io.jangada.sim.internal.cluster.SimRun;
 

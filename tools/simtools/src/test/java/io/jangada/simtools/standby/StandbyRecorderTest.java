@@ -1,7 +1,7 @@
 package io.jangada.simtools.standby;
 
-import static io.jangada.backup.archive.Discontinuity.OTHER_HISTORY;
-import static io.jangada.backup.archive.Discontinuity.SKIP;
+import static io.jangada.backup.archive.timeline.Discontinuity.OTHER_HISTORY;
+import static io.jangada.backup.archive.timeline.Discontinuity.SKIP;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

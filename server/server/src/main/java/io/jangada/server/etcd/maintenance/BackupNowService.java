@@ -5,8 +5,8 @@ import io.grpc.stub.StreamObserver;
 import io.jangada.api.jangadapb.AdminGrpc;
 import io.jangada.api.jangadapb.BackupNowRequest;
 import io.jangada.api.jangadapb.BackupNowResponse;
-import io.jangada.backup.archive.BackupUploader;
-import io.jangada.backup.archive.BackupUploader.SavedMoment;
+import io.jangada.backup.archive.upload.BackupUploader;
+import io.jangada.backup.archive.upload.BackupUploader.SavedMoment;
 import io.jangada.frontend.call.CallContext;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 
