@@ -1,5 +1,7 @@
 package io.jangada.frontend.http;
 
+import io.jangada.frontend.http.codec.ConnectionLimits;
+import io.jangada.frontend.http.codec.UndecodedInput;
 import io.jangada.frontend.memory.CallMemory;
 import io.jangada.frontend.memory.MemoryKind;
 import io.netty.buffer.ByteBuf;

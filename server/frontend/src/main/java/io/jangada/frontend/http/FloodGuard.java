@@ -1,5 +1,7 @@
 package io.jangada.frontend.http;
 
+import io.jangada.frontend.http.codec.ConnectionLimits;
+
 import java.util.concurrent.TimeUnit;
 
 /**

@@ -1,5 +1,6 @@
 package io.jangada.frontend.http;
 
+import io.jangada.frontend.http.codec.ConnectionLimits;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.HttpContent;

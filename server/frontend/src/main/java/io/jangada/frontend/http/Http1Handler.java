@@ -1,5 +1,6 @@
 package io.jangada.frontend.http;
 
+import io.jangada.frontend.http.codec.ConnectionLimits;
 import io.jangada.frontend.memory.MemoryKind;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;

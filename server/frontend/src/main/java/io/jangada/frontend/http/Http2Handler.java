@@ -1,5 +1,10 @@
 package io.jangada.frontend.http;
 
+import io.jangada.frontend.http.codec.ConnectionLimits;
+import io.jangada.frontend.http.codec.FrameBatcher;
+import io.jangada.frontend.http.codec.Http2Codec;
+import io.jangada.frontend.http.codec.Http2FrameScanner;
+import io.jangada.frontend.http.codec.MeteredHeadersDecoder;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;

@@ -2,6 +2,7 @@ package io.jangada.frontend.http;
 
 import io.jangada.frontend.admission.AcceptThrottle;
 import io.jangada.frontend.admission.SocketLimit;
+import io.jangada.frontend.http.codec.ConnectionLimits;
 import io.jangada.frontend.tls.SslHandlerFactory;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.jangada.frontend.http.codec.ConnectionLimits;
 import io.jangada.testing.frontend.TestHttpServer;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;

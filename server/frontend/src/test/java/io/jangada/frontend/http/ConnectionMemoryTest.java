@@ -11,6 +11,7 @@ import static io.jangada.frontend.http.TestConnection.reset;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.frontend.http.codec.ConnectionLimits;
 import io.jangada.frontend.memory.MemoryAccount;
 import io.jangada.frontend.memory.MemoryKind;
 import io.jangada.frontend.memory.Reservation;

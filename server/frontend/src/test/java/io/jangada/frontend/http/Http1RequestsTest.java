@@ -4,6 +4,7 @@ import static io.jangada.frontend.http.TestConnection.get;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.frontend.http.codec.ConnectionLimits;
 import io.jangada.testing.frontend.TestHttpServer;
 import io.netty.handler.codec.http.HttpResponseStatus;
 

@@ -10,6 +10,7 @@ import static io.jangada.frontend.http.TestConnection.reset;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.frontend.http.codec.ConnectionLimits;
 import io.jangada.testing.frontend.TestHttpServer;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.HttpResponseStatus;

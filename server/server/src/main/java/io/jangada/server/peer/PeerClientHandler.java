@@ -1,7 +1,7 @@
 package io.jangada.server.peer;
 
 import io.grpc.Status;
-import io.jangada.frontend.http.Http2Codec;
+import io.jangada.frontend.http.codec.Http2Codec;
 import io.jangada.frontend.log.UserText;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;

@@ -1,7 +1,7 @@
 package io.jangada.server.peer;
 
 import io.grpc.Status;
-import io.jangada.frontend.http.Http2Codec;
+import io.jangada.frontend.http.codec.Http2Codec;
 import io.jangada.transport.internal.codec.Headers;
 import io.jangada.transport.internal.codec.StreamMessage;
 import io.jangada.transport.internal.socket.GrpcSockets;

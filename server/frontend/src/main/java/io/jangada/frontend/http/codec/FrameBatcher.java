@@ -1,4 +1,4 @@
-package io.jangada.frontend.http;
+package io.jangada.frontend.http.codec;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
@@ -27,7 +27,7 @@ import java.util.Objects;
  * writes for each frame, which makes six for a response. As a handler it follows the encoder, so
  * that no other write overtakes a batch. Owned by the connection's event loop.
  */
-final class FrameBatcher extends ChannelOutboundHandlerAdapter {
+public final class FrameBatcher extends ChannelOutboundHandlerAdapter {
     /** A longer payload is not copied. */
     static final int PAYLOAD_BYTES_MAX = 2 << 10;
 
@@ -58,7 +58,7 @@ final class FrameBatcher extends ChannelOutboundHandlerAdapter {
     }
 
     /** Returns the heap of the batched frames that the socket has not taken. */
-    long unsentHeapBytes() {
+    public long unsentHeapBytes() {
         return (long) FRAME_HEAP_BYTES * unsentFrames;
     }
 

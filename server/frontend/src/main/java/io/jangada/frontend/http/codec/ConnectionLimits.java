@@ -1,4 +1,4 @@
-package io.jangada.frontend.http;
+package io.jangada.frontend.http.codec;
 
 import io.netty.channel.ChannelConfig;
 import io.netty.channel.epoll.EpollSocketChannel;
@@ -14,29 +14,29 @@ import jdk.net.ExtendedSocketOptions;
  * The limits of a client's connection, and Netty's codecs as configured with them. DESIGN.md
  * compares each with Netty's default and with etcd.
  */
-final class ConnectionLimits {
+public final class ConnectionLimits {
     /** The limit on the headers of one request, and on the request line of HTTP/1. */
-    static final int HEADER_BYTES_MAX = 32 << 10;
+    public static final int HEADER_BYTES_MAX = 32 << 10;
 
     /** HTTP/2 has the same limit, because it adds 32 bytes for each field. */
-    static final int HEADER_FIELDS_MAX = HEADER_BYTES_MAX / 32;
+    public static final int HEADER_FIELDS_MAX = HEADER_BYTES_MAX / 32;
 
     /** Headers above their limit are still decoded up to this size, so only their call fails. */
     static final int HEADER_BLOCK_BYTES_MAX = 1 << 20;
 
     /** An HTTP/2 connection is not read while its unsent frames take this much memory. */
-    static final int UNSENT_BYTES_MAX = 256 << 10;
+    public static final int UNSENT_BYTES_MAX = 256 << 10;
 
     /** An HTTP/1 connection is not read while this much of its next requests waits. */
-    static final int PIPELINED_BYTES_MAX = 1 << 10;
+    public static final int PIPELINED_BYTES_MAX = 1 << 10;
 
-    /** How many more calls a client may abort than not in one window; see {@link FloodGuard}. */
-    static final int ABORTED_CALLS_MAX = 10_000;
+    /** How many more calls a client may abort than not in one window; see {@code FloodGuard}. */
+    public static final int ABORTED_CALLS_MAX = 10_000;
 
     /** The frames in one window that no call accounts for. */
-    static final int IDLE_FRAMES_MAX = 10_000;
+    public static final int IDLE_FRAMES_MAX = 10_000;
 
-    static final int FLOOD_WINDOW_SECONDS = 10;
+    public static final int FLOOD_WINDOW_SECONDS = 10;
 
     /** The silence before the first TCP keepalive probe, and between the others. It is etcd's. */
     static final int KEEPALIVE_SECONDS = 30;
@@ -49,7 +49,7 @@ final class ConnectionLimits {
     private ConnectionLimits() {}
 
     /** Makes the kernel close the connection of a host that has vanished. */
-    static void enableKeepalive(SocketChannel tcp) {
+    public static void enableKeepalive(SocketChannel tcp) {
         ChannelConfig config = tcp.config().setKeepAlive(true);
         if (tcp instanceof EpollSocketChannel epoll) {
             epoll.config()
@@ -68,7 +68,7 @@ final class ConnectionLimits {
         }
     }
 
-    static HttpDecoderConfig newHttp1Config() {
+    public static HttpDecoderConfig newHttp1Config() {
         return new HttpDecoderConfig()
                 .setMaxInitialLineLength(HEADER_BYTES_MAX)
                 .setMaxHeaderSize(HEADER_BYTES_MAX)

@@ -1,4 +1,4 @@
-package io.jangada.frontend.http;
+package io.jangada.frontend.http.codec;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;

@@ -1,4 +1,4 @@
-package io.jangada.frontend.http;
+package io.jangada.frontend.http.codec;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http2.DefaultHttp2HeadersDecoder;
@@ -12,7 +12,7 @@ import io.netty.handler.codec.http2.Http2Headers;
  * follows the insertions in each header block (RFC 7541, section 6). Owned by the connection's
  * event loop.
  */
-final class MeteredHeadersDecoder extends DefaultHttp2HeadersDecoder {
+public final class MeteredHeadersDecoder extends DefaultHttp2HeadersDecoder {
     /** What an entry counts for the table's limit, without its text (section 4.1). */
     private static final int ENTRY_SIZE = 32;
 
@@ -45,7 +45,7 @@ final class MeteredHeadersDecoder extends DefaultHttp2HeadersDecoder {
     @Override
     public void maxHeaderTableSize(long acknowledged) {}
 
-    long tableHeapBytes() {
+    public long tableHeapBytes() {
         return tableHeapBytes + (long) SLOT_HEAP_BYTES * (tableSizeMax / ENTRY_SIZE);
     }
 

@@ -1,4 +1,4 @@
-package io.jangada.frontend.http;
+package io.jangada.frontend.http.codec;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http2.Http2CodecUtil;
@@ -11,10 +11,10 @@ import java.nio.ByteBuffer;
  * Follows the frame boundaries in what a client sends. Netty reports neither a partial frame nor
  * the frames that it ignores. Owned by the connection's event loop.
  */
-final class Http2FrameScanner {
+public final class Http2FrameScanner {
     private static final int PREFACE_BYTES = 24;
 
-    interface Listener {
+    public interface Listener {
         void onFrameHeader(byte type, int streamId, int payloadBytes);
     }
 
@@ -24,12 +24,12 @@ final class Http2FrameScanner {
     private int headerBlockBytes;
     private boolean expectsContinuation;
 
-    Http2FrameScanner(Listener listener) {
+    public Http2FrameScanner(Listener listener) {
         this.listener = listener;
     }
 
     /** Looks at the next bytes of the connection without consuming them. */
-    void scan(ByteBuf data) {
+    public void scan(ByteBuf data) {
         for (int at = data.readerIndex(); at < data.writerIndex(); ) {
             if (missingBytes > 0) {
                 int skipped = Math.min(missingBytes, data.writerIndex() - at);
@@ -58,12 +58,12 @@ final class Http2FrameScanner {
     }
 
     /** Returns whether the client owes the rest of a frame or of a header block. */
-    boolean isPartial() {
+    public boolean isPartial() {
         return missingBytes > 0 || header.position() > 0 || expectsContinuation;
     }
 
     /** Returns the size of the fragments that wait for the end of their header block. */
-    int headerBlockBytes() {
+    public int headerBlockBytes() {
         return missingBytes > 0 || expectsContinuation ? headerBlockBytes : 0;
     }
 }

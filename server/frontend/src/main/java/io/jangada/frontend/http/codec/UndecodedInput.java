@@ -1,4 +1,4 @@
-package io.jangada.frontend.http;
+package io.jangada.frontend.http.codec;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -11,24 +11,24 @@ import io.netty.handler.codec.ByteToMessageDecoder;
  * because a single byte would otherwise keep a direct buffer of up to 64 KiB. Owned by the
  * connection's event loop.
  */
-final class UndecodedInput implements ByteToMessageDecoder.Cumulator {
+public final class UndecodedInput implements ByteToMessageDecoder.Cumulator {
     private final ChannelHandlerContext context;
     private final ByteToMessageDecoder decoder;
     private ByteBuf kept = Unpooled.EMPTY_BUFFER;
 
-    UndecodedInput(ChannelHandlerContext context, ByteToMessageDecoder decoder) {
+    public UndecodedInput(ChannelHandlerContext context, ByteToMessageDecoder decoder) {
         this.context = context;
         this.decoder = decoder;
         decoder.setCumulator(this);
     }
 
     /** Returns whether the decoder has left the pipeline. */
-    boolean isRemoved() {
+    public boolean isRemoved() {
         return context.isRemoved();
     }
 
     /** Offers the input to its decoder again, and returns the memory that the rest takes. */
-    int decodeAndCompact() {
+    public int decodeAndCompact() {
         if (!context.isRemoved()) {
             try {
                 decoder.channelRead(context, Unpooled.EMPTY_BUFFER);

@@ -1,4 +1,4 @@
-package io.jangada.frontend.http;
+package io.jangada.frontend.http.codec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

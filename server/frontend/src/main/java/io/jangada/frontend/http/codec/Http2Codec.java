@@ -1,4 +1,4 @@
-package io.jangada.frontend.http;
+package io.jangada.frontend.http.codec;
 
 import io.netty.channel.ChannelHandler;
 import io.netty.handler.codec.http2.DefaultHttp2Connection;
@@ -24,8 +24,8 @@ public final class Http2Codec {
      */
     private static final int TURN_BYTES_MIN = 4 << 10;
 
-    final FrameBatcher batcher = new FrameBatcher();
-    final MeteredHeadersDecoder headers = new MeteredHeadersDecoder();
+    public final FrameBatcher batcher = new FrameBatcher();
+    public final MeteredHeadersDecoder headers = new MeteredHeadersDecoder();
 
     private final Http2ConnectionEncoder encoder;
     private final Http2ConnectionDecoder decoder;
@@ -59,8 +59,8 @@ public final class Http2Codec {
         return new Http2Codec(true, streamsMax, /* autoAckPing= */ true);
     }
 
-    /** Like {@link #forServer}, but leaves pings to a {@link PingAcknowledger}. */
-    static Http2Codec forClientPort(long streamsMax) {
+    /** Like {@link #forServer}, but leaves pings to a {@code PingAcknowledger}. */
+    public static Http2Codec forClientPort(long streamsMax) {
         return new Http2Codec(true, streamsMax, /* autoAckPing= */ false);
     }
 

@@ -1,4 +1,4 @@
-package io.jangada.frontend.http;
+package io.jangada.frontend.http.codec;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -9,7 +9,7 @@ import io.netty.handler.codec.http.websocketx.WebSocketCloseStatus;
  * decoder would first collect a whole frame, outside the memory account. Owned by the connection's
  * event loop.
  */
-final class WebSocketFrameReader {
+public final class WebSocketFrameReader {
     private static final int CONTINUATION = 0;
     private static final int TEXT = 1;
     private static final int BINARY = 2;
@@ -22,7 +22,7 @@ final class WebSocketFrameReader {
     private static final int SHORT_LENGTH_MAX = 125;
     private static final int MASK_BYTES = 4;
 
-    interface Listener {
+    public interface Listener {
         /** Reads some of a message, or pauses. */
         void onData(ByteBuf payload);
 
@@ -45,17 +45,17 @@ final class WebSocketFrameReader {
     /** The payload is unmasked in place, so what the listener leaves must not be unmasked again. */
     private int unmaskedBytes;
 
-    WebSocketFrameReader(int frameBytesMax, Listener listener) {
+    public WebSocketFrameReader(int frameBytesMax, Listener listener) {
         this.frameBytesMax = frameBytesMax;
         this.listener = listener;
     }
 
-    boolean isInsideFrame() {
+    public boolean isInsideFrame() {
         return header.isReadable();
     }
 
     /** Reads some of {@code data}, at most up to the end of a frame. */
-    void read(ByteBuf data) {
+    public void read(ByteBuf data) {
         if (missingHeaderBytes() == 0) {
             readPayload(data);
         } else {
