@@ -1,7 +1,7 @@
 package io.jangada.embedded;
 
+import io.jangada.embedded.internal.Memberships;
 import io.jangada.embedded.internal.PeerUrls;
-import io.jangada.embedded.internal.member.Memberships;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.transport.Addresses;

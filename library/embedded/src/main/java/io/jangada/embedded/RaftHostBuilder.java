@@ -11,9 +11,9 @@ import io.jangada.embedded.internal.group.GroupLimits;
 import io.jangada.embedded.internal.group.HostPlatform;
 import io.jangada.embedded.internal.group.HostRuntime;
 import io.jangada.embedded.internal.group.HostSettings;
+import io.jangada.embedded.internal.group.ReplicaBuilder;
 import io.jangada.embedded.internal.group.SystemPlatform;
 import io.jangada.embedded.internal.host.RetryLoop;
-import io.jangada.embedded.internal.member.ReplicaBuilder;
 import io.jangada.transport.PeerTls;
 
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,6 @@
 package io.jangada.embedded.internal;
 
 import io.jangada.embedded.ClientPort;
-import io.jangada.embedded.internal.remote.ClientTrust;
 import io.jangada.transport.PeerTls;
 
 import org.jspecify.annotations.Nullable;

@@ -1,10 +1,10 @@
 package io.jangada.embedded.internal.admin;
 
 import io.jangada.embedded.BackupInfo;
-import io.jangada.embedded.internal.backup.BackupInfos;
 import io.jangada.embedded.internal.backup.BackupReader;
 import io.jangada.embedded.internal.backup.InvalidBackupException;
 import io.jangada.embedded.internal.backup.NodeBackupDecoder;
+import io.jangada.embedded.internal.member.BackupInfos;
 import io.jangada.embedded.internal.member.BlockingCall;
 import io.jangada.node.DurableStateMachine;
 import io.jangada.node.Image;

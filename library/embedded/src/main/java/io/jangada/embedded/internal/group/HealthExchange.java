@@ -1,9 +1,9 @@
 package io.jangada.embedded.internal.group;
 
+import io.jangada.embedded.internal.Memberships;
 import io.jangada.embedded.internal.PeerUrls;
 import io.jangada.embedded.internal.group.HostRequest.Response;
 import io.jangada.embedded.internal.group.HostRequest.Step;
-import io.jangada.embedded.internal.member.Memberships;
 import io.jangada.embedded.internal.member.RunningMember;
 
 import org.jspecify.annotations.Nullable;

@@ -7,7 +7,6 @@ import io.jangada.embedded.internal.CallbackExecutor;
 import io.jangada.embedded.internal.admin.RemoteAccess;
 import io.jangada.embedded.internal.group.HostRequest.Response;
 import io.jangada.embedded.internal.host.LifecycleEnvironment;
-import io.jangada.embedded.internal.member.ReplicaBuilder;
 import io.jangada.embedded.internal.member.RequestGate;
 import io.jangada.embedded.internal.member.RunningMember;
 import io.jangada.node.internal.thread.AgentRunner;

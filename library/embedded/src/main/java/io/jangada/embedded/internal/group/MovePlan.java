@@ -1,9 +1,9 @@
 package io.jangada.embedded.internal.group;
 
 import io.jangada.embedded.Membership;
+import io.jangada.embedded.internal.Memberships;
 import io.jangada.embedded.internal.PeerUrls;
 import io.jangada.embedded.internal.group.HostRequest.Step;
-import io.jangada.embedded.internal.member.Memberships;
 import io.jangada.embedded.internal.membership.MembershipChange;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;

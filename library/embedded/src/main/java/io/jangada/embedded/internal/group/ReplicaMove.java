@@ -1,13 +1,13 @@
 package io.jangada.embedded.internal.group;
 
 import io.jangada.embedded.RaftException;
+import io.jangada.embedded.internal.Memberships;
 import io.jangada.embedded.internal.PeerUrls;
 import io.jangada.embedded.internal.group.HostRequest.Response;
 import io.jangada.embedded.internal.group.HostRequest.Step;
 import io.jangada.embedded.internal.group.MovePlan.Action;
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.member.ConfigurationChanges;
-import io.jangada.embedded.internal.member.Memberships;
 import io.jangada.embedded.internal.member.RunningMember;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;

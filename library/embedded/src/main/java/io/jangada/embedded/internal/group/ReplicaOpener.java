@@ -8,7 +8,6 @@ import io.jangada.embedded.internal.CallbackExecutor;
 import io.jangada.embedded.internal.LibraryDirectory;
 import io.jangada.embedded.internal.host.LifecycleEnvironment;
 import io.jangada.embedded.internal.member.MemberSettings;
-import io.jangada.embedded.internal.member.ReplicaBuilder;
 import io.jangada.embedded.internal.member.RunningMember;
 import io.jangada.node.StateMachine;
 import io.jangada.node.internal.codec.CodecSupport;

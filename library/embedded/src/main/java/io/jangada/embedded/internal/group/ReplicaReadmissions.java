@@ -2,8 +2,8 @@ package io.jangada.embedded.internal.group;
 
 import io.jangada.embedded.FailureReason;
 import io.jangada.embedded.RaftException;
+import io.jangada.embedded.internal.Memberships;
 import io.jangada.embedded.internal.host.RetryLoop;
-import io.jangada.embedded.internal.member.Memberships;
 import io.jangada.embedded.internal.member.RunningMember;
 import io.jangada.node.internal.sharedlog.LostWrites;
 import io.jangada.transport.Addresses;

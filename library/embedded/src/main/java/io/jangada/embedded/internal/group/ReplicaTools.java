@@ -13,7 +13,6 @@ import io.jangada.embedded.internal.admin.RestoreSettings;
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.member.BlockingCall;
 import io.jangada.embedded.internal.member.MemberSettings;
-import io.jangada.embedded.internal.member.ReplicaBuilder;
 import io.jangada.embedded.internal.member.RunningMember;
 import io.jangada.raft.Bytes;
 import io.jangada.transport.Addresses;

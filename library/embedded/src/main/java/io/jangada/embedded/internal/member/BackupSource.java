@@ -4,7 +4,6 @@ import io.jangada.embedded.BackupInfo;
 import io.jangada.embedded.FailureReason;
 import io.jangada.embedded.RaftException;
 import io.jangada.embedded.internal.Arguments;
-import io.jangada.embedded.internal.backup.BackupInfos;
 import io.jangada.embedded.internal.backup.BackupSummary;
 import io.jangada.embedded.internal.backup.BackupWriter;
 import io.jangada.embedded.internal.backup.NodeBackupHeader;

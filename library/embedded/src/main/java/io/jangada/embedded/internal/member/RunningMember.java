@@ -3,6 +3,7 @@ package io.jangada.embedded.internal.member;
 import io.jangada.embedded.RaftNode;
 import io.jangada.embedded.internal.CallbackExecutor;
 import io.jangada.embedded.internal.ClientPortRequest;
+import io.jangada.embedded.internal.Memberships;
 import io.jangada.embedded.internal.PeerUrls;
 import io.jangada.embedded.internal.host.MemberLifecycle;
 import io.jangada.embedded.internal.stopcheck.StopCheck;

@@ -1,4 +1,4 @@
-/** The messages of clients and administrators, and the check of a client's certificate. */
+/** The messages of clients and administrators. */
 @NullMarked
 package io.jangada.embedded.internal.remote;
 

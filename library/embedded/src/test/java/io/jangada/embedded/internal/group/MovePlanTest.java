@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.embedded.FailureReason;
 import io.jangada.embedded.RaftException;
+import io.jangada.embedded.internal.Memberships;
 import io.jangada.embedded.internal.group.MovePlan.Action;
-import io.jangada.embedded.internal.member.Memberships;
 import io.jangada.embedded.internal.membership.MembershipChange;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;

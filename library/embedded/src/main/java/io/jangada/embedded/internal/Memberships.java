@@ -1,4 +1,4 @@
-package io.jangada.embedded.internal.member;
+package io.jangada.embedded.internal;
 
 import io.jangada.embedded.RaftNode;
 import io.jangada.raft.Malformed;

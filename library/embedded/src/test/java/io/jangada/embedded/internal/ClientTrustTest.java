@@ -1,4 +1,4 @@
-package io.jangada.embedded.internal.remote;
+package io.jangada.embedded.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,4 +1,4 @@
-package io.jangada.embedded.internal.member;
+package io.jangada.embedded.internal.group;
 
 import io.jangada.embedded.GroupReplica;
 import io.jangada.embedded.RaftHost;
@@ -6,6 +6,9 @@ import io.jangada.embedded.RaftNodeBuilder;
 import io.jangada.embedded.ReplicaFactory;
 import io.jangada.embedded.internal.ClientPortSettings;
 import io.jangada.embedded.internal.host.LifecycleEnvironment;
+import io.jangada.embedded.internal.member.MemberBootstrap;
+import io.jangada.embedded.internal.member.MemberSettings;
+import io.jangada.embedded.internal.member.RunningMember;
 import io.jangada.node.Config;
 import io.jangada.node.StateMachine;
 

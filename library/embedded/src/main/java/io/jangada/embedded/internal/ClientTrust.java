@@ -1,4 +1,4 @@
-package io.jangada.embedded.internal.remote;
+package io.jangada.embedded.internal;
 
 import java.net.Socket;
 import java.security.GeneralSecurityException;
