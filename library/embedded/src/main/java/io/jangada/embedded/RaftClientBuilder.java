@@ -47,7 +47,7 @@ public final class RaftClientBuilder<C, R> {
 
     /** Sets the cluster's name. Members of another cluster refuse the client's requests. */
     public RaftClientBuilder<C, R> cluster(String name) {
-        this.cluster = RaftNodeBuilder.requireClusterName(name);
+        this.cluster = Arguments.requireClusterName(name);
         return this;
     }
 

@@ -1,21 +1,10 @@
 package io.jangada.embedded;
 
 import io.jangada.embedded.internal.Arguments;
-import io.jangada.embedded.internal.PeerUrls;
-import io.jangada.embedded.internal.admin.QuorumRecovery;
-import io.jangada.embedded.internal.admin.RestoreSettings;
-import io.jangada.embedded.internal.group.GroupCoordinator;
-import io.jangada.embedded.internal.group.GroupDeletion;
-import io.jangada.embedded.internal.group.GroupEnsurer;
-import io.jangada.embedded.internal.group.HostEvacuation;
+import io.jangada.embedded.internal.group.HostOperations;
 import io.jangada.embedded.internal.group.HostRuntime;
-import io.jangada.embedded.internal.group.HostSettings;
 import io.jangada.embedded.internal.group.HostedReplicas;
-import io.jangada.embedded.internal.group.ReplicaMove;
-import io.jangada.embedded.internal.group.TaskWindow;
-import io.jangada.embedded.internal.member.RunningMember;
 import io.jangada.raft.Bytes;
-import io.jangada.transport.Addresses;
 
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -25,10 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 
 /**
  * Runs replicas of many Raft groups on one port, one directory and one memory budget. Each replica
@@ -52,26 +38,14 @@ import java.util.function.Supplier;
  * @param <R> the result type of the state machines
  */
 public final class RaftHost<R> implements AutoCloseable {
-    private static final int OPERATIONS_MAX = 32;
-
-    private final HostSettings settings;
     final HostRuntime<R> runtime;
     private final HostedReplicas<R> replicas;
-    private final GroupCoordinator coordinator;
-    private final GroupEnsurer ensurer;
-    private final GroupDeletion deletion;
-    private final HostEvacuation evacuation;
-    private final TaskWindow operations;
+    private final HostOperations<R> operations;
 
-    RaftHost(HostSettings settings, HostRuntime<R> runtime) {
-        this.settings = settings;
+    RaftHost(HostRuntime<R> runtime) {
         this.runtime = runtime;
         this.replicas = runtime.replicas;
-        this.coordinator = new GroupCoordinator(settings, runtime.calls);
-        this.ensurer = new GroupEnsurer(coordinator, replicas, runtime.callbacks);
-        this.deletion = new GroupDeletion(runtime.calls, replicas);
-        this.evacuation = new HostEvacuation(coordinator, runtime.callbacks);
-        this.operations = new TaskWindow(OPERATIONS_MAX, runtime.callbacks);
+        this.operations = runtime.operations;
     }
 
     /** Returns a builder for a host whose replicas come from {@code factory}. */
@@ -90,8 +64,7 @@ public final class RaftHost<R> implements AutoCloseable {
      * @param hosts 1 to 64 addresses, in any order
      */
     public CompletableFuture<Void> createGroup(long group, List<String> hosts) {
-        Addresses founders = settings.founders(hosts);
-        return coordinate(group, () -> coordinator.create(group, founders));
+        return operations.createGroup(group, hosts);
     }
 
     /**
@@ -109,9 +82,7 @@ public final class RaftHost<R> implements AutoCloseable {
      * @param hosts 1 to 64 addresses, in any order
      */
     public CompletableFuture<Void> ensureGroup(long group, List<String> hosts) {
-        Addresses founders = settings.founders(hosts);
-        requireGroupId(group);
-        return runtime.gate.submit(() -> ensurer.ensure(group, founders));
+        return operations.ensureGroup(group, hosts);
     }
 
     /**
@@ -124,7 +95,7 @@ public final class RaftHost<R> implements AutoCloseable {
      * whose catalog entry is damaged knows no other, and deletes only its own replica.
      */
     public CompletableFuture<Void> deleteGroup(long group) {
-        return coordinate(group, () -> deletion.deleteGroup(group));
+        return operations.deleteGroup(group);
     }
 
     /**
@@ -136,7 +107,7 @@ public final class RaftHost<R> implements AutoCloseable {
      * of its group responds and lists it.
      */
     public CompletableFuture<Void> removeReplica(long group) {
-        return coordinate(group, () -> deletion.removeReplica(group));
+        return operations.removeReplica(group);
     }
 
     /**
@@ -150,12 +121,7 @@ public final class RaftHost<R> implements AutoCloseable {
      * may hold.
      */
     public CompletableFuture<Void> moveReplica(long group, String from, String to) {
-        String source = settings.toUrl("from", from);
-        String target = settings.toUrl("to", to);
-        RaftNodeBuilder.check(
-                !source.equals(target),
-                "from and to are both " + to + "; addReplica replaces a failed replica in place");
-        return coordinate(group, () -> coordinator.move(group, source, target));
+        return operations.moveReplica(group, from, to);
     }
 
     /**
@@ -166,8 +132,7 @@ public final class RaftHost<R> implements AutoCloseable {
      * a minute, the call times out; call it again to keep waiting.
      */
     public CompletableFuture<Void> addReplica(long group, String host) {
-        String target = settings.toUrl("host", host);
-        return coordinate(group, () -> coordinator.move(group, "", target));
+        return operations.addReplica(group, host);
     }
 
     /**
@@ -183,12 +148,7 @@ public final class RaftHost<R> implements AutoCloseable {
      */
     public CompletableFuture<Void> evacuate(
             String host, List<String> targets, GroupProgress progress) {
-        String source = settings.toUrl("host", host);
-        List<String> urls = settings.toUrls("targets", targets);
-        RaftNodeBuilder.check(
-                !urls.contains(source), "targets must not include the evacuated host, " + host);
-        Arguments.requireNonNull("progress", progress);
-        return runtime.gate.submit(() -> evacuation.evacuate(source, urls, progress));
+        return operations.evacuate(host, targets, progress);
     }
 
     /**
@@ -197,9 +157,7 @@ public final class RaftHost<R> implements AutoCloseable {
      * are <b>deleted</b> and replaced. It finds groups and fails as {@link #evacuate} does.
      */
     public CompletableFuture<Void> refill(String host, GroupProgress progress) {
-        String target = settings.toUrl("host", host);
-        Arguments.requireNonNull("progress", progress);
-        return runtime.gate.submit(() -> evacuation.refill(target, progress));
+        return operations.refill(host, progress);
     }
 
     /**
@@ -209,18 +167,7 @@ public final class RaftHost<R> implements AutoCloseable {
      * evacuation does.
      */
     public CompletableFuture<Void> cancelMoves(String host, GroupProgress progress) {
-        String url = settings.toUrl("host", host);
-        Arguments.requireNonNull("progress", progress);
-        return runtime.gate.submit(() -> evacuation.cancelMoves(url, progress));
-    }
-
-    private CompletableFuture<Void> coordinate(long group, Supplier<CompletableFuture<Void>> work) {
-        requireGroupId(group);
-        return runtime.gate.submit(() -> operations.run(work));
-    }
-
-    private static void requireGroupId(long group) {
-        Arguments.requireRange("group", group, 0, Long.MAX_VALUE);
+        return operations.cancelMoves(host, progress);
     }
 
     /**
@@ -229,7 +176,7 @@ public final class RaftHost<R> implements AutoCloseable {
      * replicas keep voting and serving requests.
      */
     public CompletableFuture<Void> drain() {
-        return runtime.gate.submit(runtime::drain);
+        return runtime.drain();
     }
 
     /** Ends a {@link #drain}, if there is one. Leaderships then return by themselves. */
@@ -250,12 +197,12 @@ public final class RaftHost<R> implements AutoCloseable {
      * @throws IllegalStateException if the replica could not be opened; the message says why
      */
     public RaftNode<R> group(long group) {
-        return replicas.require(group).facade();
+        return RaftNode.of(replicas.require(group));
     }
 
     /** Like {@link #group}, but is empty where that throws. */
     public Optional<RaftNode<R>> findGroup(long group) {
-        return Optional.ofNullable(replicas.nodes().get(group)).map(RunningMember::facade);
+        return Optional.ofNullable(replicas.nodes().get(group)).map(RaftNode::of);
     }
 
     /** Returns the ids of the groups that have a replica here now, failed ones included. */
@@ -273,12 +220,7 @@ public final class RaftHost<R> implements AutoCloseable {
 
     /** Starts this host's replica again, with a new state machine, unless it is running. */
     public CompletableFuture<RaftNode<R>> reopenGroup(long group) {
-        return runLocally(
-                group,
-                () -> {
-                    replicas.requireLive(group);
-                    return replicas.open(group).facade();
-                });
+        return operations.reopenGroup(group, RaftNode::of);
     }
 
     /**
@@ -291,15 +233,8 @@ public final class RaftHost<R> implements AutoCloseable {
      */
     public CompletableFuture<BackupInfo> restoreGroup(
             long group, List<String> hosts, Path backup, RestoreOptions options) {
-        Addresses founders = settings.founders(hosts);
-        RaftNodeBuilder.check(
-                ReplicaMove.memberAt(founders, settings.url()) != 0,
-                "hosts must include this host, " + address());
-        Arguments.requireNonNull("backup", backup);
-        RestoreSettings restore = Arguments.requireNonNull("options", options).settings();
-        return runLocally(
-                group,
-                () -> runtime.tools.restore(group, founders, backup, restore, replicas::open));
+        return operations.restoreGroup(
+                group, hosts, backup, Arguments.requireNonNull("options", options).settings);
     }
 
     /**
@@ -309,9 +244,7 @@ public final class RaftHost<R> implements AutoCloseable {
      * fails stops no other, and fails the call at its end.
      */
     public CompletableFuture<Void> backup(Path directory, GroupProgress progress) {
-        Arguments.requireNonNull("directory", directory);
-        Arguments.requireNonNull("progress", progress);
-        return runtime.gate.submit(() -> runtime.backups.backup(directory, progress));
+        return operations.backup(directory, progress);
     }
 
     /**
@@ -331,22 +264,11 @@ public final class RaftHost<R> implements AutoCloseable {
             Map<String, String> addresses,
             RestoreOptions options,
             GroupProgress progress) {
-        Arguments.requireNonNull("directory", directory);
-        Map<String, String> changes = requireAddresses(addresses);
-        RestoreSettings restore = Arguments.requireNonNull("options", options).settings();
-        Arguments.requireNonNull("progress", progress);
-        return runtime.gate.submit(() ->
-                runtime.backups.restore(directory, changes, restore, progress, replicas::open));
-    }
-
-    static Map<String, String> requireAddresses(Map<String, String> addresses) {
-        Map<String, String> changes = new TreeMap<>();
-        Arguments.requireNonNull("addresses", addresses)
-                .forEach((old, next) ->
-                        changes.put(
-                                PeerUrls.requirePeerAddress("each old address", old),
-                                PeerUrls.requirePeerAddress("each new address", next)));
-        return changes;
+        return operations.restore(
+                directory,
+                addresses,
+                Arguments.requireNonNull("options", options).settings,
+                progress);
     }
 
     /**
@@ -354,7 +276,7 @@ public final class RaftHost<R> implements AutoCloseable {
      * meanwhile.
      */
     public CompletableFuture<Bytes> readCommand(long group, long index) {
-        return runLocally(group, () -> runtime.tools.readCommand(group, index));
+        return operations.readCommand(group, index);
     }
 
     /**
@@ -362,7 +284,7 @@ public final class RaftHost<R> implements AutoCloseable {
      * meanwhile.
      */
     public CompletableFuture<DirectoryReport> verifyGroup(long group) {
-        return runLocally(group, () -> runtime.tools.verify(group));
+        return operations.verifyGroup(group);
     }
 
     /**
@@ -375,30 +297,19 @@ public final class RaftHost<R> implements AutoCloseable {
      * @param memberId this replica's id
      */
     public CompletableFuture<String> forceNewGroup(long group, String clusterId, long memberId) {
-        QuorumRecovery.parseClusterId(clusterId);
-        Arguments.requireId("memberId", memberId);
-        return runLocally(group, () -> runtime.tools.forceNewGroup(group, clusterId, memberId));
-    }
-
-    private <T> CompletableFuture<T> runLocally(long group, Callable<T> step) {
-        requireGroupId(group);
-        return runtime.gate.submit(() ->
-                replicas.submit(group, step)
-                        .exceptionally(failure -> {
-                            throw runtime.calls.describeFailure(failure);
-                        }));
+        return operations.forceNewGroup(group, clusterId, memberId);
     }
 
     /**
      * Returns how many replicas the {@linkplain RaftHostBuilder#memoryBudget memory budget} allows.
      */
     public int groupsMax() {
-        return settings.limits().groupsMax();
+        return runtime.settings.limits().groupsMax();
     }
 
     /** Returns this host's {@code host:port}. */
     public String address() {
-        return settings.address();
+        return runtime.settings.address();
     }
 
     /**

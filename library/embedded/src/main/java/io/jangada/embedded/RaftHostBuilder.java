@@ -6,7 +6,7 @@ import io.jangada.embedded.internal.PeerUrls;
 import io.jangada.embedded.internal.TlsSource;
 import io.jangada.embedded.internal.admin.AdminSettings;
 import io.jangada.embedded.internal.admin.RestoreSettings;
-import io.jangada.embedded.internal.client.GroupLookup;
+import io.jangada.embedded.internal.admin.command.AdminCommands;
 import io.jangada.embedded.internal.group.GroupLimits;
 import io.jangada.embedded.internal.group.HostPlatform;
 import io.jangada.embedded.internal.group.HostRuntime;
@@ -68,7 +68,7 @@ public final class RaftHostBuilder<R> {
                 Arguments.requireNonNull("cluster", name).length(),
                 1,
                 NAME_CHARS_MAX);
-        this.cluster = RaftNodeBuilder.requireClusterName(name);
+        this.cluster = Arguments.requireClusterName(name);
         return this;
     }
 
@@ -208,13 +208,19 @@ public final class RaftHostBuilder<R> {
     }
 
     RaftHost<R> start(HostPlatform platform) throws IOException {
-        HostSettings settings = settings();
-        HostRuntime<R> runtime = HostRuntime.open(settings, this::newReplica, listener, platform);
+        HostRuntime<R> runtime = open(listener, platform);
         runtime.start();
-        RaftHost<R> host = new RaftHost<>(settings, runtime);
-        runtime.remote.serve(
-                new GroupLookup.OfHost(host, runtime.replicas::require, runtime.replicas::changes));
-        return host;
+        return new RaftHost<>(runtime);
+    }
+
+    private HostRuntime<R> open(@Nullable RaftHostListener<R> receiver, HostPlatform platform)
+            throws IOException {
+        return HostRuntime.open(
+                settings(),
+                this::newReplica,
+                callbacks -> new HostEvents<>(receiver, callbacks),
+                AdminCommands::execute,
+                platform);
     }
 
     /**
@@ -233,11 +239,10 @@ public final class RaftHostBuilder<R> {
             GroupProgress progress)
             throws IOException {
         Arguments.requireNonNull("backup", backup);
-        Map<String, String> changes = RaftHost.requireAddresses(addresses);
-        RestoreSettings restore = Arguments.requireNonNull("options", options).settings();
+        Map<String, String> changes = PeerUrls.requireAddressChanges(addresses);
+        RestoreSettings restore = Arguments.requireNonNull("options", options).settings;
         Arguments.requireNonNull("progress", progress);
-        HostRuntime<R> runtime =
-                HostRuntime.open(settings(), this::newReplica, null, new SystemPlatform());
+        HostRuntime<R> runtime = open(null, new SystemPlatform());
         Closeable closer = runtime::close;
         try (closer) {
             runtime.backups.restore(backup, changes, restore, progress, group -> {}).join();
@@ -255,7 +260,7 @@ public final class RaftHostBuilder<R> {
     private HostSettings settings() throws IOException {
         String name = RaftNodeBuilder.required("cluster", cluster);
         Path path = RaftNodeBuilder.required("directory", directory);
-        RaftNodeBuilder.check(tls == null || !plaintext, "tls and plaintext exclude each other");
+        Arguments.check(tls == null || !plaintext, "tls and plaintext exclude each other");
         PeerUrls urls = new PeerUrls(tls != null, plaintext);
         String url = urls.toUrl("the address", RaftNodeBuilder.required("address", address));
         String listenUrl = listen == null ? url : urls.toUrl("the listen address", listen);

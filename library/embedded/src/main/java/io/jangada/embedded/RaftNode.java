@@ -1,14 +1,12 @@
 package io.jangada.embedded;
 
 import io.jangada.embedded.internal.Arguments;
-import io.jangada.embedded.internal.PeerUrls;
-import io.jangada.embedded.internal.host.RetryLoop;
+import io.jangada.embedded.internal.member.MemberOperations;
 import io.jangada.embedded.internal.member.NodeOutcomes;
 import io.jangada.embedded.internal.member.ProposalSubmitter;
 import io.jangada.embedded.internal.member.RaftExceptions;
 import io.jangada.embedded.internal.member.RequestGate;
 import io.jangada.embedded.internal.member.RunningMember;
-import io.jangada.embedded.internal.membership.MembershipChange;
 import io.jangada.embedded.internal.remote.ClientRequest;
 import io.jangada.node.DurableStateMachine;
 import io.jangada.node.FollowerStatus;
@@ -22,7 +20,6 @@ import io.jangada.node.session.RequestId;
 import io.jangada.node.session.SessionId;
 import io.jangada.node.session.SessionLimits;
 import io.jangada.raft.Bytes;
-import io.jangada.raft.ServerId;
 
 import org.jspecify.annotations.Nullable;
 
@@ -31,10 +28,7 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.List;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -65,14 +59,13 @@ import java.util.function.Supplier;
  * @param <R> the result type of the state machine
  */
 public final class RaftNode<R> implements AutoCloseable {
-    private static final Duration READY_TIMEOUT = Duration.ofMinutes(1);
-    private static final Duration PROMOTION_TIMEOUT = Duration.ofMinutes(1);
     private static final Duration SESSION_IDLE_TIMEOUT = Duration.ofHours(1);
 
     final RunningMember<R> member;
     private final NodeRuntime<R> node;
     private final RequestGate gate;
     private final ProposalSubmitter<R> proposals;
+    private final MemberOperations operations;
     private final Duration requestTimeout;
 
     RaftNode(RunningMember<R> member) {
@@ -80,7 +73,14 @@ public final class RaftNode<R> implements AutoCloseable {
         this.node = member.node();
         this.gate = member.gate();
         this.proposals = member.proposals();
+        this.operations = member.operations();
         this.requestTimeout = member.requestTimeout();
+    }
+
+    /** Returns the one instance for {@code member}, which applications may compare by identity. */
+    @SuppressWarnings("unchecked") // The builder has created it from this member.
+    static <R> RaftNode<R> of(RunningMember<R> member) {
+        return (RaftNode<R>) member.handle();
     }
 
     /**
@@ -96,7 +96,7 @@ public final class RaftNode<R> implements AutoCloseable {
 
     /** Like {@link #awaitReady(Duration)}, for at most one minute. */
     public CompletableFuture<Void> awaitReady() {
-        return awaitReady(READY_TIMEOUT);
+        return awaitReady(MemberOperations.READY_TIMEOUT);
     }
 
     /**
@@ -104,13 +104,7 @@ public final class RaftNode<R> implements AutoCloseable {
      * cluster had acknowledged before this call.
      */
     public CompletableFuture<Void> awaitReady(Duration timeout) {
-        Arguments.requireDuration("timeout", timeout);
-        return retry(timeout, () -> NodeOutcomes.readBarrier(node).thenAccept(index -> {}));
-    }
-
-    private <T extends @Nullable Object> CompletableFuture<T> retry(
-            Duration timeout, Supplier<CompletableFuture<T>> attempt) {
-        return gate.submit(() -> RetryLoop.run(timeout, gate, loop -> attempt.get()));
+        return operations.awaitReady(timeout);
     }
 
     /**
@@ -182,7 +176,7 @@ public final class RaftNode<R> implements AutoCloseable {
                 SessionLimits.IDLE_TIMEOUT_MIN.toMillis(),
                 SessionLimits.IDLE_TIMEOUT_MAX.toMillis());
         Duration proposalTimeout = requestTimeout.multipliedBy(4);
-        return retry(
+        return gate.retry(
                 requestTimeout,
                 () ->
                         node.openSession(idleTimeout)
@@ -274,7 +268,7 @@ public final class RaftNode<R> implements AutoCloseable {
 
     /** Like {@link #addMember(long, String, Duration)}, for at most one minute. */
     public CompletableFuture<Membership> addMember(long id, String address) {
-        return addMember(id, address, PROMOTION_TIMEOUT);
+        return addMember(id, address, MemberOperations.PROMOTION_TIMEOUT);
     }
 
     /**
@@ -289,7 +283,7 @@ public final class RaftNode<R> implements AutoCloseable {
      * @param address {@code host:port}, at which the other members reach the new one
      */
     public CompletableFuture<Membership> addMember(long id, String address, Duration timeout) {
-        return change(new MembershipChange.Add(memberId(id), urls(address), true), timeout);
+        return operations.addMember(id, address, timeout);
     }
 
     /**
@@ -297,17 +291,17 @@ public final class RaftNode<R> implements AutoCloseable {
      * the change is committed, whether or not the learner is running.
      */
     public CompletableFuture<Membership> addLearner(long id, String address) {
-        return change(new MembershipChange.Add(memberId(id), urls(address), false), requestTimeout);
+        return operations.addLearner(id, address);
     }
 
     /** Like {@link #promoteLearner(long, Duration)}, for at most one minute. */
     public CompletableFuture<Membership> promoteLearner(long id) {
-        return promoteLearner(id, PROMOTION_TIMEOUT);
+        return promoteLearner(id, MemberOperations.PROMOTION_TIMEOUT);
     }
 
     /** Makes a learner a voter once it has caught up, as {@link #addMember} does. */
     public CompletableFuture<Membership> promoteLearner(long id, Duration timeout) {
-        return change(new MembershipChange.Promote(memberId(id), false), timeout);
+        return operations.promoteLearner(id, timeout);
     }
 
     /**
@@ -315,7 +309,7 @@ public final class RaftNode<R> implements AutoCloseable {
      * effect unless a majority of the remaining voters is connected to this member.
      */
     public CompletableFuture<Membership> removeMember(long id) {
-        return change(new MembershipChange.Remove(memberId(id)), requestTimeout);
+        return operations.removeMember(id);
     }
 
     /**
@@ -323,7 +317,7 @@ public final class RaftNode<R> implements AutoCloseable {
      * at the new address afterwards; the others must form a majority meanwhile.
      */
     public CompletableFuture<Membership> changeAddress(long id, String address) {
-        return change(new MembershipChange.Move(memberId(id), urls(address)), requestTimeout);
+        return operations.changeAddress(id, address);
     }
 
     /**
@@ -333,22 +327,7 @@ public final class RaftNode<R> implements AutoCloseable {
      * take twice the request timeout.
      */
     public CompletableFuture<Membership> readmitMember(long id) {
-        ServerId refused = memberId(id);
-        return gate.submit(() -> member.changer().readmit(refused, requestTimeout));
-    }
-
-    private CompletableFuture<Membership> change(MembershipChange change, Duration timeout) {
-        Arguments.requireDuration("timeout", timeout);
-        return gate.submit(() -> member.changer().execute(change, timeout));
-    }
-
-    private static ServerId memberId(long id) {
-        return Arguments.requireId("id", id);
-    }
-
-    private List<String> urls(String address) {
-        String checked = PeerUrls.requirePeerAddress("address", address);
-        return List.of(member.settings().urls().toUrl("the address", checked));
+        return operations.readmitMember(id);
     }
 
     /** Returns the latest membership that this member knows to be committed. */
@@ -361,7 +340,7 @@ public final class RaftNode<R> implements AutoCloseable {
      * the new leader's id. It skips voters that are behind in applying.
      */
     public CompletableFuture<Long> transferLeadership() {
-        return gate.submit(() -> member.transfers().transfer(null));
+        return operations.transferLeadership();
     }
 
     /**
@@ -370,8 +349,7 @@ public final class RaftNode<R> implements AutoCloseable {
      * election timeouts.
      */
     public CompletableFuture<Long> transferLeadership(long to) {
-        ServerId target = Arguments.requireId("to", to);
-        return gate.submit(() -> member.transfers().transfer(target));
+        return operations.transferLeadership(to);
     }
 
     /** Like {@link #canStop(long)}, for this member. */
@@ -390,8 +368,7 @@ public final class RaftNode<R> implements AutoCloseable {
      * stop one member at a time.
      */
     public CompletableFuture<StopVerdict> canStop(long id) {
-        ServerId subject = memberId(id);
-        return gate.submit(() -> member.stopCheck().check(subject).thenApply(StopVerdict::new));
+        return operations.canStop(id, StopVerdict::new);
     }
 
     /**
@@ -404,7 +381,7 @@ public final class RaftNode<R> implements AutoCloseable {
      * the {@linkplain RaftNodeBuilder#stateMachineTimeout state machine timeout} to hash its state.
      */
     public CompletableFuture<StateComparison> compareStates() {
-        return gate.submit(member.comparer()::compare);
+        return operations.compareStates();
     }
 
     /**
@@ -422,9 +399,7 @@ public final class RaftNode<R> implements AutoCloseable {
 
     /** Returns the lag of every other member by its id, or an empty map unless this one leads. */
     public SortedMap<Long, FollowerStatus> followers() {
-        SortedMap<Long, FollowerStatus> followers = new TreeMap<>();
-        node.followers().forEach(follower -> followers.put(follower.id().value(), follower));
-        return Collections.unmodifiableSortedMap(followers);
+        return operations.followers();
     }
 
     /**
@@ -488,7 +463,7 @@ public final class RaftNode<R> implements AutoCloseable {
 
     /** Returns this member's id. */
     public long id() {
-        return member.self().value();
+        return member.id();
     }
 
     /** Returns the cluster's name. */
@@ -498,7 +473,7 @@ public final class RaftNode<R> implements AutoCloseable {
 
     /** Returns this member's view of itself and of the cluster. */
     public RaftStatus status() {
-        return new RaftStatus(node, member.bootGuard(), member.stopReason());
+        return new RaftStatus(member.status());
     }
 
     /**

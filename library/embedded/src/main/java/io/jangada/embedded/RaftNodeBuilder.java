@@ -8,7 +8,9 @@ import io.jangada.embedded.internal.admin.AdminSettings;
 import io.jangada.embedded.internal.admin.LibraryRestore;
 import io.jangada.embedded.internal.admin.RemoteAccess;
 import io.jangada.embedded.internal.admin.SecretFile;
+import io.jangada.embedded.internal.admin.command.AdminCommands;
 import io.jangada.embedded.internal.client.GroupLookup;
+import io.jangada.embedded.internal.group.HostSettings;
 import io.jangada.embedded.internal.group.ReplicaBuilder;
 import io.jangada.embedded.internal.host.LifecycleEnvironment;
 import io.jangada.embedded.internal.host.MemberLifecycle;
@@ -48,7 +50,6 @@ import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
-import java.util.regex.Pattern;
 
 /**
  * Configures and starts a {@link RaftNode}. Get one from {@link RaftNode#builder}.
@@ -67,7 +68,6 @@ public final class RaftNodeBuilder<R> {
     private static final int QUERIES_MAX = 256;
     private static final int TOPICS_MAX = 256;
     static final Duration DEFAULT_ELECTION_TIMEOUT = Duration.ofSeconds(1);
-    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,64}");
 
     private final StateMachine<R> machine;
     private final SortedMap<ServerId, String> members = new TreeMap<>();
@@ -113,17 +113,8 @@ public final class RaftNodeBuilder<R> {
      * clusters with different names refuse each other, and each other's directories.
      */
     public RaftNodeBuilder<R> cluster(String name) {
-        this.cluster = requireClusterName(name);
+        this.cluster = Arguments.requireClusterName(name);
         return this;
-    }
-
-    static String requireClusterName(String name) {
-        if (!NAME.matcher(Arguments.requireNonNull("cluster", name)).matches()) {
-            throw new IllegalArgumentException(
-                    "cluster must be 1 to 64 letters, digits and . _ -, was "
-                            + Arguments.quote(name));
-        }
-        return name;
     }
 
     /** Sets this member's data directory, which is created if it does not exist. */
@@ -142,7 +133,7 @@ public final class RaftNodeBuilder<R> {
      * Names a founding member. Give every founding member the same list, itself included; members
      * with different lists refuse each other. Only the first start on a directory uses the list.
      *
-     * @param address {@code lifecycle:port}, at which the other members reach it
+     * @param address {@code host:port}, at which the other members reach it
      */
     public RaftNodeBuilder<R> member(long id, String address) {
         ServerId member = Arguments.requireId("member id", id);
@@ -165,7 +156,7 @@ public final class RaftNodeBuilder<R> {
      * or after the start. The first start on a directory asks one of the seeds for the cluster's
      * identity and members; later starts do not need them. It requires {@link #listen}.
      *
-     * @param seeds the {@code lifecycle:port} of one or more members
+     * @param seeds the {@code host:port} of one or more members
      */
     public RaftNodeBuilder<R> join(String... seeds) {
         Arguments.requireRange(
@@ -219,7 +210,7 @@ public final class RaftNodeBuilder<R> {
     }
 
     /**
-     * Sets the {@code lifecycle:port} on which this member listens for its peers, such as {@code
+     * Sets the {@code host:port} on which this member listens for its peers, such as {@code
      * 0.0.0.0:7000}. The default is its own address among the founding members, or the one to which
      * its directory says that it has moved.
      */
@@ -296,7 +287,7 @@ public final class RaftNodeBuilder<R> {
     public <Q, A> RaftNodeBuilder<R> query(
             RaftQuery<Q, A> query, Function<? super Q, ? extends A> handler) {
         String name = Arguments.requireNonNull("query", query).name;
-        check(!queries.containsKey(name), "query " + name + " is given twice");
+        Arguments.check(!queries.containsKey(name), "query " + name + " is given twice");
         Arguments.requireRange("the number of queries", queries.size() + 1L, 1, QUERIES_MAX);
         queries.put(
                 name,
@@ -319,8 +310,8 @@ public final class RaftNodeBuilder<R> {
         RaftTopic<E> topic = Arguments.requireNonNull("emitter", emitter).topic;
         Arguments.requireRange("bufferBytes", bufferBytes, 1 << 10, 1 << 30);
         Arguments.requireRange("the number of topics", topics.size() + 1L, 1, TOPICS_MAX);
-        check(!topics.containsKey(topic.name), "topic " + topic.name + " is given twice");
-        check(
+        Arguments.check(!topics.containsKey(topic.name), "topic " + topic.name + " is given twice");
+        Arguments.check(
                 emitter.buffer == null,
                 "the emitter of topic %s is already published; give each member a new state machine with its own"
                         .formatted(topic.name));
@@ -490,7 +481,8 @@ public final class RaftNodeBuilder<R> {
                         settings.tls(),
                         clientPort,
                         administration,
-                        new SecretFile(settings.directory()));
+                        new SecretFile(settings.directory()),
+                        AdminCommands::execute);
         try {
             RunningMember<R> member =
                     start(
@@ -499,7 +491,7 @@ public final class RaftNodeBuilder<R> {
                             openMachine -> new LibraryBootstrap(settings, logLimits, openMachine));
             member.setRemoteAccessCloser(remote::close);
             remote.serve(new GroupLookup.OfNode(member));
-            return member.facade();
+            return RaftNode.of(member);
         } catch (Throwable failure) {
             remote.close();
             throw failure;
@@ -578,9 +570,7 @@ public final class RaftNodeBuilder<R> {
         requireUnused();
         LibraryRestore restorer =
                 new LibraryRestore(
-                        settings(),
-                        backup,
-                        Arguments.requireNonNull("options", options).settings());
+                        settings(), backup, Arguments.requireNonNull("options", options).settings);
         started = true; // From here on the state machine may hold the backup's state.
         return BlockingCall.run(
                 "the restore", machineTimeout(), call -> restorer.restore(machine, call));
@@ -597,7 +587,24 @@ public final class RaftNodeBuilder<R> {
         }
 
         @Override
-        public void requireOnlyGroupSettings() {
+        public void adopt(
+                HostSettings host, long group, long memberId, Path path, Executor callbacks) {
+            requireOnlyGroupSettings();
+            cluster(host.nameOf(group))
+                    .directory(path)
+                    .self(memberId)
+                    .electionTimeout(host.electionTimeout())
+                    .executor(callbacks);
+            clientPort = host.clientPort();
+            PeerTls hostTls = host.tls();
+            if (hostTls != null) {
+                tls(hostTls);
+            } else if (host.urls().plaintextAllowed()) {
+                plaintext();
+            }
+        }
+
+        private void requireOnlyGroupSettings() {
             refuseInHost("cluster", cluster != null);
             refuseInHost("directory", directory != null);
             refuseInHost("self", self != null);
@@ -613,19 +620,19 @@ public final class RaftNodeBuilder<R> {
             refuseInHost("electionTimeout", electionTimeout != null);
             refuseInHost("heartbeatInterval", heartbeatInterval != null);
             refuseInHost("leaderPriority", !priorities.isEmpty());
-            check(
+            Arguments.check(
                     maxClusterVersion > ClusterVersion.INITIAL,
                     "maxClusterVersion must be at least 2 in a RaftHost, was 1");
         }
 
         @Override
-        public void setClientPort(@Nullable ClientPortSettings port) {
-            clientPort = port;
+        public void addFounder(long id, String address) {
+            member(id, address);
         }
 
         @Override
-        public RaftNodeBuilder<R> facade() {
-            return RaftNodeBuilder.this;
+        public void addListener(RaftListener listener) {
+            listener(listener);
         }
 
         @Override
@@ -655,7 +662,8 @@ public final class RaftNodeBuilder<R> {
     }
 
     private static void refuseInHost(String setting, boolean isSet) {
-        check(!isSet, "the factory must not set " + setting + ", which the RaftHost decides");
+        Arguments.check(
+                !isSet, "the factory must not set " + setting + ", which the RaftHost decides");
     }
 
     private void requireUnused() {
@@ -670,16 +678,16 @@ public final class RaftNodeBuilder<R> {
         String name = required("cluster", cluster);
         Path path = required("directory", directory);
         ServerId id = required("self", self);
-        check(
+        Arguments.check(
                 members.isEmpty() || seeds.isEmpty(),
                 "member and join exclude each other: a founding member lists all founding"
                         + " members, and a later one only joins");
-        check(
+        Arguments.check(
                 members.isEmpty() || members.containsKey(id),
                 "self is %d, but no member has that id; a member that is added later uses join"
                         .formatted(id.value()));
-        check(seeds.isEmpty() || listen != null, "listen is required with join");
-        check(tls == null || !plaintext, "tls and plaintext exclude each other");
+        Arguments.check(seeds.isEmpty() || listen != null, "listen is required with join");
+        Arguments.check(tls == null || !plaintext, "tls and plaintext exclude each other");
         PeerUrls urls = new PeerUrls(tls != null, plaintext);
         Addresses founders = Addresses.NONE;
         for (Map.Entry<ServerId, String> member : members.entrySet()) {
@@ -711,7 +719,7 @@ public final class RaftNodeBuilder<R> {
         long electionMillis = election.toMillis();
         long heartbeatMillis =
                 heartbeatInterval == null ? electionMillis / 10 : heartbeatInterval.toMillis();
-        check(
+        Arguments.check(
                 3 * heartbeatMillis <= electionMillis,
                 "heartbeatInterval must be at most a third of electionTimeout (%d ms), was %d ms"
                         .formatted(electionMillis, heartbeatMillis));
@@ -736,7 +744,7 @@ public final class RaftNodeBuilder<R> {
         if (requestTimeout == null) {
             return config;
         }
-        check(
+        Arguments.check(
                 requestTimeout.compareTo(election) > 0,
                 "requestTimeout must be longer than electionTimeout (%d ms), was %d ms"
                         .formatted(electionMillis, requestTimeout.toMillis()));
@@ -748,11 +756,5 @@ public final class RaftNodeBuilder<R> {
             throw new IllegalArgumentException(setting + " is required, but was not set");
         }
         return value;
-    }
-
-    static void check(boolean holds, String message) {
-        if (!holds) {
-            throw new IllegalArgumentException(message);
-        }
     }
 }

@@ -1,6 +1,5 @@
 package io.jangada.embedded;
 
-import io.jangada.embedded.internal.member.RaftExceptions;
 import io.jangada.raft.Bytes;
 
 import org.jspecify.annotations.Nullable;
@@ -23,10 +22,11 @@ public sealed interface RaftOutcome<R> {
         return switch (this) {
             case Applied<R> applied -> applied.result();
             case Rejected<R>(var reason, var message) ->
-                    throw RaftExceptions.of(reason, "the command was not applied: " + message);
+                    throw new RaftException(
+                            reason, "the command was not applied: " + message, false, null);
             case Unknown<R>(var reason, var message) ->
-                    throw RaftExceptions.of(
-                            reason, "the command may have been applied: " + message, true);
+                    throw new RaftException(
+                            reason, "the command may have been applied: " + message, true, null);
         };
     }
 

@@ -4,8 +4,6 @@ import io.jangada.embedded.internal.Arguments;
 import io.jangada.embedded.internal.remote.ClientRequest;
 import io.jangada.node.RaftCodec;
 
-import java.util.regex.Pattern;
-
 /**
  * Declares a linearizable query, which members {@linkplain RaftNodeBuilder#query answer} and a
  * {@link RaftClient} or {@link RaftNode#read(RaftQuery, Object)} asks. It is immutable.
@@ -14,8 +12,6 @@ import java.util.regex.Pattern;
  * @param <A> the type of the answer
  */
 public final class RaftQuery<Q, A> {
-    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,64}");
-
     final String name;
     final RaftCodec<Q> argument;
     final RaftCodec<A> answer;
@@ -33,17 +29,7 @@ public final class RaftQuery<Q, A> {
      */
     public static <Q, A> RaftQuery<Q, A> of(
             String name, RaftCodec<Q> argument, RaftCodec<A> answer) {
-        return new RaftQuery<>(requireName("a query's name", name), argument, answer);
-    }
-
-    static String requireName(String what, String name) {
-        if (!NAME.matcher(Arguments.requireNonNull("name", name)).matches()) {
-            throw new IllegalArgumentException(
-                    what
-                            + " must be 1 to 64 letters, digits and . _ -, was "
-                            + Arguments.quote(name));
-        }
-        return name;
+        return new RaftQuery<>(Arguments.requireName("a query's name", name), argument, answer);
     }
 
     ClientRequest toRequest(String cluster, long group, Q value) {

@@ -1,12 +1,7 @@
 package io.jangada.embedded;
 
+import io.jangada.embedded.internal.member.LocalStatus;
 import io.jangada.node.Readiness;
-import io.jangada.node.internal.boot.BootGuard;
-import io.jangada.node.internal.member.NodeRuntime;
-import io.jangada.raft.ServerId;
-import io.jangada.raft.Status;
-
-import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.Optional;
@@ -14,72 +9,50 @@ import java.util.OptionalLong;
 
 /** One member's view of itself and of the cluster, at one moment. It is immutable. */
 public final class RaftStatus {
-    private final Status core;
-    private final int clusterVersion;
-    private final Readiness readiness;
-    private final boolean diskFull;
-    private final List<Long> refusedMembers;
-    private final @Nullable String stopReason;
+    private final LocalStatus status;
 
-    RaftStatus(NodeRuntime<?> node, BootGuard guard, @Nullable String stopReason) {
-        this.core = node.status();
-        this.clusterVersion = node.clusterVersion();
-        this.readiness = forLibrary(node.readiness(), stopReason);
-        this.refusedMembers = guard.refusedPeers().stream().map(ServerId::value).toList();
-        this.diskFull = node.isDiskFull();
-        this.stopReason = stopReason;
-    }
-
-    private static Readiness forLibrary(Readiness state, @Nullable String stopReason) {
-        if (stopReason != null) {
-            boolean refused = state.cause() == Readiness.Cause.REFUSED;
-            return Readiness.notReady(
-                    refused ? state.cause() : Readiness.Cause.STOPPED, stopReason);
-        }
-        return state;
+    RaftStatus(LocalStatus status) {
+        this.status = status;
     }
 
     /** Returns this member's id. */
     public long id() {
-        return core.self().value();
+        return status.id();
     }
 
     /** Returns the leader's id, if this member knows a leader and has not stopped. */
     public OptionalLong leader() {
-        ServerId leader = core.leader();
-        return leader == null || stopReason != null
-                ? OptionalLong.empty()
-                : OptionalLong.of(leader.value());
+        return status.leader();
     }
 
     /** Returns whether this member takes itself for the leader. It may have been deposed since. */
     public boolean isLeader() {
-        return leader().equals(OptionalLong.of(id()));
+        return status.isLeader();
     }
 
     /** Returns this member's current term. */
     public long term() {
-        return core.currentTerm();
+        return status.core().currentTerm();
     }
 
     /** Returns the highest log index that this member knows to be committed. */
     public long commitIndex() {
-        return core.commitIndex();
+        return status.core().commitIndex();
     }
 
     /** Returns the log index up to which this member has applied the log. */
     public long appliedIndex() {
-        return core.lastApplied();
+        return status.core().lastApplied();
     }
 
     /** Returns the last log index that this member's newest snapshot covers, or 0. */
     public long snapshotIndex() {
-        return core.snapshotIndex();
+        return status.core().snapshotIndex();
     }
 
     /** Returns the cluster version that this member has applied. */
     public int clusterVersion() {
-        return clusterVersion;
+        return status.clusterVersion();
     }
 
     /**
@@ -87,12 +60,12 @@ public final class RaftStatus {
      * it. It suits a readiness probe.
      */
     public boolean isReady() {
-        return readiness.isReady();
+        return readiness().isReady();
     }
 
     /** Returns {@link #isReady} with its cause and its reason. */
     public Readiness readiness() {
-        return readiness;
+        return status.readiness();
     }
 
     /**
@@ -100,12 +73,12 @@ public final class RaftStatus {
      * serves reads, and so stays ready.
      */
     public boolean isDiskFull() {
-        return diskFull;
+        return status.isDiskFull();
     }
 
     /** Returns why requests fail with {@link FailureReason#STOPPED}, if they do. */
     public Optional<String> stopReason() {
-        return Optional.ofNullable(stopReason);
+        return Optional.ofNullable(status.stopReason());
     }
 
     /**
@@ -113,7 +86,7 @@ public final class RaftStatus {
      * wiped, rolled back or cloned. See {@link RaftNode#readmitMember}.
      */
     public List<Long> refusedMembers() {
-        return refusedMembers;
+        return status.refusedMembers();
     }
 
     @Override
@@ -125,6 +98,6 @@ public final class RaftStatus {
                         term(),
                         commitIndex(),
                         appliedIndex(),
-                        isReady() ? "" : ", " + readiness.reason());
+                        isReady() ? "" : ", " + readiness().reason());
     }
 }

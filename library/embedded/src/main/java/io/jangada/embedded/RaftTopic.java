@@ -14,7 +14,7 @@ public final class RaftTopic<E> {
     final RaftCodec<E> codec;
 
     private RaftTopic(String name, RaftCodec<E> codec) {
-        this.name = RaftQuery.requireName("a topic's name", name);
+        this.name = Arguments.requireName("a topic's name", name);
         this.codec = Arguments.requireNonNull("codec", codec);
     }
 

@@ -1,9 +1,6 @@
 package io.jangada.embedded;
 
-import io.jangada.embedded.internal.Arguments;
 import io.jangada.embedded.internal.admin.RestoreSettings;
-
-import org.jspecify.annotations.Nullable;
 
 import java.nio.file.Path;
 import java.util.Set;
@@ -14,38 +11,17 @@ import java.util.Set;
  */
 public final class RestoreOptions {
     /** No token and no skipped indexes or terms, from a cluster with the same name. */
-    public static final RestoreOptions DEFAULT = new RestoreOptions(null, "", 0, 0, Set.of());
+    public static final RestoreOptions DEFAULT = new RestoreOptions(RestoreSettings.DEFAULT);
 
-    private static final long SKIPPED_INDEXES_MAX = 1L << 48;
-    private static final long SKIPPED_TERMS_MAX = 1L << 32;
+    final RestoreSettings settings;
 
-    private final @Nullable String sourceCluster;
-    private final String token;
-    private final long skippedIndexes;
-    private final long skippedTerms;
-    private final Set<Long> skippedGroups;
-
-    private RestoreOptions(
-            @Nullable String sourceCluster,
-            String token,
-            long skippedIndexes,
-            long skippedTerms,
-            Set<Long> skippedGroups) {
-        this.sourceCluster = sourceCluster;
-        this.token = token;
-        this.skippedIndexes = skippedIndexes;
-        this.skippedTerms = skippedTerms;
-        this.skippedGroups = skippedGroups;
+    private RestoreOptions(RestoreSettings settings) {
+        this.settings = settings;
     }
 
     /** Expects a backup of the cluster {@code name}, to restore it under another name. */
     public RestoreOptions withSourceCluster(String name) {
-        return new RestoreOptions(
-                RaftNodeBuilder.requireClusterName(name),
-                token,
-                skippedIndexes,
-                skippedTerms,
-                skippedGroups);
+        return new RestoreOptions(settings.withSourceCluster(name));
     }
 
     /**
@@ -54,12 +30,7 @@ public final class RestoreOptions {
      * directories of the earlier attempt.
      */
     public RestoreOptions withToken(String token) {
-        return new RestoreOptions(
-                sourceCluster,
-                Arguments.requireNonNull("token", token),
-                skippedIndexes,
-                skippedTerms,
-                skippedGroups);
+        return new RestoreOptions(settings.withToken(token));
     }
 
     /**
@@ -68,22 +39,12 @@ public final class RestoreOptions {
      * since the backup.
      */
     public RestoreOptions withSkippedIndexes(long count) {
-        return new RestoreOptions(
-                sourceCluster,
-                token,
-                Arguments.requireRange("skippedIndexes", count, 0, SKIPPED_INDEXES_MAX),
-                skippedTerms,
-                skippedGroups);
+        return new RestoreOptions(settings.withSkippedIndexes(count));
     }
 
     /** Like {@link #withSkippedIndexes}, for terms, and up to 2<sup>32</sup>. */
     public RestoreOptions withSkippedTerms(long count) {
-        return new RestoreOptions(
-                sourceCluster,
-                token,
-                skippedIndexes,
-                Arguments.requireRange("skippedTerms", count, 0, SKIPPED_TERMS_MAX),
-                skippedGroups);
+        return new RestoreOptions(settings.withSkippedTerms(count));
     }
 
     /**
@@ -91,14 +52,6 @@ public final class RestoreOptions {
      * changes no cluster id, and means nothing to the restore of one group.
      */
     public RestoreOptions withSkippedGroups(Set<Long> groups) {
-        Set<Long> copy = Set.copyOf(Arguments.requireNonNull("groups", groups));
-        copy.forEach(
-                group -> Arguments.requireRange("each skipped group", group, 0, Long.MAX_VALUE));
-        return new RestoreOptions(sourceCluster, token, skippedIndexes, skippedTerms, copy);
-    }
-
-    RestoreSettings settings() {
-        return new RestoreSettings(
-                sourceCluster, token, skippedIndexes, skippedTerms, skippedGroups);
+        return new RestoreOptions(settings.withSkippedGroups(groups));
     }
 }

@@ -32,6 +32,6 @@ public final class StopVerdict {
     /** Returns the verdict for an operator: one line, and one more for each missing voter. */
     @Override
     public String toString() {
-        return verdict.describe(member -> Long.toString(member.value()));
+        return verdict.describe();
     }
 }

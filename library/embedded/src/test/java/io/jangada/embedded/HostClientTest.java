@@ -7,10 +7,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.embedded.internal.client.GroupLookup;
 import io.jangada.embedded.internal.client.PeerContacts;
+import io.jangada.embedded.internal.member.RunningMember;
 
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -69,7 +71,27 @@ final class HostClientTest extends ClusterTestBase {
         try (var a = host(1).start()) {
             AtomicLong changes = new AtomicLong();
             GroupLookup groups =
-                    new GroupLookup.OfHost(a, group -> a.group(group).member, changes::get);
+                    new GroupLookup() {
+                        @Override
+                        public Collection<Long> groups() {
+                            return a.groups();
+                        }
+
+                        @Override
+                        public RunningMember<?> member(long group) {
+                            return a.group(group).member;
+                        }
+
+                        @Override
+                        public long membershipVersion() {
+                            return changes.get();
+                        }
+
+                        @Override
+                        public String peerAddress() {
+                            return a.address();
+                        }
+                    };
             PeerContacts contacts = new PeerContacts();
             var first = contacts.get(groups, 0);
             assertThat(contacts.get(groups, 1)).isSameAs(first);

@@ -59,7 +59,7 @@ class RaftHostListenerTest extends HostTestBase implements RaftHostListener<Long
 
         host(a).group(7).close();
         expect("lost 7", "stopped 7");
-        host(a).reopenGroup(7).join();
+        assertThat(host(a).reopenGroup(7).join()).isSameAs(host(a).group(7));
         expect("started ledger.7", "gained 7");
 
         stop(a);

@@ -1,6 +1,5 @@
 package io.jangada.rules;
 
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
@@ -150,11 +149,36 @@ final class ArchitectureRules {
                     "java.util.concurrent.ThreadPoolExecutor");
 
     /**
-     * The exported classes that delegate to internal packages. The manual fixes their package,
-     * which also holds the values and ports that those internal packages use.
+     * The classes of exported packages that delegate to internal packages, or use one that does.
+     * The manual fixes their package, which also holds the values and ports that those internal
+     * packages use.
      */
     static final Set<String> FACADES =
             Set.of(
+                    "io.jangada.embedded.BackupReport",
+                    "io.jangada.embedded.ClientPort",
+                    "io.jangada.embedded.HostEvents",
+                    "io.jangada.embedded.OfflineTools",
+                    "io.jangada.embedded.RaftClient",
+                    "io.jangada.embedded.RaftClientBuilder",
+                    "io.jangada.embedded.RaftEmitter",
+                    "io.jangada.embedded.RaftHost",
+                    "io.jangada.embedded.RaftHostBuilder",
+                    "io.jangada.embedded.RaftHostListener",
+                    "io.jangada.embedded.RaftNode",
+                    "io.jangada.embedded.RaftNodeBuilder",
+                    "io.jangada.embedded.RaftQuery",
+                    "io.jangada.embedded.RaftSession",
+                    "io.jangada.embedded.RaftStatus",
+                    "io.jangada.embedded.RaftTestClock",
+                    "io.jangada.embedded.RaftTestCluster",
+                    "io.jangada.embedded.RaftTestHosts",
+                    "io.jangada.embedded.RaftTopic",
+                    "io.jangada.embedded.ReplicaFactory",
+                    "io.jangada.embedded.RestoreOptions",
+                    "io.jangada.embedded.SimulatedHosts",
+                    "io.jangada.embedded.StopVerdict",
+                    "io.jangada.embedded.TestWaits",
                     "io.jangada.node.LocalNetwork",
                     "io.jangada.node.Seed",
                     "io.jangada.node.storage.FileDisk",
@@ -270,11 +294,11 @@ final class ArchitectureRules {
     }
 
     /**
-     * Packages form no cycles. Each of {@code facades} counts as a package of its own, so the code
-     * to which it delegates may use the facade's neighbours, but not the facade.
+     * Packages form no cycles. The {@code facades} of a package together count as a package of
+     * their own. So they may use each other, as a class and its builder do, and the code to which
+     * they delegate may use their neighbours, but none of them.
      *
-     * <p>{@link #SELF_CREATING} is exempt. So is the exported package of {@code embedded}, because
-     * its admin service and its hosts call {@code RaftNode}, which starts them.
+     * <p>{@link #SELF_CREATING} is exempt.
      */
     static ArchRule noCycles(Set<String> facades) {
         DescribedPredicate<JavaClass> selfCreating =
@@ -285,9 +309,6 @@ final class ArchitectureRules {
                 .should()
                 .beFreeOfCycles()
                 .ignoreDependency(selfCreating, DescribedPredicate.alwaysTrue())
-                .ignoreDependency(
-                        resideInAPackage("io.jangada.embedded"),
-                        resideInAPackage("io.jangada.embedded.internal.."))
                 .allowEmptyShould(true);
     }
 
@@ -425,7 +446,8 @@ final class ArchitectureRules {
                 return SliceIdentifier.ignore();
             }
             String name = outermost(type.getBaseComponentType()).getName();
-            return SliceIdentifier.of(facades.contains(name) ? name : type.getPackageName());
+            return SliceIdentifier.of(
+                    type.getPackageName() + (facades.contains(name) ? " (facades)" : ""));
         }
 
         @Override

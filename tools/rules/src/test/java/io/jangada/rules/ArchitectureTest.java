@@ -19,9 +19,11 @@ import io.jangada.rules.bad.Talkative;
 import io.jangada.rules.bad.Threading;
 import io.jangada.rules.bad.Volatile;
 import io.jangada.rules.bad.cycle.facade.Facade;
+import io.jangada.rules.bad.cycle.facade.FacadeBuilder;
 import io.jangada.rules.bad.cycle.facade.Setting;
 import io.jangada.rules.bad.cycle.facade.internal.Caller;
 import io.jangada.rules.bad.cycle.facade.internal.Engine;
+import io.jangada.rules.bad.cycle.facade.internal.LoggerOwner;
 import io.jangada.rules.bad.cycle.one.One;
 import io.jangada.rules.bad.cycle.two.Two;
 import io.jangada.rules.bad.internal.InternalType;
@@ -286,6 +288,18 @@ final class ArchitectureTest {
         ArchRule rule = ArchitectureRules.noCycles(Set.of(Facade.class.getName()));
         assertClean(rule, Facade.class, Setting.class, Engine.class);
         assertReported(rule, List.of(Facade.class, Engine.class, Caller.class), "Cycle detected");
+    }
+
+    @Test
+    void facadesOfOnePackageMayUseEachOtherButInternalsNoneOfThem() {
+        ArchRule rule =
+                ArchitectureRules.noCycles(
+                        Set.of(Facade.class.getName(), FacadeBuilder.class.getName()));
+        assertClean(rule, Facade.class, FacadeBuilder.class, Setting.class, Engine.class);
+        assertReported(
+                rule,
+                List.of(Facade.class, FacadeBuilder.class, Engine.class, LoggerOwner.class),
+                "Cycle detected");
     }
 
     @ParameterizedTest

@@ -4,6 +4,7 @@ import io.jangada.raft.ServerId;
 
 import java.time.Duration;
 import java.util.Objects;
+import java.util.regex.Pattern;
 
 /** Argument checks whose messages name the setting. */
 public final class Arguments {
@@ -11,6 +12,7 @@ public final class Arguments {
     private static final Duration DURATION_MAX = Duration.ofDays(365);
 
     private static final int QUOTED_CHARS_MAX = 80;
+    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,64}");
 
     private Arguments() {}
 
@@ -37,6 +39,24 @@ public final class Arguments {
                     setting + " must be from 1 ms to 365 days, was " + value);
         }
         return value;
+    }
+
+    public static String requireClusterName(String name) {
+        return requireName("cluster", requireNonNull("cluster", name));
+    }
+
+    public static String requireName(String what, String name) {
+        if (!NAME.matcher(requireNonNull("name", name)).matches()) {
+            throw new IllegalArgumentException(
+                    what + " must be 1 to 64 letters, digits and . _ -, was " + quote(name));
+        }
+        return name;
+    }
+
+    public static void check(boolean holds, String message) {
+        if (!holds) {
+            throw new IllegalArgumentException(message);
+        }
     }
 
     /** Quotes text that comes from outside, so that it stays one short line. */

@@ -1,6 +1,5 @@
 package io.jangada.embedded.internal;
 
-import io.jangada.embedded.ClientPort;
 import io.jangada.transport.PeerTls;
 
 import org.jspecify.annotations.Nullable;
@@ -11,7 +10,7 @@ import java.security.cert.CertificateException;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * The validated settings of a {@link ClientPort}.
+ * The validated settings of a {@code ClientPort}.
  *
  * @param address at which clients reach the port
  * @param trust null unless the port serves TLS

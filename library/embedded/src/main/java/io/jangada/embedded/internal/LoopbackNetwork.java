@@ -1,6 +1,5 @@
 package io.jangada.embedded.internal;
 
-import io.jangada.embedded.RaftTestCluster;
 import io.jangada.transport.Address;
 import io.jangada.transport.PeerTls;
 import io.jangada.transport.TransportSettings;
@@ -28,7 +27,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.stream.LongStream;
 
-/** The ports of a {@link RaftTestCluster}, and the connections that it can cut. Thread-safe. */
+/** The ports of a {@code RaftTestCluster}, and the connections that it can cut. Thread-safe. */
 public final class LoopbackNetwork implements Closeable {
     private static final String HOST = "127.0.0.1";
 

@@ -1,6 +1,5 @@
 package io.jangada.embedded.internal;
 
-import io.jangada.embedded.RaftNode;
 import io.jangada.raft.Malformed;
 import io.jangada.raft.Members;
 import io.jangada.transport.Addresses;
@@ -9,7 +8,7 @@ import io.jangada.transport.Addresses;
 public final class Memberships {
     private Memberships() {}
 
-    /** Only a change made through {@link RaftNode#node} can store addresses in another format. */
+    /** Only a change made through {@code RaftNode.node} can store addresses in another format. */
     public static Addresses addressesOf(Members members) {
         try {
             return Addresses.of(members);

@@ -1,19 +1,20 @@
 package io.jangada.embedded.internal;
 
-import io.jangada.embedded.RaftNodeBuilder;
 import io.jangada.transport.Address;
 
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
  * Converts the API's {@code host:port} addresses to the transport's URLs, and keeps plaintext on
  * the loopback interface unless the application has chosen it.
  *
- * @param plaintextAllowed whether {@link RaftNodeBuilder#plaintext} was called
+ * @param plaintextAllowed whether {@code RaftNodeBuilder.plaintext} was called
  */
 public record PeerUrls(boolean tls, boolean plaintextAllowed) {
     private static final int ADDRESS_CHARS_MAX = 300;
@@ -44,6 +45,17 @@ public record PeerUrls(boolean tls, boolean plaintextAllowed) {
                             .formatted(setting, checked));
         }
         return checked;
+    }
+
+    /** Checks the new address for each old one, and returns both in lower case. */
+    public static Map<String, String> requireAddressChanges(Map<String, String> addresses) {
+        Map<String, String> changes = new TreeMap<>();
+        Arguments.requireNonNull("addresses", addresses)
+                .forEach((old, next) ->
+                        changes.put(
+                                requirePeerAddress("each old address", old),
+                                requirePeerAddress("each new address", next)));
+        return changes;
     }
 
     public static String toAddress(String url) {

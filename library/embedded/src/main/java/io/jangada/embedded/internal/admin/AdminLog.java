@@ -1,7 +1,7 @@
 package io.jangada.embedded.internal.admin;
 
-import io.jangada.embedded.RaftNode;
 import io.jangada.embedded.internal.Arguments;
+import io.jangada.embedded.internal.LoggerNames;
 import io.jangada.embedded.internal.remote.AdminRequest;
 import io.jangada.node.internal.log.LogLimiter;
 import io.jangada.tls.Names;
@@ -20,7 +20,7 @@ final class AdminLog {
     /** Anyone who reaches the port can be refused, so only those lines have a limit. */
     static final int STRANGERS_PER_SECOND = 20;
 
-    private static final System.Logger LOG = System.getLogger(RaftNode.class.getName());
+    private static final System.Logger LOG = System.getLogger(LoggerNames.MEMBER);
 
     private final LogLimiter strangers =
             new LogLimiter(STRANGERS_PER_SECOND, Duration.ofSeconds(1), System::nanoTime);

@@ -1,7 +1,7 @@
 package io.jangada.embedded.internal.admin;
 
-import io.jangada.embedded.RaftNode;
 import io.jangada.embedded.internal.Arguments;
+import io.jangada.embedded.internal.LoggerNames;
 import io.jangada.embedded.internal.PeerUrls;
 import io.jangada.raft.Bytes;
 import io.jangada.tls.Names;
@@ -33,7 +33,7 @@ import java.util.stream.Stream;
  * its methods may block.
  */
 public final class Authorizer {
-    private static final System.Logger LOG = System.getLogger(RaftNode.class.getName());
+    private static final System.Logger LOG = System.getLogger(LoggerNames.MEMBER);
 
     private final @Nullable PeerTls tls;
     private final AdminSettings settings;

@@ -1,9 +1,8 @@
 package io.jangada.embedded.internal.admin;
 
-import io.jangada.embedded.OfflineTools;
-import io.jangada.embedded.RaftNode;
 import io.jangada.embedded.internal.Arguments;
 import io.jangada.embedded.internal.LibraryDirectory;
+import io.jangada.embedded.internal.LoggerNames;
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.host.RecoveryPlan;
 import io.jangada.embedded.internal.member.BlockingCall;
@@ -24,11 +23,11 @@ import java.lang.System.Logger.Level;
 import java.util.List;
 
 /**
- * The guards of {@link OfflineTools#forceNewCluster}: makes a stopped member a {@link
+ * The guards of {@code OfflineTools.forceNewCluster}: makes a stopped member a {@link
  * ForcedCluster} only if it is the survivor that the caller names, and only once.
  */
 public final class QuorumRecovery {
-    private static final System.Logger LOG = System.getLogger(RaftNode.class.getName());
+    private static final System.Logger LOG = System.getLogger(LoggerNames.MEMBER);
 
     private final LibraryDirectory directory;
     private final long clusterId;

@@ -6,6 +6,8 @@ import io.jangada.embedded.internal.PeerUrls;
 import io.jangada.embedded.internal.client.ClientService;
 import io.jangada.embedded.internal.client.GroupLookup;
 import io.jangada.embedded.internal.client.ServedGroups;
+import io.jangada.embedded.internal.remote.AdminRequest;
+import io.jangada.embedded.internal.remote.AdminRow;
 import io.jangada.transport.PeerTls;
 import io.jangada.transport.internal.rpc.AdminCallService;
 import io.jangada.transport.internal.rpc.ClientCallServer;
@@ -15,12 +17,21 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
 
 /**
  * The client port and the administration service of one process. They exist before its members do,
  * so that a wrong setting fails the start before anything is written. Thread-safe.
  */
 public final class RemoteAccess implements AutoCloseable {
+    /** Runs a command of an administrator, who is already authorized. It blocks. */
+    public interface Commands {
+        /** Returns the rows that follow those which it has sent to {@code responses}. */
+        List<AdminRow> execute(
+                GroupLookup groups, AdminRequest request, AdminCallService.ResponseSink responses)
+                throws IOException, InterruptedException, ExecutionException;
+    }
+
     private final ServedGroups served;
     private final AdminService admin;
     private final @Nullable ClientCallServer server;
@@ -32,12 +43,14 @@ public final class RemoteAccess implements AutoCloseable {
             @Nullable PeerTls tls,
             @Nullable ClientPortSettings port,
             AdminSettings administration,
-            SecretStore secrets)
+            SecretStore secrets,
+            Commands commands)
             throws IOException {
         AdminLog log = new AdminLog();
         this.served = new ServedGroups(cluster);
         this.admin =
-                new AdminService(served, new Authorizer(tls, administration, secrets, log), log);
+                new AdminService(
+                        served, new Authorizer(tls, administration, secrets, log), log, commands);
         this.server =
                 port == null
                         ? null

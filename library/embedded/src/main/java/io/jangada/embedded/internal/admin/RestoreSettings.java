@@ -1,20 +1,68 @@
 package io.jangada.embedded.internal.admin;
 
 import io.jangada.embedded.BackupInfo;
-import io.jangada.embedded.RestoreOptions;
+import io.jangada.embedded.internal.Arguments;
 import io.jangada.embedded.internal.LibraryRecords;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.Set;
 
-/** The validated settings of a {@link RestoreOptions}. */
+/** The validated settings of a {@code RestoreOptions}. */
 public record RestoreSettings(
         @Nullable String sourceCluster,
         String token,
         long skippedIndexes,
         long skippedTerms,
         Set<Long> skippedGroups) {
+    public static final RestoreSettings DEFAULT = new RestoreSettings(null, "", 0, 0, Set.of());
+
+    private static final long SKIPPED_INDEXES_MAX = 1L << 48;
+    private static final long SKIPPED_TERMS_MAX = 1L << 32;
+
+    public RestoreSettings withSourceCluster(String name) {
+        return new RestoreSettings(
+                Arguments.requireClusterName(name),
+                token,
+                skippedIndexes,
+                skippedTerms,
+                skippedGroups);
+    }
+
+    public RestoreSettings withToken(String token) {
+        return new RestoreSettings(
+                sourceCluster,
+                Arguments.requireNonNull("token", token),
+                skippedIndexes,
+                skippedTerms,
+                skippedGroups);
+    }
+
+    public RestoreSettings withSkippedIndexes(long count) {
+        return new RestoreSettings(
+                sourceCluster,
+                token,
+                Arguments.requireRange("skippedIndexes", count, 0, SKIPPED_INDEXES_MAX),
+                skippedTerms,
+                skippedGroups);
+    }
+
+    public RestoreSettings withSkippedTerms(long count) {
+        return new RestoreSettings(
+                sourceCluster,
+                token,
+                skippedIndexes,
+                Arguments.requireRange("skippedTerms", count, 0, SKIPPED_TERMS_MAX),
+                skippedGroups);
+    }
+
+    public RestoreSettings withSkippedGroups(Set<Long> groups) {
+        Set<Long> copy = Set.copyOf(Arguments.requireNonNull("groups", groups));
+        copy.forEach(
+                group -> Arguments.requireRange("each skipped group", group, 0, Long.MAX_VALUE));
+        return new RestoreSettings(sourceCluster, token, skippedIndexes, skippedTerms, copy);
+    }
+
     /** For one group, if the source names the cluster of many hosts. */
     public RestoreSettings forGroup(long group) {
         return new RestoreSettings(

@@ -2,7 +2,7 @@ package io.jangada.embedded.internal.admin;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
-import io.jangada.embedded.RaftNode;
+import io.jangada.embedded.internal.LoggerNames;
 import io.jangada.node.internal.disk.DurableText;
 
 import org.jspecify.annotations.Nullable;
@@ -21,7 +21,7 @@ import java.util.Set;
 public record SecretFile(Path directory) implements SecretStore {
     public static final String NAME = "admin-secret";
 
-    private static final System.Logger LOG = System.getLogger(RaftNode.class.getName());
+    private static final System.Logger LOG = System.getLogger(LoggerNames.MEMBER);
 
     @Override
     public String location() {

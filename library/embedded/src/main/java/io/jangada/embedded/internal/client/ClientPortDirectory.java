@@ -86,7 +86,7 @@ final class ClientPortDirectory {
     }
 
     private CompletableFuture<String> portOf(RunningMember<?> member, long id, String peerAddress) {
-        if (id == member.facade().id()) {
+        if (id == member.id()) {
             return CompletableFuture.completedFuture(own);
         }
         Answer answer = answers.get(peerAddress);

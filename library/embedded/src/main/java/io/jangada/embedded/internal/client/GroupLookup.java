@@ -3,7 +3,6 @@ package io.jangada.embedded.internal.client;
 import io.jangada.embedded.FailureReason;
 import io.jangada.embedded.Membership;
 import io.jangada.embedded.RaftException;
-import io.jangada.embedded.RaftHost;
 import io.jangada.embedded.internal.member.RaftExceptions;
 import io.jangada.embedded.internal.member.RunningMember;
 import io.jangada.embedded.internal.remote.ClientRequest;
@@ -12,8 +11,6 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Collection;
 import java.util.List;
-import java.util.function.LongFunction;
-import java.util.function.LongSupplier;
 
 /** The members of one process, as clients and administrators find them. Thread-safe. */
 public interface GroupLookup {
@@ -36,9 +33,6 @@ public interface GroupLookup {
      */
     @Nullable String peerAddress();
 
-    /** Returns the host that runs the groups, or null for a plain member. */
-    @Nullable RaftHost<?> host();
-
     /** A plain member, which is the only group of its process and has no group id. */
     record OfNode(RunningMember<?> node) implements GroupLookup {
         @Override
@@ -59,57 +53,12 @@ public interface GroupLookup {
 
         @Override
         public long membershipVersion() {
-            return node.facade().membership().hashCode();
+            return node.events().membership().hashCode();
         }
 
         @Override
         public @Nullable String peerAddress() {
-            return new Membership(node.node().members()).addresses().get(node.facade().id());
-        }
-
-        @Override
-        public @Nullable RaftHost<?> host() {
-            return null;
-        }
-    }
-
-    /** The groups of a host. */
-    record OfHost(RaftHost<?> host, LongFunction<RunningMember<?>> replicas, LongSupplier changes)
-            implements GroupLookup {
-        @Override
-        public Collection<Long> groups() {
-            return host.groups();
-        }
-
-        @Override
-        public long membershipVersion() {
-            return changes.getAsLong();
-        }
-
-        @Override
-        public RunningMember<?> member(long group) {
-            if (group < 0) {
-                throw RaftExceptions.of(
-                        FailureReason.INVALID,
-                        "this is a RaftHost, so name a group (on the command line, with --group)");
-            }
-            try {
-                return replicas.apply(group);
-            } catch (IllegalArgumentException unknown) {
-                throw RaftExceptions.of(
-                        FailureReason.INVALID,
-                        String.valueOf(unknown.getMessage()),
-                        false,
-                        unknown);
-            } catch (IllegalStateException failed) {
-                throw RaftExceptions.of(
-                        FailureReason.STOPPED, String.valueOf(failed.getMessage()), false, failed);
-            }
-        }
-
-        @Override
-        public String peerAddress() {
-            return host.address();
+            return new Membership(node.node().members()).addresses().get(node.id());
         }
     }
 }

@@ -48,7 +48,7 @@ public final class PeerContacts {
         for (long group : groups.groups()) {
             RunningMember<?> member = findRunning(groups, group);
             if (member != null && chosen.size() < PEERS_MAX) {
-                member.facade()
+                member.events()
                         .membership()
                         .addresses()
                         .forEach((id, address) ->

@@ -1,6 +1,5 @@
 package io.jangada.embedded.internal.client;
 
-import io.jangada.embedded.RaftClient;
 import io.jangada.embedded.RaftException;
 import io.jangada.embedded.internal.host.RetryLoop;
 import io.jangada.embedded.internal.member.RaftExceptions;
@@ -13,7 +12,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
-/** The attempts of one query of a {@link RaftClient}, whose event loop owns it. */
+/** The attempts of one query of a {@code RaftClient}, whose event loop owns it. */
 public final class RemoteRequest {
     private final RemoteGroup group;
     private final ClientRequest request;

@@ -57,7 +57,7 @@ public record GroupDeletion(HostCalls calls, HostedReplicas<?> replicas) {
         if (node == null || !own.hasLeader()) {
             return requireConsent(entry);
         }
-        return node.facade()
+        return node.operations()
                 .awaitReady(calls.settings().electionTimeout().multipliedBy(3))
                 .exceptionallyCompose(noQuorum -> requireConsent(entry));
     }

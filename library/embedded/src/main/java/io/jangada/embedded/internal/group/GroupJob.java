@@ -3,7 +3,7 @@ package io.jangada.embedded.internal.group;
 import io.jangada.embedded.FailureReason;
 import io.jangada.embedded.GroupProgress;
 import io.jangada.embedded.RaftException;
-import io.jangada.embedded.RaftHost;
+import io.jangada.embedded.internal.LoggerNames;
 import io.jangada.embedded.internal.host.RetryLoop;
 import io.jangada.embedded.internal.member.RaftExceptions;
 
@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
  * and is used once.
  */
 final class GroupJob {
-    private static final System.Logger LOG = System.getLogger(RaftHost.class.getName());
+    private static final System.Logger LOG = System.getLogger(LoggerNames.HOST);
 
     /** The progress listener hears of all. */
     private static final int NAMED_GROUPS_MAX = 100;

@@ -83,7 +83,7 @@ public record HostBackup<R>(
     private CompletableFuture<Void> backup(
             long group, HostBackupDirectory directory, TaskWindow files) {
         RunningMember<R> node = tools.replicas().require(group);
-        return node.facade()
+        return node.operations()
                 .awaitReady(node.requestTimeout())
                 .thenCompose(ready ->
                         files.run(() ->
@@ -91,8 +91,11 @@ public record HostBackup<R>(
                                         group,
                                         () -> {
                                             directory.writeHosts(
-                                                    group, votersOf(node.facade().membership()));
-                                            return node.facade().backup(directory.backupOf(group));
+                                                    group, votersOf(node.events().membership()));
+                                            return node.backups()
+                                                    .writeTo(
+                                                            directory.backupOf(group),
+                                                            /* linearizable= */ true);
                                         })));
     }
 

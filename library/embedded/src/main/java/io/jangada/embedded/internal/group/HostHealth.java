@@ -1,7 +1,7 @@
 package io.jangada.embedded.internal.group;
 
 import io.jangada.embedded.HostStatus;
-import io.jangada.embedded.RaftStatus;
+import io.jangada.embedded.internal.member.LocalStatus;
 import io.jangada.embedded.internal.member.RunningMember;
 import io.jangada.node.Readiness;
 import io.jangada.node.internal.sharedlog.SharedLog;
@@ -36,7 +36,7 @@ record HostHealth(
             if (replica == null || failed.containsKey(group) || replica.isRemoved()) {
                 continue;
             }
-            RaftStatus status = replica.facade().status();
+            LocalStatus status = replica.status();
             diskFull |= status.isDiskFull();
             if (status.readiness().stage().filter(HostHealth::isShared).isPresent()) {
                 sharedStall = status.readiness().reason();
@@ -47,7 +47,7 @@ record HostHealth(
                         group, "it has no leader" + (shortage == null ? "" : "; " + shortage));
                 continue;
             }
-            servesAny |= status.isReady();
+            servesAny |= status.readiness().isReady();
             leaders += status.isLeader() ? 1 : 0;
             if (shortage != null) {
                 degraded.put(group, shortage);

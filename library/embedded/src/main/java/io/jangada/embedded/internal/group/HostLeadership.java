@@ -55,8 +55,7 @@ public final class HostLeadership {
     /** A quiet leader does not notice that a follower is willing to lead again. A read wakes it. */
     private static void wakeLeaderIfPreferred(long group, RunningMember<?> replica) {
         ServerId leader = replica.node().status().leader();
-        if (leader != null
-                && priority(group, replica.facade().id()) > priority(group, leader.value())) {
+        if (leader != null && priority(group, replica.id()) > priority(group, leader.value())) {
             var unused = replica.node().read();
         }
     }

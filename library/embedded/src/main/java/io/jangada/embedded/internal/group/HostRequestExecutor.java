@@ -2,6 +2,7 @@ package io.jangada.embedded.internal.group;
 
 import io.jangada.embedded.internal.group.HostRequest.Response;
 import io.jangada.embedded.internal.group.HostRequest.Step;
+import io.jangada.embedded.internal.member.MemberOperations;
 import io.jangada.embedded.internal.member.RunningMember;
 
 import java.io.IOException;
@@ -65,7 +66,10 @@ final class HostRequestExecutor {
     /** The part of a request that waits for other members, and so must not hold a thread. */
     private CompletableFuture<Void> awaitGroup(HostRequest request, CatalogEntry own) {
         return switch (request.step()) {
-            case AWAIT_READY -> replicas.require(own.group()).facade().awaitReady();
+            case AWAIT_READY ->
+                    replicas.require(own.group())
+                            .operations()
+                            .awaitReady(MemberOperations.READY_TIMEOUT);
             case READMIT -> readmissions.grant(replicas.require(own.group()), own, request);
             case CONFIRM_REMOVAL ->
                     StaleReplicaCheck.confirmRemoval(

@@ -1,9 +1,8 @@
 package io.jangada.embedded.internal.group;
 
 import io.jangada.embedded.HostStatus;
-import io.jangada.embedded.RaftHost;
-import io.jangada.embedded.RaftHostListener;
 import io.jangada.embedded.internal.CallbackExecutor;
+import io.jangada.embedded.internal.LoggerNames;
 import io.jangada.embedded.internal.admin.RemoteAccess;
 import io.jangada.embedded.internal.group.HostRequest.Response;
 import io.jangada.embedded.internal.host.LifecycleEnvironment;
@@ -26,22 +25,22 @@ import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 
-/** Starts and ends what the groups of a {@link RaftHost} share. Thread-safe. */
+/** Starts and ends what the groups of a {@code RaftHost} share. Thread-safe. */
 public final class HostRuntime<R> {
-    private static final System.Logger LOG = System.getLogger(RaftHost.class.getName());
+    private static final System.Logger LOG = System.getLogger(LoggerNames.HOST);
     private static final Duration CLOSE_PATIENCE = Duration.ofSeconds(30);
     private static final Duration DRAIN_POLL_INTERVAL = Duration.ofMillis(5);
 
-    public final CallbackExecutor callbacks;
-    public final RequestGate gate;
+    public final HostSettings settings;
     public final HostedReplicas<R> replicas;
-    public final ReplicaTools<R> tools;
+    public final HostOperations<R> operations;
     public final HostBackup<R> backups;
     public final HostCalls calls;
-    public final RemoteAccess remote;
 
-    private final HostSettings settings;
+    private final RequestGate gate;
+    private final RemoteAccess remote;
     private final HostPlatform.Threads threads;
     private final HostPlatform.Network network;
     private final HostStorage storage;
@@ -65,16 +64,19 @@ public final class HostRuntime<R> {
     /**
      * Takes the directory and the port. Until {@link #start}, no replica runs and no request is
      * served.
+     *
+     * @param newObserver takes the executor of the application's callbacks
      */
     public static <R> HostRuntime<R> open(
             HostSettings settings,
             ReplicaBuilder.Factory<R> factory,
-            @Nullable RaftHostListener<R> listener,
+            Function<Executor, ReplicaObserver<R>> newObserver,
+            RemoteAccess.Commands commands,
             HostPlatform platform)
             throws IOException {
         ArrayDeque<Closeable> resources = new ArrayDeque<>();
         try {
-            return new HostRuntime<>(settings, factory, listener, platform, resources);
+            return new HostRuntime<>(settings, factory, newObserver, commands, platform, resources);
         } catch (Throwable failure) {
             Closeable acquired = () -> release(resources);
             try (acquired) {
@@ -98,12 +100,14 @@ public final class HostRuntime<R> {
                                 settings.address(),
                                 replicas.groups().size(),
                                 replicas.failedGroups().size()));
+        remote.serve(new HostGroups(this));
     }
 
     private HostRuntime(
             HostSettings settings,
             ReplicaBuilder.Factory<R> factory,
-            @Nullable RaftHostListener<R> listener,
+            Function<Executor, ReplicaObserver<R>> newObserver,
+            RemoteAccess.Commands commands,
             HostPlatform platform,
             ArrayDeque<Closeable> resources)
             throws IOException {
@@ -119,7 +123,8 @@ public final class HostRuntime<R> {
                         settings.tls(),
                         settings.clientPort(),
                         settings.administration(),
-                        files.secrets());
+                        files.secrets(),
+                        commands);
         resources.push(remote::close);
         threads = platform.newThreads(settings);
         resources.push(threads.closer());
@@ -133,7 +138,7 @@ public final class HostRuntime<R> {
         files.claim(settings.cluster(), settings.url());
         storage = openStorage(files, settings, threads, resources);
 
-        callbacks = new CallbackExecutor(threads.callbacks(), settings.executor());
+        CallbackExecutor callbacks = new CallbackExecutor(threads.callbacks(), settings.executor());
         Executor lifecycle = threads.lifecycle();
         gate = new RequestGate(environment, callbacks, this::stopReason);
         ReplicaOpener<R> opener =
@@ -157,14 +162,15 @@ public final class HostRuntime<R> {
                         new GroupTasks(lifecycle),
                         gate,
                         readmissions,
-                        new HostEvents<>(listener, callbacks, LOG));
+                        newObserver.apply(callbacks));
         requests = new HostRequestExecutor(calls, replicas, readmissions, lifecycle);
         healthExchange = new HealthExchange(calls, replicas);
         health = new HostHealth(replicas, storage.log(), leadership, healthExchange);
         service = new HostService(calls, requests, replicas, healthExchange, remote.authorizer());
         staleReplicas = new StaleReplicaCheck(calls, replicas, lifecycle);
-        tools = new ReplicaTools<>(storage, opener, replicas);
+        ReplicaTools<R> tools = new ReplicaTools<>(storage, opener, replicas);
         backups = new HostBackup<>(calls, tools, healthExchange, callbacks, lifecycle);
+        operations = new HostOperations<>(calls, gate, tools, backups, callbacks);
     }
 
     private static HostStorage openStorage(
@@ -205,6 +211,10 @@ public final class HostRuntime<R> {
     }
 
     public CompletableFuture<Void> drain() {
+        return gate.submit(this::beginDrain);
+    }
+
+    private CompletableFuture<Void> beginDrain() {
         leadership.beginDrain();
         return CompletableFuture.allOf(
                 replicas.nodes().entrySet().stream()

@@ -1,6 +1,5 @@
 package io.jangada.embedded.internal.group;
 
-import io.jangada.embedded.RaftHostBuilder;
 import io.jangada.embedded.internal.Arguments;
 import io.jangada.embedded.internal.ClientPortSettings;
 import io.jangada.embedded.internal.LibraryRecords;
@@ -25,7 +24,7 @@ import java.util.TreeSet;
 import java.util.concurrent.Executor;
 
 /**
- * The validated settings of a {@link RaftHostBuilder}.
+ * The validated settings of a {@code RaftHostBuilder}.
  *
  * @param url at which the other hosts reach this one
  */
@@ -46,7 +45,7 @@ public record HostSettings(
     }
 
     /** The name of a group as a cluster of its own. */
-    String nameOf(long group) {
+    public String nameOf(long group) {
         return cluster + "." + group;
     }
 

@@ -1,6 +1,6 @@
 package io.jangada.embedded.internal.group;
 
-import io.jangada.embedded.RaftHost;
+import io.jangada.embedded.internal.LoggerNames;
 import io.jangada.node.internal.runtime.Clock;
 import io.jangada.node.internal.sharedlog.SharedLog;
 import io.jangada.node.storage.Disk;
@@ -20,7 +20,7 @@ import java.util.TreeMap;
 public record HostStorage(
         HostFiles files, Disk catalogDisk, GroupCatalog catalog, SharedLog log, Limits limits)
         implements Closeable {
-    private static final System.Logger LOG = System.getLogger(RaftHost.class.getName());
+    private static final System.Logger LOG = System.getLogger(LoggerNames.HOST);
 
     /** Finishes interrupted deletions, repairs the catalog, and replays the shared log. */
     static HostStorage open(HostFiles files, HostSettings settings, Clock clock)

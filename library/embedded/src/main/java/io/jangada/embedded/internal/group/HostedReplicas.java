@@ -12,7 +12,6 @@ import io.jangada.embedded.internal.member.RunningMember;
 import io.jangada.node.Reason;
 import io.jangada.node.internal.codec.CodecSupport;
 import io.jangada.node.internal.disk.DiskErrors;
-import io.jangada.raft.ServerId;
 import io.jangada.transport.Addresses;
 
 import org.jspecify.annotations.Nullable;
@@ -51,7 +50,7 @@ public final class HostedReplicas<R> {
     private final GroupTasks tasks;
     private final RequestGate gate;
     private final ReplicaReadmissions readmissions;
-    private final HostEvents<R> events;
+    private final ReplicaObserver<R> events;
 
     /** A member that has stopped stays here, and tells its callers why. */
     private final Map<Long, RunningMember<R>> nodes = new ConcurrentHashMap<>();
@@ -74,7 +73,7 @@ public final class HostedReplicas<R> {
             GroupTasks tasks,
             RequestGate gate,
             ReplicaReadmissions readmissions,
-            HostEvents<R> events) {
+            ReplicaObserver<R> events) {
         this.storage = storage;
         this.catalog = storage.catalog();
         this.opener = opener;
@@ -411,10 +410,7 @@ public final class HostedReplicas<R> {
             // A replica that was in touch has seen its removal begin.
             boolean wasAbsent =
                     !node.node().hasCaughtUp()
-                            || node.node()
-                                    .members()
-                                    .voters()
-                                    .contains(new ServerId(node.facade().id()));
+                            || node.node().members().voters().contains(node.self());
             catalog.remove(
                     describe(group),
                     wasAbsent ? CatalogEntry.State.STALE : CatalogEntry.State.REMOVED);

@@ -1,6 +1,5 @@
 package io.jangada.embedded.internal.group;
 
-import io.jangada.embedded.RaftTestHosts;
 import io.jangada.embedded.internal.LoopbackNetwork;
 import io.jangada.embedded.internal.admin.RemoteAccess;
 import io.jangada.embedded.internal.host.LifecycleEnvironment;
@@ -14,7 +13,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 
-/** The platform of one of the {@link RaftTestHosts}, whose connections a test can cut. */
+/** The platform of one of the {@code RaftTestHosts}, whose connections a test can cut. */
 public final class LoopbackPlatform extends SystemPlatform {
     private final LoopbackNetwork loopback;
     private final long host;

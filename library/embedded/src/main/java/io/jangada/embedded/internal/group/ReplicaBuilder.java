@@ -1,10 +1,7 @@
 package io.jangada.embedded.internal.group;
 
 import io.jangada.embedded.GroupReplica;
-import io.jangada.embedded.RaftHost;
-import io.jangada.embedded.RaftNodeBuilder;
-import io.jangada.embedded.ReplicaFactory;
-import io.jangada.embedded.internal.ClientPortSettings;
+import io.jangada.embedded.RaftListener;
 import io.jangada.embedded.internal.host.LifecycleEnvironment;
 import io.jangada.embedded.internal.member.MemberBootstrap;
 import io.jangada.embedded.internal.member.MemberSettings;
@@ -12,14 +9,13 @@ import io.jangada.embedded.internal.member.RunningMember;
 import io.jangada.node.Config;
 import io.jangada.node.StateMachine;
 
-import org.jspecify.annotations.Nullable;
-
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.Executor;
 import java.util.function.UnaryOperator;
 
-/** What a {@link RaftHost} may do with a {@link RaftNodeBuilder} besides its public methods. */
+/** What a host does with the {@code RaftNodeBuilder} of one of its replicas. */
 public interface ReplicaBuilder<R> {
-
     /**
      * Reserves the builder for one replica, whose settings {@code fit} adapts to the host.
      *
@@ -27,16 +23,19 @@ public interface ReplicaBuilder<R> {
      */
     void claim(UnaryOperator<Config> fit);
 
-    /** Throws if the application's factory has set something that the host decides. */
-    void requireOnlyGroupSettings();
+    /**
+     * Takes over the settings that the host decides. The replica only names the host's client port
+     * to its peers.
+     *
+     * @throws IllegalArgumentException if the application's factory has made one of them
+     */
+    void adopt(HostSettings host, long group, long memberId, Path directory, Executor callbacks);
 
-    /** Sets the host's client port, which the replica only names to its peers. */
-    void setClientPort(@Nullable ClientPortSettings port);
+    void addFounder(long id, String address);
 
-    /** The builder itself, for the settings that an application may make too. */
-    RaftNodeBuilder<R> facade();
+    void addListener(RaftListener listener);
 
-    /** Calls the application's {@link ReplicaFactory}. */
+    /** Calls the application's {@code ReplicaFactory}. */
     interface Factory<R> {
         ReplicaBuilder<R> create(GroupReplica replica) throws IOException;
     }

@@ -1,18 +1,16 @@
 package io.jangada.embedded.internal.group;
 
 import io.jangada.embedded.GroupReplica;
-import io.jangada.embedded.RaftHost;
 import io.jangada.embedded.RaftListener;
-import io.jangada.embedded.RaftNodeBuilder;
 import io.jangada.embedded.internal.CallbackExecutor;
 import io.jangada.embedded.internal.LibraryDirectory;
+import io.jangada.embedded.internal.LoggerNames;
 import io.jangada.embedded.internal.host.LifecycleEnvironment;
 import io.jangada.embedded.internal.member.MemberSettings;
 import io.jangada.embedded.internal.member.RunningMember;
 import io.jangada.node.StateMachine;
 import io.jangada.node.internal.codec.CodecSupport;
 import io.jangada.node.internal.member.NodeRuntime;
-import io.jangada.transport.PeerTls;
 
 import java.io.IOException;
 import java.lang.System.Logger.Level;
@@ -30,7 +28,7 @@ record ReplicaOpener<R>(
         CallbackExecutor callbacks,
         HostLeadership leadership,
         GroupLogs logs) {
-    private static final System.Logger LOG = System.getLogger(RaftHost.class.getName());
+    private static final System.Logger LOG = System.getLogger(LoggerNames.HOST);
 
     System.Logger log(long group) {
         return logs.of(group, LOG);
@@ -46,7 +44,7 @@ record ReplicaOpener<R>(
             directory.clearIfNew();
             long memberId = entry.record().memberId().value();
             builder = newBuilder(group, memberId, directory);
-            builder.facade().listener(listener);
+            builder.addListener(listener);
             member = builder.settings();
         } catch (Throwable failure) {
             directory.close();
@@ -73,25 +71,12 @@ record ReplicaOpener<R>(
             throws IOException {
         ReplicaBuilder<R> replica =
                 factory.create(new GroupReplica(group, memberId, directory.machineDirectory()));
-        RaftNodeBuilder<R> builder = replica.facade();
         replica.claim(config ->
                 settings.limits().fit(config.withPriority(leadership.preferenceOf(group))));
         if (replica.machine() instanceof AutoCloseable machine) {
             directory.onClose(() -> close(group, machine));
         }
-        replica.requireOnlyGroupSettings();
-        builder.cluster(settings.nameOf(group))
-                .directory(directory.path())
-                .self(memberId)
-                .electionTimeout(settings.electionTimeout())
-                .executor(callbacks);
-        replica.setClientPort(settings.clientPort());
-        PeerTls tls = settings.tls();
-        if (tls != null) {
-            builder.tls(tls);
-        } else if (settings.urls().plaintextAllowed()) {
-            builder.plaintext();
-        }
+        replica.adopt(settings, group, memberId, directory.path(), callbacks);
         return replica;
     }
 

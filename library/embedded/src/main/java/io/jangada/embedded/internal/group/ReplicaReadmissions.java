@@ -72,7 +72,7 @@ final class ReplicaReadmissions {
                     }
                     throw new CompletionException(RetryLoop.unwrap(thrown));
                 })
-                .thenCompose(confirmed -> node.facade().readmitMember(member))
+                .thenCompose(confirmed -> node.operations().readmitMember(member))
                 .thenAccept(changed -> opener.log(own.group()).log(Level.WARNING, event));
     }
 

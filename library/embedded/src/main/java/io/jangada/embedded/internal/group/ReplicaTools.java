@@ -3,7 +3,6 @@ package io.jangada.embedded.internal.group;
 import io.jangada.embedded.BackupInfo;
 import io.jangada.embedded.DirectoryReport;
 import io.jangada.embedded.RaftException;
-import io.jangada.embedded.RaftNodeBuilder;
 import io.jangada.embedded.internal.PeerUrls;
 import io.jangada.embedded.internal.admin.BackupCheck;
 import io.jangada.embedded.internal.admin.LibraryRestore;
@@ -136,10 +135,9 @@ public record ReplicaTools<R>(
         try (ReplicaDirectory trial = replicas.acquire(group)) {
             long self = ReplicaMove.memberAt(founders, opener.settings().url());
             ReplicaBuilder<R> replica = opener.newBuilder(group, self, trial);
-            RaftNodeBuilder<R> builder = replica.facade();
             founders.urls()
                     .forEach((id, urls) ->
-                            builder.member(id.value(), PeerUrls.toAddress(urls.getFirst())));
+                            replica.addFounder(id.value(), PeerUrls.toAddress(urls.getFirst())));
 
             MemberSettings member = replica.settings();
             LibraryRestore restore = new LibraryRestore(member, file, options);

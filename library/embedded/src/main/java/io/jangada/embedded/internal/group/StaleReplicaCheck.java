@@ -122,7 +122,7 @@ final class StaleReplicaCheck {
     static CompletableFuture<Void> confirmRemoval(
             RunningMember<?> node, CatalogEntry own, CatalogEntry asked) {
         ServerId member = asked.record().memberId();
-        return node.facade()
+        return node.operations()
                 .awaitReady(node.requestTimeout())
                 .thenAccept(ready -> {
                     if (!own.isOf(asked.record().clusterId()) || !node.node().isRemoved(member)) {

@@ -1,7 +1,7 @@
 package io.jangada.embedded.internal.member;
 
 import io.jangada.embedded.FailureReason;
-import io.jangada.embedded.RaftNode;
+import io.jangada.embedded.internal.LoggerNames;
 import io.jangada.node.Loader;
 import io.jangada.raft.Bytes;
 
@@ -31,7 +31,7 @@ public final class BlockingCall {
     /** Opening, writing or loading a state takes longer the larger it is. */
     public static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(10);
 
-    private static final System.Logger LOG = System.getLogger(RaftNode.class.getName());
+    private static final System.Logger LOG = System.getLogger(LoggerNames.MEMBER);
 
     public interface Body<T> {
         T run(BlockingCall call) throws IOException;

@@ -1,10 +1,9 @@
 package io.jangada.embedded.internal.member;
 
-import io.jangada.embedded.RaftNode;
-import io.jangada.embedded.RaftNodeBuilder;
 import io.jangada.embedded.internal.Arguments;
 import io.jangada.embedded.internal.LibraryDirectory;
 import io.jangada.embedded.internal.LibraryRecords;
+import io.jangada.embedded.internal.LoggerNames;
 import io.jangada.embedded.internal.PeerUrls;
 import io.jangada.embedded.internal.TlsSource;
 import io.jangada.embedded.internal.host.ClusterRecord;
@@ -36,11 +35,11 @@ import java.util.Objects;
 import java.util.function.Supplier;
 
 /**
- * Holds a {@link RaftNodeBuilder}'s settings against the directory that a {@link MemberLifecycle}
+ * Holds a {@code RaftNodeBuilder}'s settings against the directory that a {@link MemberLifecycle}
  * opens.
  */
 public final class LibraryBootstrap implements MemberBootstrap, MemberApplication<IOException> {
-    private static final System.Logger LOG = System.getLogger(RaftNode.class.getName());
+    private static final System.Logger LOG = System.getLogger(LoggerNames.MEMBER);
     private static final SeedClient.Query ANY_CLUSTER =
             new SeedClient.Query(0, response -> true, Duration.ofSeconds(5));
 

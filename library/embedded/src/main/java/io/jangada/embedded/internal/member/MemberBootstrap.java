@@ -1,7 +1,5 @@
 package io.jangada.embedded.internal.member;
 
-import io.jangada.embedded.RaftHost;
-import io.jangada.embedded.RaftNode;
 import io.jangada.embedded.internal.host.LifecycleEnvironment;
 import io.jangada.embedded.internal.host.MemberLifecycle;
 import io.jangada.node.DurableStateMachine;
@@ -12,7 +10,7 @@ import java.io.IOException;
 import java.util.function.Supplier;
 
 /**
- * Prepares the {@link MemberLifecycle} of a {@link RaftNode}, alone or within a {@link RaftHost}.
+ * Prepares the {@link MemberLifecycle} of a {@code RaftNode}, alone or within a {@code RaftHost}.
  */
 public interface MemberBootstrap {
     interface Factory {

@@ -2,7 +2,7 @@ package io.jangada.embedded.internal.member;
 
 import io.jangada.embedded.Membership;
 import io.jangada.embedded.RaftListener;
-import io.jangada.embedded.RaftNode;
+import io.jangada.embedded.internal.LoggerNames;
 import io.jangada.embedded.internal.host.LifecycleEnvironment;
 import io.jangada.embedded.internal.member.EventQueue.Event;
 import io.jangada.node.NodeListener;
@@ -29,7 +29,7 @@ import java.util.function.UnaryOperator;
 public final class MemberEvents implements NodeListener, Stop {
     public static final int LISTENERS_MAX = 64;
 
-    private static final System.Logger LOG = System.getLogger(RaftNode.class.getName());
+    private static final System.Logger LOG = System.getLogger(LoggerNames.MEMBER);
     private static final Event<RaftListener> NO_LEADER =
             new Event<>(Kind.ROLE, RaftListener::onNoLeader);
 

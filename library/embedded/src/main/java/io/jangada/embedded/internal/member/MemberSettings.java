@@ -1,7 +1,6 @@
 package io.jangada.embedded.internal.member;
 
 import io.jangada.embedded.RaftListener;
-import io.jangada.embedded.RaftNodeBuilder;
 import io.jangada.embedded.internal.ClientPortSettings;
 import io.jangada.embedded.internal.PeerUrls;
 import io.jangada.node.Config;
@@ -18,7 +17,7 @@ import java.util.Map;
 import java.util.concurrent.Executor;
 
 /**
- * The validated settings of a {@link RaftNodeBuilder}.
+ * The validated settings of a {@code RaftNodeBuilder}.
  *
  * @param founders the URLs of the founding members; empty if the builder names none
  * @param seeds the URLs to join at; empty if the builder names none

@@ -3,7 +3,6 @@ package io.jangada.embedded.internal.member;
 import io.jangada.embedded.FailureReason;
 import io.jangada.embedded.Membership;
 import io.jangada.embedded.RaftException;
-import io.jangada.embedded.RaftNode;
 import io.jangada.embedded.internal.PeerUrls;
 import io.jangada.embedded.internal.host.MemberLifecycle;
 import io.jangada.embedded.internal.membership.MembershipChange;
@@ -26,7 +25,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * {@link RaftNode}'s rules and errors for the {@link MembershipChanger}. A request is repeated
+ * {@code RaftNode}'s rules and errors for the {@link MembershipChanger}. A request is repeated
  * until this member sees the target state committed. Thread-safe.
  */
 public record MembershipRequests(

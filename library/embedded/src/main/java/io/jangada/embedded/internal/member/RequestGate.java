@@ -67,6 +67,12 @@ public final class RequestGate implements RetryLoop.Policy {
         return submit(request, CompletableFuture::failedFuture);
     }
 
+    /** Starts a request that is repeated after transient failures, until the timeout. */
+    public <T extends @Nullable Object> CompletableFuture<T> retry(
+            Duration timeout, Supplier<CompletableFuture<T>> attempt) {
+        return submit(() -> RetryLoop.run(timeout, this, loop -> attempt.get()));
+    }
+
     /** Starts a request whose failure is an outcome. */
     public <R> CompletableFuture<RaftOutcome<R>> submitProposal(
             Supplier<CompletableFuture<RaftOutcome<R>>> request) {

@@ -1,6 +1,5 @@
 package io.jangada.embedded.internal.member;
 
-import io.jangada.embedded.RaftNode;
 import io.jangada.embedded.internal.CallbackExecutor;
 import io.jangada.embedded.internal.ClientPortRequest;
 import io.jangada.embedded.internal.Memberships;
@@ -29,7 +28,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The member behind a {@link RaftNode}: starts its node, wires the parts that serve its requests,
+ * The member behind a {@code RaftNode}: starts its node, wires the parts that serve its requests,
  * and closes them. Thread-safe.
  */
 public final class RunningMember<R> {
@@ -38,7 +37,7 @@ public final class RunningMember<R> {
     private final MemberLifecycle<?> lifecycle;
     private final StateMachine<R> machine;
     private final BootGuard bootGuard;
-    private final RaftNode<R> facade;
+    private final Object handle;
     private volatile @Nullable String refusalReason;
     private final CallbackExecutor callbacks;
     private final MemberEvents events;
@@ -47,10 +46,7 @@ public final class RunningMember<R> {
     private final ProposalSubmitter<R> proposals;
     private final Duration requestTimeout;
     private final long electionTimeoutNanos;
-    private final MembershipRequests changer;
-    private final TransferForwarder transfers;
-    private final StopCheck stopCheck;
-    private final StateComparer comparer;
+    private final MemberOperations operations;
     private final BackupSource backups;
     private final ClientRequests<R> clientRequests;
     private final ClientPolls clientPolls;
@@ -67,7 +63,7 @@ public final class RunningMember<R> {
             MemberSettings settings,
             MemberLifecycle<?> lifecycle,
             StateMachine<R> machine,
-            Function<RunningMember<R>, RaftNode<R>> newFacade)
+            Function<RunningMember<R>, ?> newHandle)
             throws IOException {
         Config config = settings.config();
         PeerTransport transport = lifecycle.transport();
@@ -94,10 +90,13 @@ public final class RunningMember<R> {
         this.proposals = new ProposalSubmitter<>(node, machine);
         this.requestTimeout = settings.requestTimeout();
         this.electionTimeoutNanos = config.core().electionTimeoutMin();
-        this.changer = new MembershipRequests(node, lifecycle, events, gate, electionTimeoutNanos);
-        this.transfers = new TransferForwarder(node, transport, gate, requestTimeout);
-        this.stopCheck = new StopCheck(node, lifecycle, node::readiness);
-        this.comparer = new StateComparer(node, transport, gate, settings);
+        MembershipRequests changer =
+                new MembershipRequests(node, lifecycle, events, gate, electionTimeoutNanos);
+        TransferForwarder transfers = new TransferForwarder(node, transport, gate, requestTimeout);
+        StopCheck stopCheck = new StopCheck(node, lifecycle, node::readiness);
+        StateComparer comparer = new StateComparer(node, transport, gate, settings);
+        this.operations =
+                new MemberOperations(settings, node, gate, changer, transfers, stopCheck, comparer);
         transport.setRequestHandler(
                 stopCheck.answerBefore(
                         ClientPortRequest.answering(
@@ -110,7 +109,7 @@ public final class RunningMember<R> {
         settings.listeners().forEach(events::addListener);
         node.addListener(events);
         events.awaitInitialState(lifecycle.environment(), requestTimeout);
-        this.facade = newFacade.apply(this);
+        this.handle = newHandle.apply(this);
     }
 
     /** Makes {@link #close} end the calls of clients and administrators before the node stops. */
@@ -122,13 +121,21 @@ public final class RunningMember<R> {
         return self;
     }
 
+    public long id() {
+        return self.value();
+    }
+
     public MemberSettings settings() {
         return settings;
     }
 
-    /** What the application holds of this member. */
-    public RaftNode<R> facade() {
-        return facade;
+    /** What the application holds of this member. Only the exported package knows its type. */
+    public Object handle() {
+        return handle;
+    }
+
+    public LocalStatus status() {
+        return LocalStatus.of(node, bootGuard, stopReason());
     }
 
     public BootGuard bootGuard() {
@@ -151,20 +158,8 @@ public final class RunningMember<R> {
         return proposals;
     }
 
-    public MembershipRequests changer() {
-        return changer;
-    }
-
-    public TransferForwarder transfers() {
-        return transfers;
-    }
-
-    public StopCheck stopCheck() {
-        return stopCheck;
-    }
-
-    public StateComparer comparer() {
-        return comparer;
+    public MemberOperations operations() {
+        return operations;
     }
 
     public BackupSource backups() {

@@ -95,6 +95,11 @@ public record Verdict(
         return kind == Kind.ALLOWED;
     }
 
+    /** Names the members by their decimal ids. */
+    public String describe() {
+        return describe(each -> Long.toString(each.value()));
+    }
+
     /** Returns one line, and one more for each missing voter, without a final line break. */
     public String describe(Function<ServerId, String> names) {
         StringBuilder text = new StringBuilder("member ").append(names.apply(member));

@@ -1,7 +1,7 @@
-package io.jangada.embedded.internal.group;
+package io.jangada.embedded;
 
-import io.jangada.embedded.RaftHostListener;
-import io.jangada.embedded.RaftListener;
+import io.jangada.embedded.internal.LoggerNames;
+import io.jangada.embedded.internal.group.ReplicaObserver;
 import io.jangada.embedded.internal.member.EventQueue;
 import io.jangada.embedded.internal.member.EventQueue.Event;
 import io.jangada.embedded.internal.member.RunningMember;
@@ -18,7 +18,9 @@ import java.util.function.Consumer;
  * on other threads than its stop, so those that come after it are dropped. Thread-safe, and never
  * blocks.
  */
-final class HostEvents<R> {
+final class HostEvents<R> implements ReplicaObserver<R> {
+    private static final System.Logger LOG = System.getLogger(LoggerNames.HOST);
+
     private enum Kind {
         RUNNING,
         LEADING,
@@ -34,12 +36,12 @@ final class HostEvents<R> {
     /** The replicas that have started, and have neither stopped nor failed. Guarded by this. */
     private final Map<Long, Replica> running = new HashMap<>();
 
-    HostEvents(@Nullable RaftHostListener<R> listener, Executor executor, System.Logger log) {
-        this.queue = listener == null ? null : new EventQueue<>(listener, executor, log);
+    HostEvents(@Nullable RaftHostListener<R> listener, Executor executor) {
+        this.queue = listener == null ? null : new EventQueue<>(listener, executor, LOG);
     }
 
-    /** Returns what the caller runs once the member is closed. */
-    Runnable onStarted(long group, RunningMember<R> member) {
+    @Override
+    public Runnable onStarted(long group, RunningMember<R> member) {
         if (queue == null) {
             return () -> {};
         }
@@ -50,18 +52,20 @@ final class HostEvents<R> {
             publish(
                     group,
                     Kind.RUNNING,
-                    listener -> listener.onReplicaStarted(group, member.facade()));
+                    listener -> listener.onReplicaStarted(group, RaftNode.of(member)));
         }
         member.events().addListener(replica);
         return replica::onClosed;
     }
 
-    synchronized void onOpenFailed(long group, String reason, Throwable cause) {
+    @Override
+    public synchronized void onOpenFailed(long group, String reason, Throwable cause) {
         endRunning(group);
         publish(group, Kind.FAILED, listener -> listener.onReplicaFailed(group, reason, cause));
     }
 
-    synchronized void onRemoved(long group) {
+    @Override
+    public synchronized void onRemoved(long group) {
         endRunning(group);
         publish(group, Kind.REMOVED, listener -> listener.onReplicaRemoved(group));
     }
@@ -100,7 +104,8 @@ final class HostEvents<R> {
                     publish(
                             group,
                             Kind.LEADING,
-                            listener -> listener.onLeadershipGained(group, member.facade(), term));
+                            listener ->
+                                    listener.onLeadershipGained(group, RaftNode.of(member), term));
                 }
             }
         }

@@ -1,11 +1,11 @@
-package io.jangada.embedded.internal.admin;
+package io.jangada.embedded.internal.admin.command;
 
 import io.jangada.embedded.DirectoryReport;
 import io.jangada.embedded.GroupProgress;
 import io.jangada.embedded.HostStatus;
-import io.jangada.embedded.RaftHost;
-import io.jangada.embedded.RestoreOptions;
+import io.jangada.embedded.internal.admin.RestoreSettings;
 import io.jangada.embedded.internal.client.GroupLookup;
+import io.jangada.embedded.internal.group.HostRuntime;
 import io.jangada.embedded.internal.member.RunningMember;
 import io.jangada.embedded.internal.remote.AdminRequest;
 import io.jangada.embedded.internal.remote.AdminRow;
@@ -26,45 +26,48 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Runs one command of {@code jangada raft} that needs a {@link RaftHost}. Its methods block. */
-record HostCommands(RaftHost<?> host, GroupLookup lookup, AdminRequest request) {
+/** Runs one command of {@code jangada raft} that needs a host. Its methods block. */
+record HostCommands(HostRuntime<?> host, GroupLookup lookup, AdminRequest request) {
     List<AdminRow> status() {
         return AdminReports.hostStatus(host);
     }
 
     List<AdminRow> move() throws InterruptedException, ExecutionException {
-        host.moveReplica(request.group(), request.argument(0), request.argument(1)).get();
+        host.operations
+                .moveReplica(request.group(), request.argument(0), request.argument(1))
+                .get();
         return List.of(
                 groupRow().with("from", request.argument(0)).with("to", request.argument(1)));
     }
 
     List<AdminRow> addReplica() throws InterruptedException, ExecutionException {
-        host.addReplica(request.group(), request.argument(0)).get();
+        host.operations.addReplica(request.group(), request.argument(0)).get();
         return List.of(groupRow().with("to", request.argument(0)));
     }
 
     List<AdminRow> verify() throws InterruptedException, ExecutionException {
-        DirectoryReport report = host.verifyGroup(request.group()).get();
+        DirectoryReport report = host.operations.verifyGroup(request.group()).get();
         return List.of(AdminRow.ofVerification(report.isSound(), report));
     }
 
     List<AdminRow> drain() throws InterruptedException, ExecutionException {
         host.drain().get();
-        return List.of(new AdminRow().with("drained", host.address()));
+        return List.of(new AdminRow().with("drained", host.settings.address()));
     }
 
     List<AdminRow> endDrain() {
         host.endDrain();
-        return List.of(new AdminRow().with("undrained", host.address()));
+        return List.of(new AdminRow().with("undrained", host.settings.address()));
     }
 
     List<AdminRow> create() throws InterruptedException, ExecutionException {
-        host.createGroup(request.group(), request.arguments()).get();
+        host.operations.createGroup(request.group(), request.arguments()).get();
         return List.of(groupRow().with("hosts", String.join(" ", request.arguments())));
     }
 
     List<AdminRow> reopen() throws InterruptedException, ExecutionException {
-        return List.of(groupRow().with("member", host.reopenGroup(request.group()).get().id()));
+        long member = host.operations.reopenGroup(request.group(), RunningMember::id).get();
+        return List.of(groupRow().with("member", member));
     }
 
     private AdminRow groupRow() {
@@ -74,19 +77,21 @@ record HostCommands(RaftHost<?> host, GroupLookup lookup, AdminRequest request) 
     List<AdminRow> evacuate(AdminCallService.ResponseSink responses)
             throws IOException, InterruptedException, ExecutionException {
         List<String> targets = request.arguments().stream().skip(1).toList();
-        follow(progress -> host.evacuate(request.argument(0), targets, progress), responses);
+        follow(
+                progress -> host.operations.evacuate(request.argument(0), targets, progress),
+                responses);
         return List.of();
     }
 
     List<AdminRow> refill(AdminCallService.ResponseSink responses)
             throws IOException, InterruptedException, ExecutionException {
-        follow(progress -> host.refill(request.argument(0), progress), responses);
+        follow(progress -> host.operations.refill(request.argument(0), progress), responses);
         return List.of();
     }
 
     List<AdminRow> cancelMoves(AdminCallService.ResponseSink responses)
             throws IOException, InterruptedException, ExecutionException {
-        follow(progress -> host.cancelMoves(request.argument(0), progress), responses);
+        follow(progress -> host.operations.cancelMoves(request.argument(0), progress), responses);
         return List.of();
     }
 
@@ -97,12 +102,12 @@ record HostCommands(RaftHost<?> host, GroupLookup lookup, AdminRequest request) 
      */
     List<AdminRow> restore(AdminCallService.ResponseSink responses)
             throws IOException, InterruptedException, ExecutionException {
-        RestoreOptions plain =
-                RestoreOptions.DEFAULT
+        RestoreSettings plain =
+                RestoreSettings.DEFAULT
                         .withToken(request.argument(2))
                         .withSkippedIndexes(Long.parseLong(request.argument(3)))
                         .withSkippedTerms(Long.parseLong(request.argument(4)));
-        RestoreOptions options =
+        RestoreSettings options =
                 request.argument(1).isEmpty()
                         ? plain
                         : plain.withSourceCluster(request.argument(1));
@@ -119,7 +124,7 @@ record HostCommands(RaftHost<?> host, GroupLookup lookup, AdminRequest request) 
         }
         follow(
                 progress ->
-                        host.restore(
+                        host.operations.restore(
                                 Path.of(request.argument(0)),
                                 addresses,
                                 options.withSkippedGroups(skipped),
@@ -159,14 +164,14 @@ record HostCommands(RaftHost<?> host, GroupLookup lookup, AdminRequest request) 
                 "This deletes group %d and all its data, on all of its hosts."
                         .formatted(request.group()),
                 responses);
-        host.deleteGroup(request.group()).get();
+        host.operations.deleteGroup(request.group()).get();
         return List.of(AdminRow.ofReport("Group " + request.group() + " is deleted."));
     }
 
     List<AdminRow> removeReplica(AdminCallService.ResponseSink responses)
             throws IOException, InterruptedException, ExecutionException {
         HostStatus status = host.status();
-        if (host.findGroup(request.group()).isPresent()
+        if (host.replicas.nodes().containsKey(request.group())
                 && !status.failedGroups().containsKey(request.group())
                 && !status.leaderlessGroups().containsKey(request.group())) {
             throw new IOException(
@@ -177,22 +182,23 @@ record HostCommands(RaftHost<?> host, GroupLookup lookup, AdminRequest request) 
                 ("This deletes the replica of group %d on host %s, and its data. Other hosts are"
                      + " not changed. If the group's other hosts are only down, it is still a"
                      + " voter, and acknowledged commands can be lost.")
-                        .formatted(request.group(), host.address()),
+                        .formatted(request.group(), host.settings.address()),
                 responses);
-        host.removeReplica(request.group()).get();
+        host.operations.removeReplica(request.group()).get();
         return List.of(
                 AdminRow.ofReport(
                         "Host %s has no replica of group %d."
-                                .formatted(host.address(), request.group())));
+                                .formatted(host.settings.address(), request.group())));
     }
 
     /** A repeated command must not drop the members that were added since. */
     List<AdminRow> force(AdminCallService.ResponseSink responses)
             throws IOException, InterruptedException, ExecutionException {
         long group = request.group();
-        RunningMember<?> replica = host.findGroup(group).isPresent() ? lookup.member(group) : null;
+        RunningMember<?> replica =
+                host.replicas.nodes().containsKey(group) ? lookup.member(group) : null;
         if (replica != null && hasQuorum(replica)) {
-            if (replica.facade().membership().voters().equals(Set.of(replica.facade().id()))) {
+            if (replica.events().membership().voters().equals(Set.of(replica.id()))) {
                 return List.of(
                         AdminRow.ofReport(
                                 "This replica is already the only voter of group " + group + "."));
@@ -203,11 +209,13 @@ record HostCommands(RaftHost<?> host, GroupLookup lookup, AdminRequest request) 
         }
         confirm(
                 "This makes the replica on host %s the only member of group %d. Commands that only the other replicas have are lost."
-                        .formatted(host.address(), group),
+                        .formatted(host.settings.address(), group),
                 responses);
-        DirectoryReport survivor = host.verifyGroup(group).get();
+        DirectoryReport survivor = host.operations.verifyGroup(group).get();
         String clusterId =
-                host.forceNewGroup(group, survivor.clusterId(), survivor.memberId()).get();
+                host.operations
+                        .forceNewGroup(group, survivor.clusterId(), survivor.memberId())
+                        .get();
         return List.of(
                 AdminRow.ofReport(
                         "Group %d continues from index %d, with the cluster id %s."
@@ -217,7 +225,7 @@ record HostCommands(RaftHost<?> host, GroupLookup lookup, AdminRequest request) 
     /** It waits for the request timeout, because a group that has just restarted has no leader. */
     private static boolean hasQuorum(RunningMember<?> replica) throws InterruptedException {
         try {
-            replica.facade().awaitReady(replica.requestTimeout()).get();
+            replica.operations().awaitReady(replica.requestTimeout()).get();
             return true;
         } catch (ExecutionException none) {
             return false;

@@ -1,12 +1,13 @@
-package io.jangada.embedded.internal.admin;
+package io.jangada.embedded.internal.admin.command;
 
 import io.jangada.embedded.HostStatus;
 import io.jangada.embedded.Membership;
 import io.jangada.embedded.RaftException;
-import io.jangada.embedded.RaftHost;
-import io.jangada.embedded.RaftNode;
-import io.jangada.embedded.RaftStatus;
 import io.jangada.embedded.internal.client.GroupLookup;
+import io.jangada.embedded.internal.group.HostGroups;
+import io.jangada.embedded.internal.group.HostRuntime;
+import io.jangada.embedded.internal.member.LocalStatus;
+import io.jangada.embedded.internal.member.RunningMember;
 import io.jangada.embedded.internal.remote.AdminRow;
 import io.jangada.embedded.internal.remote.ClientRequest;
 import io.jangada.node.FollowerStatus;
@@ -26,16 +27,15 @@ final class AdminReports {
 
     static List<AdminRow> groups(GroupLookup groups) {
         List<AdminRow> rows = new ArrayList<>();
-        RaftHost<?> host = groups.host();
-        HostStatus whole = host == null ? null : host.status();
+        HostStatus whole = groups instanceof HostGroups hosted ? hosted.host().status() : null;
         for (long group : groups.groups()) {
             AdminRow row =
                     new AdminRow().with("group", group == ClientRequest.NO_GROUP ? "" : group);
             try {
-                RaftStatus status = groups.member(group).facade().status();
+                LocalStatus status = groups.member(group).status();
                 row.with("member", status.id())
                         .with("leader", leader(status))
-                        .with("appliedIndex", status.appliedIndex())
+                        .with("appliedIndex", status.core().lastApplied())
                         .with("state", whole == null ? state(status) : state(status, group, whole));
             } catch (RaftException absent) {
                 row.with("member", "")
@@ -49,18 +49,18 @@ final class AdminReports {
     }
 
     /** The first row has the totals. One follows for each group that needs attention. */
-    static List<AdminRow> hostStatus(RaftHost<?> host) {
+    static List<AdminRow> hostStatus(HostRuntime<?> host) {
         HostStatus status = host.status();
         List<AdminRow> rows = new ArrayList<>();
         rows.add(
                 new AdminRow()
-                        .with("host", host.address())
+                        .with("host", host.settings.address())
                         .with("ready", status.isReady())
                         .with("healthy", status.isHealthy())
                         .with("draining", status.isDraining())
                         .with("diskFull", status.isDiskFull())
                         .with("groups", status.groupCount())
-                        .with("groupsMax", host.groupsMax())
+                        .with("groupsMax", host.settings.limits().groupsMax())
                         .with("leaders", status.leaderCount())
                         .with("failed", status.failedGroups().size())
                         .with("missing", status.missingGroups().size())
@@ -81,18 +81,19 @@ final class AdminReports {
     }
 
     /** Says what a host's replica holds. */
-    static String describeReplica(RaftHost<?> host, long group) {
-        RaftNode<?> replica = host.findGroup(group).orElse(null);
+    static String describeReplica(HostRuntime<?> host, long group) {
+        RunningMember<?> replica = host.replicas.nodes().get(group);
         if (replica == null) {
-            String failure = host.failedGroups().get(group);
+            String failure = host.replicas.failedGroups().get(group);
             return failure == null
-                    ? "Host %s has no replica of it now.".formatted(host.address())
-                    : "The replica on host %s is not open: %s".formatted(host.address(), failure);
+                    ? "Host %s has no replica of it now.".formatted(host.settings.address())
+                    : "The replica on host %s is not open: %s"
+                            .formatted(host.settings.address(), failure);
         }
         Status log = replica.node().status();
         return "The replica on host %s has the log up to index %d, is in term %d, and has applied it up to %d. The hosts that it knows are %s. Its state: %s"
                 .formatted(
-                        host.address(),
+                        host.settings.address(),
                         log.lastLogIndex(),
                         log.currentTerm(),
                         log.lastApplied(),
@@ -102,16 +103,16 @@ final class AdminReports {
                         state(replica.status(), group, host.status()));
     }
 
-    static AdminRow status(RaftNode<?> node) {
-        RaftStatus status = node.status();
+    static AdminRow status(RunningMember<?> node) {
+        LocalStatus status = node.status();
         return new AdminRow()
-                .with("cluster", node.cluster())
+                .with("cluster", node.settings().cluster())
                 .with("member", status.id())
                 .with("leader", leader(status))
-                .with("term", status.term())
-                .with("commitIndex", status.commitIndex())
-                .with("appliedIndex", status.appliedIndex())
-                .with("snapshotIndex", status.snapshotIndex())
+                .with("term", status.core().currentTerm())
+                .with("commitIndex", status.core().commitIndex())
+                .with("appliedIndex", status.core().lastApplied())
+                .with("snapshotIndex", status.core().snapshotIndex())
                 .with("clusterVersion", status.clusterVersion())
                 .with(
                         "refusedMembers",
@@ -122,9 +123,9 @@ final class AdminReports {
                 .with("stalledStage", stalledStage(status));
     }
 
-    static List<AdminRow> members(RaftNode<?> node, Membership members) {
+    static List<AdminRow> members(RunningMember<?> node, Membership members) {
         long leader = node.status().leader().orElse(0);
-        Map<Long, FollowerStatus> followers = node.followers();
+        Map<Long, FollowerStatus> followers = node.operations().followers();
         List<AdminRow> rows = new ArrayList<>();
         members.addresses()
                 .forEach((id, address) -> {
@@ -143,30 +144,30 @@ final class AdminReports {
         return rows;
     }
 
-    private static String leader(RaftStatus status) {
+    private static String leader(LocalStatus status) {
         return status.leader().isPresent() ? Long.toString(status.leader().getAsLong()) : "";
     }
 
-    private static String stalledStage(RaftStatus status) {
+    private static String stalledStage(LocalStatus status) {
         return status.readiness()
                 .stage()
                 .map(stage -> stage.toString().toLowerCase(Locale.ROOT))
                 .orElse("");
     }
 
-    private static String state(RaftStatus status) {
-        if (!status.isReady()) {
+    private static String state(LocalStatus status) {
+        if (!status.readiness().isReady()) {
             return status.readiness().reason();
         }
         return status.isDiskFull() ? "its disk is full" : "ready";
     }
 
-    private static String state(RaftStatus status, long group, HostStatus host) {
+    private static String state(LocalStatus status, long group, HostStatus host) {
         String failure = host.failedGroups().get(group);
         if (failure != null) {
             return failure;
         }
-        if (!status.isReady()) {
+        if (!status.readiness().isReady()) {
             return state(status);
         }
         String shortage = host.degradedGroups().get(group);

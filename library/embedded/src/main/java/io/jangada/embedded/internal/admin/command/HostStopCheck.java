@@ -1,9 +1,10 @@
-package io.jangada.embedded.internal.admin;
+package io.jangada.embedded.internal.admin.command;
 
 import io.jangada.embedded.RaftException;
-import io.jangada.embedded.StopVerdict;
 import io.jangada.embedded.internal.client.GroupLookup;
+import io.jangada.embedded.internal.member.RunningMember;
 import io.jangada.embedded.internal.remote.AdminRow;
+import io.jangada.embedded.internal.stopcheck.Verdict;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -12,6 +13,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Function;
 
 /** Answers whether a host may be stopped, which every one of its groups must allow. */
 final class HostStopCheck {
@@ -37,20 +39,21 @@ final class HostStopCheck {
 
     private static List<String> check(GroupLookup host, List<Long> groups)
             throws InterruptedException {
-        Map<Long, CompletableFuture<StopVerdict>> checks = new TreeMap<>();
+        Map<Long, CompletableFuture<Verdict>> checks = new TreeMap<>();
         for (long group : groups) {
             try {
-                checks.put(group, host.member(group).facade().canStop());
+                RunningMember<?> member = host.member(group);
+                checks.put(group, member.operations().canStop(member.id(), Function.identity()));
             } catch (RaftException notRunning) {
                 checks.put(group, CompletableFuture.failedFuture(notRunning));
             }
         }
         List<String> refusals = new ArrayList<>();
-        for (Map.Entry<Long, CompletableFuture<StopVerdict>> check : checks.entrySet()) {
+        for (Map.Entry<Long, CompletableFuture<Verdict>> check : checks.entrySet()) {
             try {
-                StopVerdict verdict = check.getValue().get();
+                Verdict verdict = check.getValue().get();
                 if (!verdict.isAllowed()) {
-                    refusals.add("group " + check.getKey() + ": " + verdict);
+                    refusals.add("group " + check.getKey() + ": " + verdict.describe());
                 }
             } catch (ExecutionException failed) {
                 Throwable cause = Objects.requireNonNullElse(failed.getCause(), failed);
