@@ -13,7 +13,7 @@ import io.jangada.node.StreamingStateMachine;
 import io.jangada.node.TimedStateMachine;
 import io.jangada.node.Timers;
 import io.jangada.node.TypedStateMachine;
-import io.jangada.node.internal.timer.TimerTable;
+import io.jangada.node.internal.timer.table.TimerTable;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -1,6 +1,5 @@
 package io.jangada.node;
 
-import io.jangada.node.internal.apply.PrefixedImage;
 import io.jangada.raft.Bytes;
 
 import org.jspecify.annotations.Nullable;
@@ -55,6 +54,6 @@ public interface Image extends AutoCloseable {
      * is a {@link SeekableImage} if {@code body} is one.
      */
     static Image withHeader(Bytes header, Image body) {
-        return PrefixedImage.withHeader(header, body);
+        return HeaderImage.of(header, body);
     }
 }

@@ -1,8 +1,6 @@
 package io.jangada.node;
 
-import io.jangada.node.internal.apply.HeaderSplitter;
-import io.jangada.node.internal.apply.NodeState;
-import io.jangada.node.internal.apply.SnapshotEnvelope;
+import io.jangada.node.internal.buffer.HeaderSplitter;
 import io.jangada.raft.Bytes;
 
 import java.nio.ByteBuffer;
@@ -57,20 +55,25 @@ public interface Loader {
     }
 
     /**
-     * Returns a restorer for the content of a member's snapshot file. It skips the member's own
-     * header (such as the deduplication table and the cluster version) and passes the rest to
-     * {@code machine}.
-     */
-    static Loader ofMember(Loader machine) {
-        return SnapshotEnvelope.unwrap(
-                new NodeState(VersionSupport.DEFAULT, SnapshotPolicy.DEFAULT), version -> machine);
-    }
-
-    /**
      * Returns a restorer for a snapshot made by {@link Image#withHeader}. The header is passed to
      * {@code header} at the end, just before {@link #end} is called on {@code body}.
      */
     static Loader withHeader(Consumer<Bytes> header, Loader body) {
-        return new HeaderSplitter(bytes -> header.accept(bytes.readAll()), () -> body);
+        HeaderSplitter splitter = new HeaderSplitter();
+        return new Loader() {
+            @Override
+            public void take(Bytes piece) {
+                Bytes rest = splitter.take(piece);
+                if (!rest.isEmpty()) {
+                    body.take(rest);
+                }
+            }
+
+            @Override
+            public void end() {
+                header.accept(splitter.end().readAll());
+                body.end();
+            }
+        };
     }
 }

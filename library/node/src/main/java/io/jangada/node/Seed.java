@@ -9,7 +9,7 @@ import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.internal.storage.Snapshots;
 import io.jangada.node.internal.storage.WriteAheadLog;
 import io.jangada.node.internal.timer.TimerBackup;
-import io.jangada.node.internal.timer.TimerTable;
+import io.jangada.node.internal.timer.table.TimerTable;
 import io.jangada.node.internal.wal.WalListener;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Identity;

@@ -1,6 +1,6 @@
 package io.jangada.node;
 
-import io.jangada.node.internal.timer.TimerTable;
+import io.jangada.node.internal.timer.table.TimerTable;
 
 import java.time.Instant;
 
@@ -11,11 +11,12 @@ import java.time.Instant;
  */
 public interface Timers {
     /** The most pending timers of one state machine. */
-    int SIZE_MAX = 2_000_000;
+    int SIZE_MAX = TimerTable.TIMERS_MAX;
 
     /** Returns the timers for a new state machine. Its member fills them. */
     static Timers create() {
-        return new TimerTable();
+        final class Table extends TimerTable implements Timers {}
+        return new Table();
     }
 
     /**

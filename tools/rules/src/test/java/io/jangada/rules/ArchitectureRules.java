@@ -189,13 +189,11 @@ final class ArchitectureRules {
                     "io.jangada.tls.Trust",
                     "io.jangada.transport.GrpcTransport");
 
-    /** The exported types with a static factory that creates their own internal implementation. */
-    private static final Set<String> SELF_CREATING =
-            Set.of(
-                    "io.jangada.node.Image",
-                    "io.jangada.node.Loader",
-                    "io.jangada.node.Node",
-                    "io.jangada.node.Timers");
+    /**
+     * The interface whose documented {@code open} and {@code start} assemble a member from internal
+     * parts, which in turn implement it.
+     */
+    private static final String NODE = "io.jangada.node.Node";
 
     private ArchitectureRules() {}
 
@@ -298,17 +296,16 @@ final class ArchitectureRules {
      * their own. So they may use each other, as a class and its builder do, and the code to which
      * they delegate may use their neighbours, but none of them.
      *
-     * <p>{@link #SELF_CREATING} is exempt.
+     * <p>Only {@link #NODE} is exempt.
      */
     static ArchRule noCycles(Set<String> facades) {
-        DescribedPredicate<JavaClass> selfCreating =
+        DescribedPredicate<JavaClass> node =
                 DescribedPredicate.describe(
-                        "create their own implementation",
-                        type -> SELF_CREATING.contains(outermost(type).getName()));
+                        "are Node", type -> outermost(type).getName().equals(NODE));
         return slices().assignedFrom(new PackagesAndFacades(facades))
                 .should()
                 .beFreeOfCycles()
-                .ignoreDependency(selfCreating, DescribedPredicate.alwaysTrue())
+                .ignoreDependency(node, DescribedPredicate.alwaysTrue())
                 .allowEmptyShould(true);
     }
 

@@ -69,7 +69,7 @@ class MemberMachine implements TimerForwarder<CheckedResult> {
 
     @Override
     public @Nullable Timers timers() {
-        return instance.timers.isTimed() ? instance.timers.table() : null;
+        return instance.timers.isTimed() ? (Timers) instance.timers.table() : null;
     }
 
     @Override

@@ -1,6 +1,6 @@
 package io.jangada.simtools.load;
 
-import io.jangada.node.internal.timer.TimerTable;
+import io.jangada.node.internal.timer.table.TimerTable;
 
 import org.jspecify.annotations.Nullable;
 

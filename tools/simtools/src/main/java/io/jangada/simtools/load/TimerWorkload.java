@@ -6,7 +6,7 @@ import io.jangada.node.Loader;
 import io.jangada.node.StateMachine;
 import io.jangada.node.TimedStateMachine;
 import io.jangada.node.Timers;
-import io.jangada.node.internal.timer.TimerTable;
+import io.jangada.node.internal.timer.table.TimerTable;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
 import io.jangada.sim.chance.Choice;
@@ -179,13 +179,13 @@ public final class TimerWorkload implements Workload<Result>, HealingGoal {
 
     /** Has no state beside its timers. */
     private final class Machine implements TimedStateMachine<Result> {
-        private final TimerTable timers = new TimerTable();
+        private final TimerTable timers = (TimerTable) Timers.create();
         private long firingIndex;
         private int firings;
 
         @Override
         public Timers timers() {
-            return timers;
+            return (Timers) timers;
         }
 
         @Override
@@ -231,7 +231,7 @@ public final class TimerWorkload implements Workload<Result>, HealingGoal {
 
         @Override
         public Timers timers() {
-            return logic.timers;
+            return logic.timers();
         }
 
         @Override

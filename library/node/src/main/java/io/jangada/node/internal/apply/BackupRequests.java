@@ -8,7 +8,7 @@ import io.jangada.node.internal.queue.DriverInbox.SnapshotFailed.Step;
 import io.jangada.node.internal.queue.RequestQueue;
 import io.jangada.node.internal.runtime.Clock;
 import io.jangada.node.internal.timer.TimerBackup;
-import io.jangada.node.internal.timer.TimerTable;
+import io.jangada.node.internal.timer.table.TimerTable;
 
 import org.jspecify.annotations.Nullable;
 

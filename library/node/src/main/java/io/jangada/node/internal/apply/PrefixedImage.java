@@ -2,7 +2,7 @@ package io.jangada.node.internal.apply;
 
 import io.jangada.node.Image;
 import io.jangada.node.SeekableImage;
-import io.jangada.node.internal.session.ByteQueue;
+import io.jangada.node.internal.buffer.ByteQueue;
 import io.jangada.raft.Bytes;
 
 import org.jspecify.annotations.Nullable;
@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /** Puts bytes in front of an image. The result is seekable if that image is, and closes it. */
-public sealed class PrefixedImage implements Image {
+sealed class PrefixedImage implements Image {
     private static final int CHUNK_BYTES = 256 << 10;
 
     /** A chunk of {@code size} bytes, which is encoded only when it is read. */
@@ -49,18 +49,6 @@ public sealed class PrefixedImage implements Image {
             }
         }
         return of(chunks, body);
-    }
-
-    /** Produces the header's length (4 bytes, big-endian), the header, and then the body. */
-    public static Image withHeader(Bytes header, Image body) {
-        ByteBuffer bytes = ByteBuffer.allocate(Integer.BYTES + header.size());
-        header.writeTo(bytes.putInt(header.size()));
-        Image prefix = Image.of(Bytes.owned(bytes.array()));
-        List<Bytes> chunks = new ArrayList<>();
-        for (Bytes chunk = prefix.next(); chunk != null; chunk = prefix.next()) {
-            chunks.add(chunk);
-        }
-        return ofParts(chunks, body);
     }
 
     @Override

@@ -6,7 +6,7 @@ import io.jangada.node.internal.queue.DriverInbox.SnapshotFailed.Step;
 import io.jangada.node.internal.runtime.Agent;
 import io.jangada.node.internal.runtime.DigestProgress;
 import io.jangada.node.internal.timer.TimerBackup;
-import io.jangada.node.internal.timer.TimerTable;
+import io.jangada.node.internal.timer.table.TimerTable;
 import io.jangada.node.internal.wire.EntryContent;
 import io.jangada.raft.Bytes;
 

@@ -4,6 +4,7 @@ import io.jangada.node.DurableStateMachine;
 import io.jangada.node.Loader;
 import io.jangada.node.StateMachine;
 import io.jangada.node.internal.apply.LoggedCommand;
+import io.jangada.node.internal.apply.SnapshotEnvelope;
 import io.jangada.node.internal.lineage.BootFile;
 import io.jangada.node.internal.snapshotfile.Manifest;
 import io.jangada.node.internal.storage.Inspection;
@@ -84,7 +85,8 @@ public final class StorageReader {
         Manifest newest = inspection.snapshots().getLast();
         boolean full = checkpointIndex() == 0;
         try {
-            Loader loader = Loader.ofMember(full ? restorer.get() : Loader.whole(none -> {}));
+            Loader loader =
+                    SnapshotEnvelope.skipHeader(full ? restorer.get() : Loader.whole(none -> {}));
             if (inspection.readSnapshot(disk, newest, loader::take)) {
                 loader.end();
                 return full;

@@ -3,7 +3,7 @@ package io.jangada.node.internal.proposal;
 import io.jangada.node.internal.context.MemberContext;
 import io.jangada.node.internal.context.ProtocolRunner;
 import io.jangada.node.internal.timer.QuorumClock;
-import io.jangada.node.internal.timer.TimerTable;
+import io.jangada.node.internal.timer.table.TimerTable;
 import io.jangada.node.internal.wire.EntryCodec;
 import io.jangada.node.internal.wire.NodeCommand;
 import io.jangada.node.internal.wire.PeerMessage;

@@ -1,5 +1,6 @@
 package io.jangada.node.internal.session;
 
+import io.jangada.node.internal.buffer.ByteQueue;
 import io.jangada.node.internal.wire.SessionCommand;
 import io.jangada.node.session.SessionId;
 import io.jangada.node.session.SessionLimits;

@@ -1,5 +1,6 @@
 package io.jangada.node.internal.timer;
 
+import io.jangada.node.internal.timer.table.TimerTable;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 

@@ -5,6 +5,7 @@ import io.jangada.node.StateMachine;
 import io.jangada.node.TimedStateMachine;
 import io.jangada.node.VersionSupport;
 import io.jangada.node.internal.session.SavedResults;
+import io.jangada.node.internal.timer.table.TimerTable;
 import io.jangada.raft.Bytes;
 
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,8 @@
 package io.jangada.node.internal.timer;
 
 import io.jangada.node.Image;
-import io.jangada.node.internal.session.ByteQueue;
+import io.jangada.node.internal.buffer.ByteQueue;
+import io.jangada.node.internal.timer.table.TimerTable;
 import io.jangada.raft.Bytes;
 
 import java.util.List;

@@ -182,7 +182,8 @@ final class FragmentAssemblerTest {
                         new NodeState(VersionSupport.DEFAULT, SnapshotPolicy.DEFAULT),
                         Image.of(Bytes.utf8("state")));
         List<String> states = new ArrayList<>();
-        Loader restorer = Loader.ofMember(Loader.whole(state -> states.add(state.text())));
+        Loader restorer =
+                SnapshotEnvelope.skipHeader(Loader.whole(state -> states.add(state.text())));
         restorer.take(readAll(FragmentSnapshot.wrap(assembler, envelope)));
         restorer.end();
         assertThat(states).containsExactly("state");

@@ -6,6 +6,7 @@ import io.jangada.node.Image;
 import io.jangada.node.Loader;
 import io.jangada.node.internal.apply.NodeState;
 import io.jangada.node.internal.apply.SnapshotEnvelope;
+import io.jangada.node.internal.buffer.ByteQueue;
 import io.jangada.node.session.SessionId;
 import io.jangada.node.session.SessionLimits;
 import io.jangada.raft.Bytes;

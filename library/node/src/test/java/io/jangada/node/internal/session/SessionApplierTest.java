@@ -14,6 +14,7 @@ import static java.util.Objects.requireNonNull;
 import io.jangada.node.Reason;
 import io.jangada.node.SessionOutcome;
 import io.jangada.node.StateMachine;
+import io.jangada.node.internal.buffer.ByteQueue;
 import io.jangada.node.internal.wire.NodeCommand;
 import io.jangada.node.internal.wire.SessionCommand;
 import io.jangada.node.session.RequestId;

@@ -3,6 +3,7 @@ package io.jangada.node.internal.session;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.jangada.node.internal.buffer.ByteQueue;
 import io.jangada.node.internal.wire.SessionCommand;
 import io.jangada.node.session.RequestId;
 import io.jangada.node.session.SessionId;

@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.node.Image;
 import io.jangada.node.Timers;
-import io.jangada.node.internal.session.ByteQueue;
+import io.jangada.node.internal.buffer.ByteQueue;
+import io.jangada.node.internal.timer.table.TimerTable;
 import io.jangada.raft.Bytes;
 
 import org.junit.jupiter.api.Test;

@@ -6,7 +6,7 @@ import io.jangada.node.Loader;
 import io.jangada.node.StateMachine;
 import io.jangada.node.TimedStateMachine;
 import io.jangada.node.Timers;
-import io.jangada.node.internal.timer.TimerTable;
+import io.jangada.node.internal.timer.table.TimerTable;
 import io.jangada.node.session.ResultCodec;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;

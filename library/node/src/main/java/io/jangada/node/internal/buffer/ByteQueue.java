@@ -1,4 +1,4 @@
-package io.jangada.node.internal.session;
+package io.jangada.node.internal.buffer;
 
 import io.jangada.raft.Bytes;
 

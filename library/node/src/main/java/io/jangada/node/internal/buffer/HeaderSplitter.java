@@ -1,37 +1,18 @@
-package io.jangada.node.internal.apply;
+package io.jangada.node.internal.buffer;
 
-import io.jangada.node.Loader;
-import io.jangada.node.internal.session.ByteQueue;
 import io.jangada.raft.Bytes;
-
-import org.jspecify.annotations.Nullable;
-
-import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /**
  * Separates a length-prefixed header from the rest of a snapshot, wherever the chunk boundaries
  * fall. Its memory grows with the bytes that arrive, not with the declared length.
  */
-public final class HeaderSplitter implements Loader {
-    private final Consumer<ByteQueue> headerConsumer;
-    private final Supplier<Loader> bodyFactory;
+public final class HeaderSplitter {
     private final ByteQueue header = new ByteQueue();
     private int missingBytes = Integer.BYTES;
     private boolean hasLength;
-    private @Nullable Loader body;
 
-    /**
-     * @param headerConsumer called at the end, just before the body ends
-     * @param bodyFactory called once, after the header has arrived
-     */
-    public HeaderSplitter(Consumer<ByteQueue> headerConsumer, Supplier<Loader> bodyFactory) {
-        this.headerConsumer = headerConsumer;
-        this.bodyFactory = bodyFactory;
-    }
-
-    @Override
-    public void take(Bytes chunk) {
+    /** Returns the part of {@code chunk} that follows the header, which may be empty. */
+    public Bytes take(Bytes chunk) {
         Bytes left = chunk;
         while (missingBytes > 0 && !left.isEmpty()) {
             int part = Math.min(missingBytes, left.size());
@@ -42,9 +23,7 @@ public final class HeaderSplitter implements Loader {
                 readLength();
             }
         }
-        if (!left.isEmpty()) {
-            body().take(left);
-        }
+        return left;
     }
 
     private void readLength() {
@@ -56,19 +35,11 @@ public final class HeaderSplitter implements Loader {
         }
     }
 
-    @Override
-    public void end() {
+    /** Returns the header, after the last chunk. */
+    public ByteQueue end() {
         if (missingBytes != 0) {
             throw new IllegalArgumentException("the snapshot ends before its header is complete");
         }
-        headerConsumer.accept(header);
-        body().end();
-    }
-
-    private Loader body() {
-        if (body == null) {
-            body = bodyFactory.get();
-        }
-        return body;
+        return header;
     }
 }

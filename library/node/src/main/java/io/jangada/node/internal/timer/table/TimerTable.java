@@ -1,7 +1,5 @@
-package io.jangada.node.internal.timer;
+package io.jangada.node.internal.timer.table;
 
-import io.jangada.node.Image;
-import io.jangada.node.Timers;
 import io.jangada.node.internal.runtime.DeadlineQueue;
 import io.jangada.node.internal.runtime.DeadlineQueue.Entry;
 import io.jangada.raft.Bytes;
@@ -19,8 +17,12 @@ import java.util.Map;
 /**
  * The replicated time and the pending timers. Times are milliseconds since 1970. The apply thread
  * owns it, and any thread may read {@link #millis} and {@link #nextDeadlineMillis}.
+ *
+ * <p>{@code Timers.create} returns a subclass, whose inherited methods implement that interface.
  */
-public final class TimerTable implements Timers {
+public class TimerTable {
+    public static final int TIMERS_MAX = 2_000_000;
+
     /** The cluster version that introduces the time. */
     public static final int CLUSTER_VERSION = 4;
 
@@ -34,6 +36,7 @@ public final class TimerTable implements Timers {
     private static final long REMOVED = -1;
 
     private static final int TIMER_BYTES = 2 * Long.BYTES;
+    private static final int PART_BYTES = 1 << 20;
 
     private final Map<Long, Entry> byId = new HashMap<>();
     private final DeadlineQueue<Entry> byDeadline = new DeadlineQueue<>();
@@ -44,7 +47,6 @@ public final class TimerTable implements Timers {
     private volatile long millis = NO_TIME;
     private volatile long nextDeadlineMillis = Long.MAX_VALUE;
 
-    @Override
     public Instant now() {
         if (changes != null) {
             requireTime();
@@ -52,7 +54,6 @@ public final class TimerTable implements Timers {
         return Instant.ofEpochMilli(millis);
     }
 
-    @Override
     public void schedule(long id, Instant deadline) {
         long seconds = Math.clamp(deadline.getEpochSecond(), -1, MILLIS_MAX);
         scheduleAtMillis(id, seconds * 1000 + Math.ceilDiv(deadline.getNano(), 1_000_000));
@@ -61,7 +62,7 @@ public final class TimerTable implements Timers {
     public void scheduleAtMillis(long id, long deadlineMillis) {
         List<Entry> changed = requireEntry();
         requireTime();
-        if (size() >= SIZE_MAX && !byId.containsKey(id)) {
+        if (size() >= TIMERS_MAX && !byId.containsKey(id)) {
             throw new IllegalStateException(
                     "cannot schedule timer %d: %d are pending, which is Timers.SIZE_MAX"
                             .formatted(id, size()));
@@ -69,13 +70,11 @@ public final class TimerTable implements Timers {
         changed.add(put(new Entry(id, Math.max(deadlineMillis, 0))));
     }
 
-    @Override
     public boolean cancel(long id) {
         List<Entry> changed = requireEntry();
         return byId.containsKey(id) && changed.add(put(new Entry(id, REMOVED)));
     }
 
-    @Override
     public int size() {
         return byId.size();
     }
@@ -124,27 +123,27 @@ public final class TimerTable implements Timers {
         millis = Math.clamp(nextMillis, millis, MILLIS_MAX);
     }
 
-    boolean hasDueTimer() {
+    public boolean hasDueTimer() {
         return nextDeadlineMillis <= millis;
     }
 
     /** Removes the earliest timer, and returns its id. */
-    long removeFirst() {
+    public long removeFirst() {
         long id = byDeadline.first().id;
         cancel(id);
         return id;
     }
 
-    void beginEntry() {
+    public void beginEntry() {
         changes = new ArrayList<>();
     }
 
     /** Returns the time and the current entry's changes, for {@link #merge}. */
-    Bytes encodeChanges() {
+    public Bytes encodeChanges() {
         return encode(requireEntry());
     }
 
-    void endEntry() {
+    public void endEntry() {
         changes = null;
     }
 
@@ -156,9 +155,9 @@ public final class TimerTable implements Timers {
     /** Like {@link #encode}, in parts that fit a chunk of a snapshot. */
     public List<Bytes> encodeInParts() {
         List<Bytes> parts = new ArrayList<>();
-        Image whole = Image.of(encode());
-        for (Bytes part = whole.next(); part != null; part = whole.next()) {
-            parts.add(part);
+        Bytes whole = encode();
+        for (int at = 0; at < whole.size(); at += PART_BYTES) {
+            parts.add(whole.slice(at, Math.min(whole.size(), at + PART_BYTES)));
         }
         return parts;
     }
@@ -187,7 +186,7 @@ public final class TimerTable implements Timers {
         }
     }
 
-    void merge(Bytes encoded) {
+    public void merge(Bytes encoded) {
         if (encoded.size() % TIMER_BYTES != Long.BYTES) {
             throw new IllegalArgumentException(
                     "the stored timers are malformed: they have " + encoded.size() + " bytes");
