@@ -3,7 +3,7 @@ package io.jangada.embedded;
 import io.jangada.embedded.internal.Arguments;
 import io.jangada.embedded.internal.group.HostOperations;
 import io.jangada.embedded.internal.group.HostRuntime;
-import io.jangada.embedded.internal.group.HostedReplicas;
+import io.jangada.embedded.internal.group.replica.HostedReplicas;
 import io.jangada.raft.Bytes;
 
 import java.io.UncheckedIOException;

@@ -7,12 +7,12 @@ import io.jangada.embedded.internal.TlsSource;
 import io.jangada.embedded.internal.admin.AdminSettings;
 import io.jangada.embedded.internal.admin.RestoreSettings;
 import io.jangada.embedded.internal.admin.command.AdminCommands;
-import io.jangada.embedded.internal.group.GroupLimits;
-import io.jangada.embedded.internal.group.HostPlatform;
 import io.jangada.embedded.internal.group.HostRuntime;
-import io.jangada.embedded.internal.group.HostSettings;
-import io.jangada.embedded.internal.group.ReplicaBuilder;
-import io.jangada.embedded.internal.group.SystemPlatform;
+import io.jangada.embedded.internal.group.platform.GroupLimits;
+import io.jangada.embedded.internal.group.platform.HostPlatform;
+import io.jangada.embedded.internal.group.platform.HostSettings;
+import io.jangada.embedded.internal.group.platform.SystemPlatform;
+import io.jangada.embedded.internal.group.replica.ReplicaBuilder;
 import io.jangada.embedded.internal.host.RetryLoop;
 import io.jangada.transport.PeerTls;
 

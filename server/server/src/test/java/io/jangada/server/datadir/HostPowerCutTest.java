@@ -2,9 +2,9 @@ package io.jangada.server.datadir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.embedded.internal.group.CatalogEntry;
-import io.jangada.embedded.internal.group.DeferredSyncDisk;
-import io.jangada.embedded.internal.group.GroupCatalog;
+import io.jangada.embedded.internal.group.storage.CatalogEntry;
+import io.jangada.embedded.internal.group.storage.DeferredSyncDisk;
+import io.jangada.embedded.internal.group.storage.GroupCatalog;
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.host.ClusterRecord.Mode;
 import io.jangada.raft.ServerId;

@@ -1,8 +1,8 @@
 package io.jangada.simtools.hosts;
 
-import io.jangada.embedded.internal.group.HostFiles;
-import io.jangada.embedded.internal.group.HostPlatform;
-import io.jangada.embedded.internal.group.HostSettings;
+import io.jangada.embedded.internal.group.platform.HostFiles;
+import io.jangada.embedded.internal.group.platform.HostPlatform;
+import io.jangada.embedded.internal.group.platform.HostSettings;
 import io.jangada.embedded.internal.host.LifecycleEnvironment;
 import io.jangada.node.internal.budget.HostBudget;
 import io.jangada.node.internal.runtime.RandomSource;

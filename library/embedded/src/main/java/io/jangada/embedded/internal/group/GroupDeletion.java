@@ -1,9 +1,14 @@
 package io.jangada.embedded.internal.group;
 
 import io.jangada.embedded.internal.PeerUrls;
-import io.jangada.embedded.internal.group.CatalogEntry.State;
-import io.jangada.embedded.internal.group.HostRequest.Response;
-import io.jangada.embedded.internal.group.HostRequest.Step;
+import io.jangada.embedded.internal.group.coordination.GroupCoordinator;
+import io.jangada.embedded.internal.group.coordination.GroupSurvey;
+import io.jangada.embedded.internal.group.coordination.HostCalls;
+import io.jangada.embedded.internal.group.coordination.HostRequest.Response;
+import io.jangada.embedded.internal.group.coordination.HostRequest.Step;
+import io.jangada.embedded.internal.group.replica.HostedReplicas;
+import io.jangada.embedded.internal.group.storage.CatalogEntry;
+import io.jangada.embedded.internal.group.storage.CatalogEntry.State;
 import io.jangada.embedded.internal.member.RunningMember;
 
 import java.util.ArrayList;

@@ -2,9 +2,14 @@ package io.jangada.embedded.internal.group;
 
 import io.jangada.embedded.FailureReason;
 import io.jangada.embedded.RaftException;
-import io.jangada.embedded.internal.group.CatalogEntry.State;
-import io.jangada.embedded.internal.group.HostRequest.Response;
-import io.jangada.embedded.internal.group.HostRequest.Step;
+import io.jangada.embedded.internal.group.coordination.GroupCoordinator;
+import io.jangada.embedded.internal.group.coordination.HostCalls;
+import io.jangada.embedded.internal.group.coordination.HostRequest.Response;
+import io.jangada.embedded.internal.group.coordination.HostRequest.Step;
+import io.jangada.embedded.internal.group.coordination.TaskWindow;
+import io.jangada.embedded.internal.group.replica.HostedReplicas;
+import io.jangada.embedded.internal.group.storage.CatalogEntry;
+import io.jangada.embedded.internal.group.storage.CatalogEntry.State;
 import io.jangada.embedded.internal.host.RetryLoop;
 import io.jangada.embedded.internal.member.RunningMember;
 import io.jangada.raft.ServerId;

@@ -2,8 +2,14 @@ package io.jangada.embedded.internal.group;
 
 import io.jangada.embedded.internal.Memberships;
 import io.jangada.embedded.internal.PeerUrls;
-import io.jangada.embedded.internal.group.HostRequest.Response;
-import io.jangada.embedded.internal.group.HostRequest.Step;
+import io.jangada.embedded.internal.group.coordination.HostCalls;
+import io.jangada.embedded.internal.group.coordination.HostRequest;
+import io.jangada.embedded.internal.group.coordination.HostRequest.Response;
+import io.jangada.embedded.internal.group.coordination.HostRequest.Step;
+import io.jangada.embedded.internal.group.coordination.ReplicaHealth;
+import io.jangada.embedded.internal.group.platform.GroupLimits;
+import io.jangada.embedded.internal.group.replica.HostedReplicas;
+import io.jangada.embedded.internal.group.storage.CatalogEntry;
 import io.jangada.embedded.internal.member.RunningMember;
 
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,11 @@
 package io.jangada.embedded.internal.group;
 
 import io.jangada.embedded.GroupProgress;
+import io.jangada.embedded.internal.group.coordination.GroupCoordinator;
+import io.jangada.embedded.internal.group.coordination.GroupJob;
+import io.jangada.embedded.internal.group.coordination.MovePlan;
+import io.jangada.embedded.internal.group.coordination.ReplicaMove;
+import io.jangada.embedded.internal.group.replica.HostLeadership;
 
 import java.util.Comparator;
 import java.util.List;

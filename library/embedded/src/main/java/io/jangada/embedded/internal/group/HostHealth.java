@@ -1,6 +1,9 @@
 package io.jangada.embedded.internal.group;
 
 import io.jangada.embedded.HostStatus;
+import io.jangada.embedded.internal.group.coordination.ReplicaHealth;
+import io.jangada.embedded.internal.group.replica.HostLeadership;
+import io.jangada.embedded.internal.group.replica.HostedReplicas;
 import io.jangada.embedded.internal.member.LocalStatus;
 import io.jangada.embedded.internal.member.RunningMember;
 import io.jangada.node.Readiness;

@@ -1,7 +1,15 @@
 package io.jangada.embedded.internal.group;
 
-import io.jangada.embedded.internal.group.HostRequest.Response;
-import io.jangada.embedded.internal.group.HostRequest.Step;
+import io.jangada.embedded.internal.group.coordination.HostCalls;
+import io.jangada.embedded.internal.group.coordination.HostRequest;
+import io.jangada.embedded.internal.group.coordination.HostRequest.Response;
+import io.jangada.embedded.internal.group.coordination.HostRequest.Step;
+import io.jangada.embedded.internal.group.coordination.MovePlan;
+import io.jangada.embedded.internal.group.coordination.ReplicaMove;
+import io.jangada.embedded.internal.group.replica.HostedReplicas;
+import io.jangada.embedded.internal.group.replica.ReplicaReadmissions;
+import io.jangada.embedded.internal.group.replica.StaleReplicaCheck;
+import io.jangada.embedded.internal.group.storage.CatalogEntry;
 import io.jangada.embedded.internal.member.MemberOperations;
 import io.jangada.embedded.internal.member.RunningMember;
 

@@ -1,5 +1,6 @@
 /**
- * Runs many groups in one process: their limits, their storage and their life cycle.
+ * Runs many groups in one process: assembles a host from the packages below this one, serves the
+ * requests to it, and judges its health.
  *
  * <p>Internal to Jangada, and outside the compatibility promise.
  */

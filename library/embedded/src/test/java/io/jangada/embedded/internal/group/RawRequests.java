@@ -1,5 +1,8 @@
 package io.jangada.embedded.internal.group;
 
+import io.jangada.embedded.internal.group.coordination.HostRequest;
+import io.jangada.embedded.internal.group.storage.CatalogEntry;
+
 import java.util.concurrent.CompletableFuture;
 
 /** Sends single steps, with content that no operation of a host would give them. */
