@@ -212,7 +212,7 @@ final class CertificateChecksTest {
                         certificate.getNotAfter().toInstant().getEpochSecond());
     }
 
-    /** A snapshot is the one call that the client does not retry, so a refusal ends it at once. */
+    /** The client retries every call but a local snapshot, which a refusal ends at once. */
     private String callClientPort() throws IOException {
         try (Client client =
                 Client.builder()
@@ -220,7 +220,7 @@ final class CertificateChecksTest {
                         .caCertificates(file("ca.crt"))
                         .certificate(file("caller.crt"), file("caller.key"))
                         .build()) {
-            return client.snapshot(url(2379), TIMEOUT, (_, _) -> {});
+            return client.snapshotLocal(url(2379), TIMEOUT, null, (_, _) -> {});
         }
     }
 

@@ -82,10 +82,11 @@ final class HostNamesIT {
                     jangada(List.of("etcd_1", "etcd.2b", "DB.my_net."), "endpoint", "health");
             assertThat(health.status()).as(health.out()).isZero();
 
-            ExitResult refused = jangada(List.of("other_name"), "snapshot", "save", file("backup"));
+            // Any other command would retry until its timeout.
+            String[] save = {"snapshot", "save", "--local", file("backup")};
+            ExitResult refused = jangada(List.of("other_name"), save);
             assertThat(refused.out()).contains("is not valid for this host name");
-            ExitResult unknown =
-                    jangada(List.of("no_such_name"), "snapshot", "save", file("backup"));
+            ExitResult unknown = jangada(List.of("no_such_name"), save);
             assertThat(unknown.out())
                     .contains("the host name cannot be resolved")
                     .doesNotContain("Exception", "io.grpc");
