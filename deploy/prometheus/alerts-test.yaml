@@ -506,22 +506,23 @@ tests:
               summary: The standby jangada has stopped following its source.
               runbook: docs/operate/standby.md#if-it-has-stopped
 
-  # The backup's alerts are silent until a standby is promoted.
+  # A standby's backup is watched once it has a copy.
   - interval: 1m
     input_series:
+      - series: jangada_standby_state{job="jangada", instance="a", state="copying"}
+        values: 1x380 0x20
       - series: jangada_standby_state{job="jangada", instance="a", state="promoted"}
-        values: 0x380 1x20
+        values: 0x400
       - series: jangada_backup_uploading{job="jangada", instance="a"}
         values: 0x400
       - series: jangada_backup_lag_seconds{job="jangada", instance="a"}
         values: 60x400
       - series: jangada_backup_damaged_files_total{job="jangada", instance="a"}
-        values: 0x360 1x40
+        values: 0x381 1x19
       - series: jangada_backup_last_verified_timestamp_seconds{job="jangada", instance="a"}
         values: '-172900+0x400'
     alert_rule_test:
       - {alertname: JangadaBackupBehind, eval_time: 375m, exp_alerts: []}
-      - {alertname: JangadaBackupDamaged, eval_time: 375m, exp_alerts: []}
       - {alertname: JangadaBackupUnverified, eval_time: 375m, exp_alerts: []}
       - alertname: JangadaBackupBehind
         eval_time: 385m
@@ -530,3 +531,10 @@ tests:
             exp_annotations:
               summary: The continuous backup of jangada is behind or failing.
               runbook: docs/operate/continuous-backup.md#when-the-target-fails
+      - alertname: JangadaBackupDamaged
+        eval_time: 385m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: jangada}
+            exp_annotations:
+              summary: The continuous backup of jangada has a damaged file.
+              runbook: docs/operate/continuous-backup.md#when-a-file-is-damaged

@@ -217,13 +217,13 @@ groups:
           runbook: docs/operate/monitoring.md#alerts
 
       # Only the member that uploads reports a lag, and that member changes.
-      # A standby pauses its continuous backup until it is promoted.
+      # A standby has nothing to upload while it copies its source.
       - alert: JangadaBackupBehind
         expr: >-
           (max by (job) (jangada_backup_lag_seconds{job=~".*jangada.*"}) > 30
           or max by (job) (jangada_backup_failing{job=~".*jangada.*"}) == 1
           or max by (job) (jangada_backup_uploading{job=~".*jangada.*"}) == 0)
-          unless max by (job) (jangada_standby_state{job=~".*jangada.*", state="promoted"}) == 0
+          unless max by (job) (jangada_standby_state{job=~".*jangada.*", state="copying"}) == 1
         for: 2m
         labels:
           severity: warning
@@ -232,9 +232,7 @@ groups:
           runbook: docs/operate/continuous-backup.md#when-the-target-fails
 
       - alert: JangadaBackupDamaged
-        expr: >-
-          max by (job) (increase(jangada_backup_damaged_files_total{job=~".*jangada.*"}[1h])) > 0
-          unless max by (job) (jangada_standby_state{job=~".*jangada.*", state="promoted"}) == 0
+        expr: max by (job) (increase(jangada_backup_damaged_files_total{job=~".*jangada.*"}[1h])) > 0
         for: 1m
         labels:
           severity: warning
@@ -245,7 +243,7 @@ groups:
       - alert: JangadaBackupUnverified
         expr: >-
           time() - max by (job) (jangada_backup_last_verified_timestamp_seconds{job=~".*jangada.*"}) > 2 * 86400
-          unless max by (job) (jangada_standby_state{job=~".*jangada.*", state="promoted"}) == 0
+          unless max by (job) (jangada_standby_state{job=~".*jangada.*", state="copying"}) == 1
         for: 6h
         labels:
           severity: warning
