@@ -92,8 +92,8 @@ final class SnapshotCommand {
     /** etcd's runbooks take {@code member/snap/db} of a stopped member as a backup. */
     private static String adviceForMissing(Path file) {
         return file.endsWith("snap/db") && Files.exists(file.resolve("../../identity").normalize())
-                ? "; a Jangada member has no single database file: start it, which needs no quorum,"
-                        + " and run \"jangada snapshot save FILE\" against it"
+                ? "; a Jangada member has no single database file: start it, and run \"jangada"
+                        + " snapshot save FILE\" against it, with --local if it has no quorum"
                 : "";
     }
 

@@ -549,7 +549,7 @@ public final class ServerFlags {
                     .flag("listen-metrics-urls", LISTEN_URLS)
                     .help(
                             "Additional URLs that serve only /metrics, /health, /livez, /readyz and"
-                                    + " /version.");
+                                    + " /version, and /can-stop with the API's credentials.");
     public static final Flag<String> METRICS =
             MONITORING
                     .flag("metrics", text("basic|extensive"), "basic")

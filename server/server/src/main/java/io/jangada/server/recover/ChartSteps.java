@@ -84,11 +84,14 @@ public record ChartSteps(String namespace, String name) {
                     "       from: '"
                             + RecoveryReport.printable(backup.name()).replace("'", "''")
                             + "'");
+            if (keepsRevisions) {
+                lines.add("       extraArgs: [--keep-revisions]");
+            }
         } else {
             lines.add("       enabled: true");
-        }
-        if (keepsRevisions) {
-            lines.add("       extraArgs: [--keep-revisions]");
+            if (keepsRevisions) {
+                lines.add("Then give each pod the file with \"restore.sh --keep-revisions\".");
+            }
         }
         return lines;
     }

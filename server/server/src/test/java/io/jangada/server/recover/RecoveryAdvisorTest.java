@@ -325,6 +325,14 @@ final class RecoveryAdvisorTest {
         assertThat(ChartSteps.of(directory("a", 1, 1).requireMember())).isEmpty();
     }
 
+    /** The chart refuses {@code restore.extraArgs} without {@code restore.from}. */
+    @Test
+    void givesTheFlagsForABackupFileToTheChartsScript() {
+        assertThat(String.join("\n", ChartSteps.restore(backup(FIRST, 1), true)))
+                .contains("enabled: true", "restore.sh --keep-revisions")
+                .doesNotContain("extraArgs");
+    }
+
     /** The order of the copies must not matter. */
     private static void assertAdvice(Way way, @Nullable Copy source, Copy... copies) {
         List<Copy> shuffled = new ArrayList<>(List.of(copies));
