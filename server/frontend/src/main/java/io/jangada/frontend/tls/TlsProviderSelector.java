@@ -51,11 +51,11 @@ final class TlsProviderSelector {
     private static boolean isJdkForced() {
         String value = System.getProperty(PROPERTY, "auto");
         return switch (value) {
-            case "auto", "boringssl" -> false;
+            case "auto" -> false;
             case "jdk" -> true;
             default ->
                     throw new IllegalArgumentException(
-                            "-D%s must be auto, jdk or boringssl, was \"%s\""
+                            "-D%s must be auto or jdk, was \"%s\""
                                     .formatted(PROPERTY, value));
         };
     }

@@ -313,19 +313,11 @@ final class SslHandlerFactoryTest extends OnBothTlsProviders {
     }
 
     @Test
-    void preferenceForBoringSslRefusesNoCertificate() throws Exception {
-        System.setProperty(PROVIDER_PROPERTY, "boringssl");
-        files.issue("caller", Kind.ED25519);
-        assertServed(connect(dialer(), port()), false);
-        assertServed(connect(dialer(), openPort()), true);
-    }
-
-    @Test
     void rejectsAnUnknownProvider() {
-        System.setProperty(PROVIDER_PROPERTY, "openssl");
+        System.setProperty(PROVIDER_PROPERTY, "boringssl");
         assertThatThrownBy(this::port)
                 .hasMessage(
-                        "-Djangada.tlsProvider must be auto, jdk or boringssl, was \"openssl\"");
+                        "-Djangada.tlsProvider must be auto or jdk, was \"boringssl\"");
     }
 
     private static TlsPair assertServed(TlsPair pair, boolean natively) {

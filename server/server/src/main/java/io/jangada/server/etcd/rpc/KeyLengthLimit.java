@@ -25,7 +25,7 @@ final class KeyLengthLimit {
         }
         return Status.RESOURCE_EXHAUSTED.withDescription(
                 ("etcdserver: too many long keys: this member has no memory for more keys above"
-                                + " %d bytes; delete some, compact and defragment, or %s")
+                                + " %d bytes; delete some and compact, or %s")
                         .formatted(keyBytesMax, budget.advice()));
     }
 
