@@ -47,13 +47,4 @@ public interface Image extends AutoCloseable {
             }
         };
     }
-
-    /**
-     * Returns a snapshot that consists of {@code header} followed by {@code body}. {@link
-     * Loader#withHeader} separates them again. Closing the result closes {@code body}. The result
-     * is a {@link SeekableImage} if {@code body} is one.
-     */
-    static Image withHeader(Bytes header, Image body) {
-        return HeaderImage.of(header, body);
-    }
 }

@@ -1,6 +1,5 @@
 package io.jangada.node;
 
-import io.jangada.node.internal.buffer.HeaderSplitter;
 import io.jangada.raft.Bytes;
 
 import java.nio.ByteBuffer;
@@ -50,29 +49,6 @@ public interface Loader {
             @Override
             public void end() {
                 load.accept(Bytes.copyOf(all.flip()));
-            }
-        };
-    }
-
-    /**
-     * Returns a restorer for a snapshot made by {@link Image#withHeader}. The header is passed to
-     * {@code header} at the end, just before {@link #end} is called on {@code body}.
-     */
-    static Loader withHeader(Consumer<Bytes> header, Loader body) {
-        HeaderSplitter splitter = new HeaderSplitter();
-        return new Loader() {
-            @Override
-            public void take(Bytes piece) {
-                Bytes rest = splitter.take(piece);
-                if (!rest.isEmpty()) {
-                    body.take(rest);
-                }
-            }
-
-            @Override
-            public void end() {
-                header.accept(splitter.end().readAll());
-                body.end();
             }
         };
     }

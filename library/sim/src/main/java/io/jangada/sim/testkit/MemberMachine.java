@@ -4,6 +4,8 @@ import io.jangada.node.Image;
 import io.jangada.node.Loader;
 import io.jangada.node.TimedStateMachine;
 import io.jangada.node.Timers;
+import io.jangada.node.internal.buffer.HeaderSplitter;
+import io.jangada.node.internal.buffer.PrefixedImage;
 import io.jangada.node.session.ResultCodec;
 import io.jangada.raft.Bytes;
 import io.jangada.sim.internal.cluster.TimerForwarder;
@@ -133,10 +135,10 @@ class MemberMachine implements TimerForwarder<CheckedResult> {
     public @Nullable Image snapshot() {
         if (restored != null) {
             // The simulator asks for one in the middle of a restore, which no real member does.
-            return Image.withHeader(header(), Image.of(restored));
+            return PrefixedImage.withHeader(header(), Image.of(restored));
         }
         Image image = history.<@Nullable Image>watch(lastRestore, instance::capture);
-        return image == null ? null : Image.withHeader(header(), new CheckedImage(image));
+        return image == null ? null : PrefixedImage.withHeader(header(), new CheckedImage(image));
     }
 
     private Bytes header() {
@@ -178,7 +180,7 @@ class MemberMachine implements TimerForwarder<CheckedResult> {
 
     @Override
     public Loader restorer() {
-        return Loader.withHeader(
+        return HeaderSplitter.of(
                 header -> {
                     lastRestore = List.of(appliedIndex, header.buffer().getLong());
                     appliedIndex = lastRestore.getLast();

@@ -55,8 +55,7 @@ final class TlsProviderSelector {
             case "jdk" -> true;
             default ->
                     throw new IllegalArgumentException(
-                            "-D%s must be auto or jdk, was \"%s\""
-                                    .formatted(PROPERTY, value));
+                            "-D%s must be auto or jdk, was \"%s\"".formatted(PROPERTY, value));
         };
     }
 

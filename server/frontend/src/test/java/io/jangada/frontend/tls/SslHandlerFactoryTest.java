@@ -316,8 +316,7 @@ final class SslHandlerFactoryTest extends OnBothTlsProviders {
     void rejectsAnUnknownProvider() {
         System.setProperty(PROVIDER_PROPERTY, "boringssl");
         assertThatThrownBy(this::port)
-                .hasMessage(
-                        "-Djangada.tlsProvider must be auto or jdk, was \"boringssl\"");
+                .hasMessage("-Djangada.tlsProvider must be auto or jdk, was \"boringssl\"");
     }
 
     private static TlsPair assertServed(TlsPair pair, boolean natively) {

@@ -7,9 +7,8 @@ import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.VersionSupport;
 import io.jangada.node.internal.buffer.ByteQueue;
 import io.jangada.node.internal.buffer.HeaderSplitter;
+import io.jangada.node.internal.buffer.PrefixedImage;
 import io.jangada.raft.Bytes;
-
-import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -81,7 +80,7 @@ public final class SnapshotEnvelope {
      */
     public static Loader unwrap(NodeState state, IntFunction<Loader> machine) {
         state.sessions().prepareRestore();
-        return FragmentSnapshot.unwrap(new Restorer(state, machine), state::restoreFragments);
+        return FragmentSnapshot.unwrap(new VersionCheck(state, machine), state::restoreFragments);
     }
 
     /** Like {@link #unwrap}, for a reader that wants only the state machine's part. */
@@ -131,20 +130,20 @@ public final class SnapshotEnvelope {
      * Refuses a snapshot of an unsupported cluster version at its first bytes, before the state
      * machine can fail on a format that it does not know. Every format from 2 on starts alike.
      */
-    private static final class Restorer implements Loader {
+    private static final class VersionCheck implements Loader {
         private static final int FORMAT_OFFSET = Integer.BYTES;
         private static final int VERSION_OFFSET = FORMAT_OFFSET + 1;
 
         private final ByteBuffer start = ByteBuffer.allocate(VERSION_OFFSET + Integer.BYTES);
         private final NodeState state;
-        private final IntFunction<Loader> machine;
-        private final HeaderSplitter splitter = new HeaderSplitter();
+        private final Loader next;
         private int version = ClusterVersion.INITIAL;
-        private @Nullable Loader body;
 
-        Restorer(NodeState state, IntFunction<Loader> machine) {
+        VersionCheck(NodeState state, IntFunction<Loader> machine) {
             this.state = state;
-            this.machine = machine;
+            this.next =
+                    new HeaderSplitter(
+                            header -> restore(header, state), () -> machine.apply(version));
         }
 
         @Override
@@ -156,23 +155,12 @@ public final class SnapshotEnvelope {
                     state.requireSupported(version);
                 }
             }
-            Bytes rest = splitter.take(chunk);
-            if (!rest.isEmpty()) {
-                body().take(rest);
-            }
+            next.take(chunk);
         }
 
         @Override
         public void end() {
-            restore(splitter.end(), state);
-            body().end();
-        }
-
-        private Loader body() {
-            if (body == null) {
-                body = machine.apply(version);
-            }
-            return body;
+            next.end();
         }
     }
 }

@@ -1,18 +1,41 @@
 package io.jangada.node.internal.buffer;
 
+import io.jangada.node.Loader;
 import io.jangada.raft.Bytes;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Separates a length-prefixed header from the rest of a snapshot, wherever the chunk boundaries
  * fall. Its memory grows with the bytes that arrive, not with the declared length.
  */
-public final class HeaderSplitter {
+public final class HeaderSplitter implements Loader {
+    private final Consumer<ByteQueue> headerConsumer;
+    private final Supplier<Loader> bodyFactory;
     private final ByteQueue header = new ByteQueue();
     private int missingBytes = Integer.BYTES;
     private boolean hasLength;
+    private @Nullable Loader body;
 
-    /** Returns the part of {@code chunk} that follows the header, which may be empty. */
-    public Bytes take(Bytes chunk) {
+    /**
+     * @param headerConsumer called at the end, just before the body ends
+     * @param bodyFactory called once, after the header has arrived
+     */
+    public HeaderSplitter(Consumer<ByteQueue> headerConsumer, Supplier<Loader> bodyFactory) {
+        this.headerConsumer = headerConsumer;
+        this.bodyFactory = bodyFactory;
+    }
+
+    /** Passes the header to {@code header} at the end, just before {@code body} ends. */
+    public static Loader of(Consumer<Bytes> header, Loader body) {
+        return new HeaderSplitter(bytes -> header.accept(bytes.readAll()), () -> body);
+    }
+
+    @Override
+    public void take(Bytes chunk) {
         Bytes left = chunk;
         while (missingBytes > 0 && !left.isEmpty()) {
             int part = Math.min(missingBytes, left.size());
@@ -23,7 +46,9 @@ public final class HeaderSplitter {
                 readLength();
             }
         }
-        return left;
+        if (!left.isEmpty()) {
+            body().take(left);
+        }
     }
 
     private void readLength() {
@@ -35,11 +60,19 @@ public final class HeaderSplitter {
         }
     }
 
-    /** Returns the header, after the last chunk. */
-    public ByteQueue end() {
+    @Override
+    public void end() {
         if (missingBytes != 0) {
             throw new IllegalArgumentException("the snapshot ends before its header is complete");
         }
-        return header;
+        headerConsumer.accept(header);
+        body().end();
+    }
+
+    private Loader body() {
+        if (body == null) {
+            body = bodyFactory.get();
+        }
+        return body;
     }
 }

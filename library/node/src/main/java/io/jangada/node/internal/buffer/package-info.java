@@ -1,4 +1,4 @@
-/** Collects the bytes of a snapshot, which arrive in chunks of any size. */
+/** Joins the chunks of a snapshot, and adds and removes the headers in front of it. */
 @NullMarked
 package io.jangada.node.internal.buffer;
 

@@ -2,6 +2,7 @@ package io.jangada.node.internal.timer;
 
 import io.jangada.node.Image;
 import io.jangada.node.internal.buffer.ByteQueue;
+import io.jangada.node.internal.buffer.PrefixedImage;
 import io.jangada.node.internal.timer.table.TimerTable;
 import io.jangada.raft.Bytes;
 
@@ -21,7 +22,8 @@ public record TimerBackup(Bytes timers, Image snapshot) {
     public static Image join(TimerTable table, Image snapshot) {
         return table.millis() == TimerTable.NO_TIME
                 ? snapshot
-                : Image.withHeader(ByteQueue.join(List.of(MARKER, table.encode())), snapshot);
+                : PrefixedImage.withHeader(
+                        ByteQueue.join(List.of(MARKER, table.encode())), snapshot);
     }
 
     /** Reads the start of {@code state}, which the caller closes. */

@@ -8,6 +8,8 @@ import io.jangada.node.Loader;
 import io.jangada.node.SeekableImage;
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.VersionSupport;
+import io.jangada.node.internal.buffer.HeaderSplitter;
+import io.jangada.node.internal.buffer.PrefixedImage;
 import io.jangada.node.internal.wire.EntryCodec;
 import io.jangada.node.internal.wire.EntryContent;
 import io.jangada.node.internal.wire.Fragment;
@@ -163,7 +165,7 @@ final class FragmentAssemblerTest {
         SeekableImage image =
                 (SeekableImage)
                         FragmentSnapshot.wrap(
-                                assembler, Image.withHeader(Bytes.utf8("header"), machine));
+                                assembler, PrefixedImage.withHeader(Bytes.utf8("header"), machine));
         Bytes all = readAll(image);
 
         assertThat(image.size()).isEqualTo(all.size());
@@ -206,7 +208,7 @@ final class FragmentAssemblerTest {
     }
 
     private static Image envelope() {
-        return Image.withHeader(Bytes.utf8("header"), Image.of(Bytes.utf8("state")));
+        return PrefixedImage.withHeader(Bytes.utf8("header"), Image.of(Bytes.utf8("state")));
     }
 
     private Bytes snapshot() {
@@ -226,7 +228,7 @@ final class FragmentAssemblerTest {
         List<FragmentAssembler> restored = new ArrayList<>();
         Loader restorer =
                 FragmentSnapshot.unwrap(
-                        Loader.withHeader(
+                        HeaderSplitter.of(
                                 header -> envelope.add(header.text()),
                                 Loader.whole(state -> envelope.add(state.text()))),
                         restored::add);

@@ -6,6 +6,8 @@ import io.jangada.node.Loader;
 import io.jangada.node.Patcher;
 import io.jangada.node.SeekableImage;
 import io.jangada.node.TimedStateMachine;
+import io.jangada.node.internal.buffer.HeaderSplitter;
+import io.jangada.node.internal.buffer.PrefixedImage;
 import io.jangada.node.internal.timer.TimerBackup;
 import io.jangada.raft.Bytes;
 import io.jangada.sim.internal.cluster.SnapshotFailures.Purpose;
@@ -74,7 +76,7 @@ sealed class MonitoredDurableMachine<R> extends MonitoredStateMachine<R>
 
     /** Returns {@code state} as a snapshot that a member restores as that of {@code index}. */
     static Image asSnapshot(long index, Image state) {
-        return Image.withHeader(new Capture(index, INITIAL_STATE, false).encode(), state);
+        return PrefixedImage.withHeader(new Capture(index, INITIAL_STATE, false).encode(), state);
     }
 
     /** Returns the index in the header of a snapshot, and closes it. */
@@ -82,7 +84,7 @@ sealed class MonitoredDurableMachine<R> extends MonitoredStateMachine<R>
         try (image) {
             long[] index = {-1};
             Loader loader =
-                    Loader.withHeader(
+                    HeaderSplitter.of(
                             header -> index[0] = Capture.decode(header).index(),
                             Loader.whole(body -> {}));
             Image state = TimerBackup.split(image).snapshot();
@@ -208,7 +210,8 @@ sealed class MonitoredDurableMachine<R> extends MonitoredStateMachine<R>
             return null;
         }
         boolean seekable = image instanceof SeekableImage;
-        return Image.withHeader(new Capture(appliedIndex(), state(), seekable).encode(), image);
+        return PrefixedImage.withHeader(
+                new Capture(appliedIndex(), state(), seekable).encode(), image);
     }
 
     @Override
@@ -233,7 +236,7 @@ sealed class MonitoredDurableMachine<R> extends MonitoredStateMachine<R>
     }
 
     private Loader withHeader(Loader body) {
-        return Loader.withHeader(header -> restored = Capture.decode(header), body);
+        return HeaderSplitter.of(header -> restored = Capture.decode(header), body);
     }
 
     @Override

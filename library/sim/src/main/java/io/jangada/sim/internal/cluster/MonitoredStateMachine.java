@@ -6,6 +6,8 @@ import io.jangada.node.Loader;
 import io.jangada.node.StateMachine;
 import io.jangada.node.TimedStateMachine;
 import io.jangada.node.Timers;
+import io.jangada.node.internal.buffer.HeaderSplitter;
+import io.jangada.node.internal.buffer.PrefixedImage;
 import io.jangada.node.internal.timer.table.TimerTable;
 import io.jangada.node.session.ResultCodec;
 import io.jangada.raft.Bytes;
@@ -218,7 +220,7 @@ public sealed class MonitoredStateMachine<R> implements StateMachine<R>
         Image image = capture(Purpose.SAVE, machine::snapshot);
         return image == null
                 ? null
-                : Image.withHeader(
+                : PrefixedImage.withHeader(
                         Bytes.copyOf(ByteBuffer.allocate(8).putLong(state).flip()),
                         new DigestingSnapshot(image, index, state));
     }
@@ -255,7 +257,7 @@ public sealed class MonitoredStateMachine<R> implements StateMachine<R>
 
     @Override
     public Loader restorer() {
-        return Loader.withHeader(
+        return HeaderSplitter.of(
                 head -> state = head.buffer().getLong(), new VerifyingRestorer(machine.restorer()));
     }
 

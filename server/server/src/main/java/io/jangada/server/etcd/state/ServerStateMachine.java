@@ -17,6 +17,8 @@ import io.jangada.node.Image;
 import io.jangada.node.Loader;
 import io.jangada.node.Patcher;
 import io.jangada.node.SpaceEffect;
+import io.jangada.node.internal.buffer.HeaderSplitter;
+import io.jangada.node.internal.buffer.PrefixedImage;
 import io.jangada.node.session.SessionStats;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
@@ -399,7 +401,7 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
     @Override
     public ServerSnapshot snapshot() {
         StoreImage store = database.snapshot();
-        Image whole = Image.withHeader(attributes.encode(), store);
+        Image whole = PrefixedImage.withHeader(attributes.encode(), store);
         return new ServerSnapshot(store, reportWhenRead(whole, database.store().revision()));
     }
 
@@ -432,7 +434,7 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
             return null;
         }
         snapshotListener.snapshotExported(database.store().revision());
-        return Image.withHeader(attributes.encode(), database.snapshotForFollower());
+        return PrefixedImage.withHeader(attributes.encode(), database.snapshotForFollower());
     }
 
     @Override
@@ -442,12 +444,12 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
 
     /** Returns the snapshot of a state machine that has this store and no member attributes. */
     public static Image snapshotOfStore(Image store) {
-        return Image.withHeader(new MemberAttributes(Map.of()).encode(), store);
+        return PrefixedImage.withHeader(new MemberAttributes(Map.of()).encode(), store);
     }
 
     /** Returns a restorer of a state machine's snapshot that passes only the store on. */
     public static Loader restorerOfStore(Loader store) {
-        return Loader.withHeader(new MemberAttributes(Map.of())::restore, store);
+        return HeaderSplitter.of(new MemberAttributes(Map.of())::restore, store);
     }
 
     /**
@@ -495,7 +497,7 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
     }
 
     private Loader restorer(Loader store) {
-        Loader whole = Loader.withHeader(attributes::restore, store);
+        Loader whole = HeaderSplitter.of(attributes::restore, store);
         return new Loader() {
             @Override
             public void take(Bytes piece) {

@@ -1,8 +1,7 @@
-package io.jangada.node.internal.apply;
+package io.jangada.node.internal.buffer;
 
 import io.jangada.node.Image;
 import io.jangada.node.SeekableImage;
-import io.jangada.node.internal.buffer.ByteQueue;
 import io.jangada.raft.Bytes;
 
 import org.jspecify.annotations.Nullable;
@@ -14,11 +13,11 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /** Puts bytes in front of an image. The result is seekable if that image is, and closes it. */
-sealed class PrefixedImage implements Image {
+public sealed class PrefixedImage implements Image {
     private static final int CHUNK_BYTES = 256 << 10;
 
     /** A chunk of {@code size} bytes, which is encoded only when it is read. */
-    record Piece(int size, Supplier<Bytes> bytes) {}
+    public record Piece(int size, Supplier<Bytes> bytes) {}
 
     private final ArrayDeque<Piece> unread;
     private final Image body;
@@ -28,14 +27,14 @@ sealed class PrefixedImage implements Image {
         this.body = body;
     }
 
-    static Image of(List<Piece> pieces, Image body) {
+    public static Image of(List<Piece> pieces, Image body) {
         return body instanceof SeekableImage seekable
                 ? new Seekable(pieces, seekable)
                 : new PrefixedImage(pieces, body);
     }
 
     /** Joins many small parts to chunks. */
-    static Image ofParts(List<Bytes> parts, Image body) {
+    public static Image ofParts(List<Bytes> parts, Image body) {
         List<Piece> chunks = new ArrayList<>();
         int first = 0;
         int bytes = 0;
@@ -49,6 +48,21 @@ sealed class PrefixedImage implements Image {
             }
         }
         return of(chunks, body);
+    }
+
+    /**
+     * Produces the header's length (4 bytes, big-endian), the header, and then the body. {@link
+     * HeaderSplitter} separates them again.
+     */
+    public static Image withHeader(Bytes header, Image body) {
+        ByteBuffer bytes = ByteBuffer.allocate(Integer.BYTES + header.size());
+        header.writeTo(bytes.putInt(header.size()));
+        Image prefix = Image.of(Bytes.owned(bytes.array()));
+        List<Bytes> chunks = new ArrayList<>();
+        for (Bytes chunk = prefix.next(); chunk != null; chunk = prefix.next()) {
+            chunks.add(chunk);
+        }
+        return ofParts(chunks, body);
     }
 
     @Override
