@@ -129,7 +129,10 @@ public final class LoopDisks implements MemberEnvironment {
     /** Mounts the members' disks again. Their processes must have exited. */
     public void mountAgain(int... members) {
         for (int member : members) {
-            shell().run("set -e\n" + unmount(member) + mount(member));
+            // A mount namespace that another test has created meanwhile keeps the failed file
+            // system mounted. Removing the mount point detaches it in all namespaces.
+            String renew = "rmdir '%1$s'; mkdir '%1$s'\n".formatted(mounted(member));
+            shell().run("set -e\n" + unmount(member) + renew + mount(member));
         }
     }
 
