@@ -146,19 +146,24 @@ final class FailingDiskIT {
         var member = CLUSTER.member(victim);
         try (RunningClients running = new RunningClients()) {
             EngineActivity.await(CLUSTER, victim);
+            int earlier = member.log().length();
             Strace strace =
                     exceedQuota(victim, "write", activeEngine(victim), activeEngine(victim));
             Await.until(
                     "the member has tested for room",
                     () -> !member.isAlive() || strace.trace().contains(ROOM_PROBE));
             assertThat(member.isAlive()).as(member.log()).isTrue();
-            assertThat(member.log()).contains("the disk is full").doesNotContain(REOPENED);
+            assertThat(member.log().substring(earlier))
+                    .contains("the disk is full")
+                    .doesNotContain(REOPENED);
             assertThat(diskFullGauge(victim)).isOne();
             var read = Operation.Get.of(Range.key("any")).asSerializable();
             assertThat(CLUSTER.client(victim).get(read).header().revision()).isGreaterThan(1);
             assertThat(strace.detach()).contains(Strace.INJECTED);
 
-            Await.until("the store is opened again", () -> member.log().contains(REOPENED));
+            Await.until(
+                    "the store is opened again",
+                    () -> member.log().indexOf(REOPENED, earlier) >= 0);
             EngineActivity.await(CLUSTER, victim);
             assertThat(diskFullGauge(victim)).isZero();
             assertThat(member.isAlive()).isTrue();
@@ -191,6 +196,7 @@ final class FailingDiskIT {
             Path next =
                     active.resolveSibling(
                             "engine-" + (numberOf(active.getFileName().toString()) + 1));
+            int earlier = CLUSTER.member(victim).log().length();
             CLUSTER.start(victim);
             var member = CLUSTER.member(victim);
             member.signal("STOP");
@@ -201,7 +207,8 @@ final class FailingDiskIT {
                             ? "cannot import the snapshot"
                             : "the disk is full: the storage engine";
             Await.until(
-                    "the import waits", () -> !member.isAlive() || member.log().contains(waiting));
+                    "the import waits",
+                    () -> !member.isAlive() || member.log().indexOf(waiting, earlier) >= 0);
             assertThat(strace.detach()).contains(Strace.INJECTED);
             assertThat(member.isAlive()).as(member.log()).isTrue();
             EngineActivity.await(CLUSTER, victim);

@@ -130,11 +130,13 @@ final class FullClusterDiskIT {
         int leader = CLUSTER.awaitLeader();
         int victim = EndToEndCluster.others(leader)[0];
         stop(victim);
-        RandomValues.write(CLUSTER.client(leader), VALUES);
+        // The follower also has its reserve, so the store must be much larger than that.
+        int values = 6 * VALUES;
+        RandomValues.write(CLUSTER.client(leader), values);
         long storeBytes =
                 MetricsScraper.read(CLUSTER.endpoint(leader), "jangada_store_disk_size_in_bytes");
         // Room for the download, but not for the engine that is made of it.
-        DISKS.fill(victim, storeBytes * 3 / 2);
+        DISKS.fill(victim, storeBytes * 5 / 4);
         CLUSTER.start(victim);
         Await.until("the import begins", () -> isImporting(victim));
         Await.until(
@@ -147,7 +149,7 @@ final class FullClusterDiskIT {
         Await.until("it answers", () -> CLUSTER.status(victim).isPresent());
         DISKS.free(victim);
         awaitWritable(victim);
-        RandomValues.check(CLUSTER.client(victim), VALUES);
+        RandomValues.check(CLUSTER.client(victim), values);
     }
 
     private static boolean isImporting(int member) {
