@@ -70,6 +70,10 @@ public final class CommandParser {
      * Returns whether a line is for a command that needs the server's classes, and not its help.
      */
     public static boolean selectsTool(List<String> arguments) {
+        // The launcher gives such a line no server's classes, even if it is malformed.
+        if (arguments.isEmpty() || List.of("help", "--help", "-h").contains(arguments.getFirst())) {
+            return false;
+        }
         CommandParser parser = new CommandParser(ROOT, arguments);
         parser.readCommandWords();
         try {
@@ -238,15 +242,20 @@ public final class CommandParser {
 
     /**
      * With an empty variable, {@code --endpoints $LIST defrag} must fail and not print the help.
-     * Nor may a tool take the next flag for a path.
+     * Nor may a command that etcdctl lacks take the next flag for a path or a prefix.
      */
     private boolean isValueNext() {
         String next = unread.peek();
         return next != null
                 && !next.equals(END_OF_FLAGS)
-                && !(command.is(Trait.TOOL)
-                        && (next.startsWith("--") || knownFlags.containsKey(next.split("=", 2)[0])))
+                && !(command.is(Trait.TOOL) && next.startsWith("--"))
+                && !(isOwnCommand() && knownFlags.containsKey(next.split("=", 2)[0]))
                 && command.subcommands().stream().noneMatch(each -> each.isNamed(next));
+    }
+
+    private boolean isOwnCommand() {
+        return command.is(Trait.TOOL)
+                || (!words.isEmpty() && ROOT.unabbreviatedCommands().contains(words.getFirst()));
     }
 
     private void set(FlagDefinition flag, String text) {

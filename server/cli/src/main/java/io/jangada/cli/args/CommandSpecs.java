@@ -349,7 +349,7 @@ public final class CommandSpecs {
         CommandDefinition member =
                 root.addCommand(
                         "member",
-                        "list|add|remove|update|promote|can-stop",
+                        "list|add|remove|update|promote|can-stop|readmit",
                         "Manages the members of the cluster.");
         CommandDefinition add =
                 member.addCommand(

@@ -130,4 +130,22 @@ final class ArgumentSyntaxTest {
         assertThat(settings("--dial-timeout", ByteText.of(text)).dialTimeout())
                 .isEqualTo(Duration.ofMillis(millis));
     }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "recover b.db --yes --data-dir --keep-revisions",
+                "diff 3 now --prefix --hex",
+                "revert --to-revision 2 --prefix --yes"
+            })
+    void ownCommandTakesNoFlagForAValue(String line) {
+        assertThatThrownBy(() -> parse(line.split(" ")))
+                .hasMessageContaining("flag needs an argument");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"help demo --port", "-h raft status --endpoint"})
+    void malformedRequestForHelpSelectsNoTool(String line) {
+        assertThat(CommandParser.selectsTool(List.of(line.split(" ")))).isFalse();
+    }
 }
