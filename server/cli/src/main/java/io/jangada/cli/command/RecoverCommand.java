@@ -14,7 +14,14 @@ import io.jangada.cli.tool.RecoveryRun;
 import io.jangada.client.CallException;
 import io.jangada.client.Client;
 import io.jangada.client.UnaryCaller;
+import io.jangada.client.internal.Endpoint;
 
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.SocketChannel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +35,7 @@ public record RecoverCommand(
     private static final List<String> OPTIONS =
             List.of("--use", "--backup-key-file", "--data-dir", "--name", "--initial-cluster");
 
-    /** The failures in which no server took part. Any other, as of TLS, may hide a leader. */
+    /** The failures in which no server has responded. Any other, as of TLS, may hide a leader. */
     private static final Pattern NO_SERVER =
             Pattern.compile("check that the server is running|the host name cannot be resolved");
 
@@ -86,7 +93,7 @@ public record RecoverCommand(
         }
     }
 
-    private static EndpointReport ask(String endpoint, UnaryCaller caller) {
+    private EndpointReport ask(String endpoint, UnaryCaller caller) {
         StatusResponse status;
         try {
             status =
@@ -94,7 +101,8 @@ public record RecoverCommand(
                             MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
         } catch (CallException failure) {
             String message = String.valueOf(failure.getMessage());
-            return EndpointReport.failed(endpoint, message, NO_SERVER.matcher(message).find());
+            boolean isDown = NO_SERVER.matcher(message).find() && !acceptsConnection(endpoint);
+            return EndpointReport.failed(endpoint, message, isDown);
         }
         MemberListResponse members;
         try {
@@ -106,5 +114,29 @@ public record RecoverCommand(
             members = MemberListResponse.getDefaultInstance();
         }
         return new EndpointReport(endpoint, "", false, status, members);
+    }
+
+    /** A member that hangs responds to nothing, but its host still accepts connections for it. */
+    private boolean acceptsConnection(String text) {
+        Endpoint endpoint = Endpoint.parse(text);
+        String socketPath = endpoint.socketPath();
+        SocketAddress address =
+                socketPath == null
+                        ? new InetSocketAddress(endpoint.host(), endpoint.port())
+                        : UnixDomainSocketAddress.of(socketPath);
+        try (SocketChannel channel =
+                socketPath == null
+                        ? SocketChannel.open()
+                        : SocketChannel.open(StandardProtocolFamily.UNIX)) {
+            if (socketPath == null) {
+                channel.socket().connect(address, (int) settings.dialTimeout().toMillis());
+            } else {
+                channel.configureBlocking(false);
+                channel.connect(address);
+            }
+            return true;
+        } catch (IOException _) {
+            return false;
+        }
     }
 }

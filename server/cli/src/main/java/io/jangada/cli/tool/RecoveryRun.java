@@ -167,6 +167,7 @@ public final class RecoveryRun {
     /** Repairs and forces the survivor as far as it needs that, and returns the remaining steps. */
     private List<String> revive(Copy survivor, Advice.Way way) throws StartupException {
         Path directory = Path.of(survivor.name());
+        KeptDirectory.refuseIfKept(directory);
         KeptDirectory kept = KeptDirectory.in(directory, Instant.now());
         kept.copy();
         System.out.println("Kept a copy in " + kept.path() + "; delete it when the cluster works.");

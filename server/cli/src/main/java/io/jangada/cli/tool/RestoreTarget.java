@@ -1,6 +1,8 @@
 package io.jangada.cli.tool;
 
+import io.jangada.database.ForkRequest;
 import io.jangada.embedded.internal.host.ClusterRecord;
+import io.jangada.kv.History;
 import io.jangada.server.config.InitialCluster;
 import io.jangada.server.config.MemberUrl;
 import io.jangada.server.config.StartupException;
@@ -75,6 +77,13 @@ final class RestoreTarget {
                 name != null
                         ? name
                         : former.flatMap(Copy.Member::self).map(Copy.Peer::name).orElse("");
+        if (initialCluster == null
+                && replaced.filter(copy -> wasForced(copy, backup)).isPresent()) {
+            throw new StartupException(
+                    directory
+                            + " was forced, so it may list other members than the other hosts do;"
+                            + " give every host the same --initial-cluster");
+        }
         String members =
                 initialCluster != null
                         ? initialCluster
@@ -98,6 +107,17 @@ final class RestoreTarget {
         List<String> flags = flags(keys, keepsRevisions);
         replace(directory, arguments(backup, cluster, own, flags));
         return restoreOthers(backup, cluster, own, flags);
+    }
+
+    private static boolean wasForced(Copy directory, Copy since) {
+        Copy.Contents contents = directory.contents();
+        if (contents == null) {
+            return false;
+        }
+        ForkRequest pending = contents.pendingFork();
+        return (pending != null && pending.cause() == History.Cause.FORCED)
+                || contents.histories().beyond(since.requireContents().histories()).stream()
+                        .anyMatch(history -> history.cause() == History.Cause.FORCED);
     }
 
     /** Returns the steps that remain for {@code restored}. Its cluster's ID confirms the token. */

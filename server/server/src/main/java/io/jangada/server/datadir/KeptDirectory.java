@@ -57,6 +57,17 @@ public record KeptDirectory(Path dataDir, Path path) {
         }
     }
 
+    /** A member starts from the directory around a kept one, which would stay as it is. */
+    public static void refuseIfKept(Path directory) throws StartupException {
+        Path path = directory.toAbsolutePath().normalize();
+        if (String.valueOf(path.getFileName()).startsWith(PodDirectory.KEPT)
+                && Files.exists(path.resolveSibling(DataDirectory.MEMBER))) {
+            throw new StartupException(
+                    "%s is a copy that a recovery has kept; to go back to it, move %s away, and move the copy to its place"
+                            .formatted(directory, path.getParent()));
+        }
+    }
+
     /** Copies {@code member/} and the store, durably. */
     public void copy() throws StartupException {
         Path member = dataDir.resolve(DataDirectory.MEMBER);

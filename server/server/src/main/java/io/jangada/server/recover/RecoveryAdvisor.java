@@ -204,8 +204,8 @@ public final class RecoveryAdvisor {
                 .map(copy ->
                         undecided(
                                 copy.name()
-                                        + " may have a leader. Correct the TLS and login flags, or"
-                                        + " stop that member."));
+                                        + " may have a leader. Correct the TLS and login flags,"
+                                        + " wait until it responds, or stop that member."));
     }
 
     private Optional<Advice> findRunning() {

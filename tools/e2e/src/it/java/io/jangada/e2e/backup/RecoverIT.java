@@ -17,6 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -69,6 +71,39 @@ final class RecoverIT {
         assertThat(client.versionedStatus(member.endpoint(0)).historyId()).isNotIn(0L, history);
         assertThat(run(1, endpoints(), "diff", kept().getFirst().toString(), "now"))
                 .contains("~ \"k\": \"1\" -> \"3\"");
+    }
+
+    @Test
+    void takesAMemberThatHangsForOneThatRuns() throws IOException {
+        put("k", "1");
+        member.kill(0);
+        String hangs;
+        try (ServerSocket socket = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+            hangs = "--endpoints=127.0.0.1:" + socket.getLocalPort();
+            assertThat(run(1, hangs, "--command-timeout=1s", "recover", "--use", data(), "--yes"))
+                    .contains("may have a leader", "Nothing was changed.");
+        }
+        assertThat(run(0, hangs, "--command-timeout=1s", "recover", "--use", data(), "--yes"))
+                .contains("does not respond", "Kept a copy");
+    }
+
+    @Test
+    void takesNoMembersForARestoreFromAForcedDirectory() throws IOException {
+        put("k", "1");
+        String backup = folder.resolve("backup.db").toString();
+        assertThat(JangadaCommand.runClient(endpoints(), "snapshot", "save", backup).status())
+                .isZero();
+        member.kill(0);
+        run(0, "recover", "--use", data(), "--yes");
+        String refusal = "give every host the same --initial-cluster";
+
+        assertThat(run(2, "recover", "--use", backup, data(), "--yes")).contains(refusal);
+        restart();
+        member.kill(0);
+        assertThat(run(2, "recover", "--use", backup, data(), "--yes")).contains(refusal);
+        assertThat(run(2, "recover", "--use", kept().getFirst().toString(), "--yes"))
+                .contains("to go back to it, move " + data() + " away");
+        assertThat(kept()).hasSize(1);
     }
 
     @Test
