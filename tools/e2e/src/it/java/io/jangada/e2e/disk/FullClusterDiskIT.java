@@ -146,7 +146,7 @@ final class FullClusterDiskIT {
         stop(victim);
 
         CLUSTER.start(victim);
-        Await.until("it answers", () -> CLUSTER.status(victim).isPresent());
+        CLUSTER.member(victim).awaitLine("the disk is full, so the state machine is stuck");
         DISKS.free(victim);
         awaitWritable(victim);
         RandomValues.check(CLUSTER.client(victim), values);

@@ -22,12 +22,15 @@ import java.util.List;
 final class PowerCutInJoinIT {
     private static final int VALUES = 100;
 
-    /** In the import, when the imported engine is opened, and just after its activation. */
+    /**
+     * In the import, when the imported engine is opened, and when it has replaced the empty engine
+     * that the member starts with.
+     */
     private static final List<SyscallStep> STEPS =
             List.of(
-                    new SyscallStep("fsync", "store/engine-1/CURRENT", 1),
-                    new SyscallStep("fsync", "store/engine-1", 1),
-                    new SyscallStep("write", "store/reserve", 1));
+                    new SyscallStep("fsync", "store/engine-2/CURRENT", 1),
+                    new SyscallStep("fsync", "store/engine-2", 1),
+                    new SyscallStep("openat", "store/engine-1.inactive", 1));
 
     @RegisterExtension
     static final EndToEndCluster CLUSTER = EndToEndCluster.of(EngineActivity.flags());
