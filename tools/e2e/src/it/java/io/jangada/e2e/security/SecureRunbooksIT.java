@@ -111,11 +111,9 @@ final class SecureRunbooksIT {
     void everyRunbookWorksOnAnUpgradedCluster(PreviousRelease release) throws IOException {
         followRunbooks(() -> {
             found(release.command("server"));
-            for (Server server : founders) {
-                server.stop();
-                server.start();
-                server.awaitData();
-            }
+            founders.forEach(Server::stop);
+            founders.forEach(Server::start);
+            founders.forEach(Server::awaitData);
             Await.sparingly(
                     "the cluster version rises",
                     () ->
