@@ -14,6 +14,7 @@ import io.jangada.testing.Await;
 import io.jangada.testing.FreePorts;
 import io.jangada.transport.internal.rpc.ClientCallServer;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,6 +36,7 @@ import java.util.stream.Stream;
 
 /** A client against scripted ports, for sequences that a real cluster produces only by chance. */
 @Timeout(120)
+@Tag("long")
 final class ClientRetryTest {
     private static final ClientResponse EXPIRED =
             new ClientResponse.Failure(FailureReason.SESSION_EXPIRED, "expired", false);

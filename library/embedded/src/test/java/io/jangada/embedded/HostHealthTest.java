@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.testing.Await;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
+@Tag("long")
 final class HostHealthTest extends HostTestBase {
     @Test
     void aFailedOrLeaderlessGroupLeavesItsHostReadyAndUnhealthy() throws IOException {

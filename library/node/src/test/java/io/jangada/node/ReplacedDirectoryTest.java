@@ -14,6 +14,7 @@ import io.jangada.raft.Settings;
 import io.jangada.testing.Await;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +29,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** A member that {@link Node#open} starts on a wiped or rolled-back directory never votes. */
+@Tag("long")
 final class ReplacedDirectoryTest {
     private static final ServerId ONE = new ServerId(1);
     private static final ServerId TWO = new ServerId(2);

@@ -30,6 +30,7 @@ import io.jangada.transport.internal.socket.TransportSockets;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -56,6 +57,7 @@ import java.util.stream.Stream;
  * Sends invalid traffic to the peer port. After each test, the member must still serve its real
  * peer.
  */
+@Tag("long")
 class InvalidPeerTrafficTest {
     private final TransportSockets sockets = new ShadedPeerSockets();
     private TransportSettings settingsA = TestTransport.settings(1, 1, 2, 1);

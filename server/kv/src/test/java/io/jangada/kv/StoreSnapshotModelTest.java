@@ -8,6 +8,7 @@ import io.jangada.kv.store.Store;
 import io.jangada.kv.store.StoreBuilder;
 import io.jangada.kv.store.StoreSnapshot;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -19,6 +20,7 @@ import java.util.Random;
  * Compares a store restored from a snapshot, which was read while commands continued, with a twin
  * that stopped at the snapshot. Both then get the same commands and must behave identically.
  */
+@Tag("long")
 class StoreSnapshotModelTest {
 
     private static final int SEEDS = 100;

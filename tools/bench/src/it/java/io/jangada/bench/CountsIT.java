@@ -8,6 +8,7 @@ import io.jangada.bench.report.Figure;
 import io.jangada.bench.rows.TargetTable;
 import io.jangada.testing.Tools;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Objects;
 
 /** Keeps a change from quietly making a put, a get or a Kubernetes update more costly. */
+@Tag("long")
 final class CountsIT {
     /**
      * The least share of its ceiling that a count must reach, so that the ceiling still holds it.

@@ -10,6 +10,7 @@ import io.jangada.simtools.load.KeyValueLoad;
 
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Checks that an interrupted and resumed run gives the same statistics as an uninterrupted one. */
+@Tag("long")
 final class SeedResultAggregatorTest {
     private static final long SHORT = 5_000_000_000L;
     private static final String OPTIONS = "--family crash --from 3 --seeds 6";

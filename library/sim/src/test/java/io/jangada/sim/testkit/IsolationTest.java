@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.node.internal.member.Member;
 import io.jangada.raft.Bytes;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** A simulation needs no third-party library, and leaves no trace. */
+@Tag("long")
 final class IsolationTest {
     /** Runs a simulation that passes and one that fails, and prints only its own last line. */
     public static final class Program {

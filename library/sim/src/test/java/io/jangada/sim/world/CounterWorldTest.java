@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
  * The example of docs/develop/simulation.md: simulates a user's state machine, clients and
  * invariants.
  */
+@Tag("long")
 final class CounterWorldTest {
     private static final long MINUTE = 60_000_000_000L;
 

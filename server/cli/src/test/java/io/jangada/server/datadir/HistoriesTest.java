@@ -21,6 +21,7 @@ import io.jangada.server.support.TestMember;
 import io.jangada.testing.Await;
 import io.jangada.testing.FreePorts;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,6 +34,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** What clients see after a restore and after {@code --force-new-cluster}. */
+@Tag("long")
 class HistoriesTest {
 
     private static final ByteString KEY = ByteString.copyFromUtf8("k");

@@ -56,6 +56,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** What a member serves between its start and the moment when it has caught up. */
+@Tag("long")
 final class RestartedMemberTest {
     private static final String BEHIND = "etcdserver: this member is behind, nothing was done";
     private static final String NO_LEADER =

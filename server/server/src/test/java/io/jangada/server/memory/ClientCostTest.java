@@ -27,6 +27,7 @@ import io.netty.handler.ssl.SslProvider;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -49,6 +50,7 @@ import javax.net.ssl.SSLContext;
  * Holds the charges for clients to the heap that they take, and the default budget to the clients
  * that release 0.5.0 served.
  */
+@Tag("long")
 final class ClientCostTest {
     private static final MemoryBudget DEFAULT_BUDGET =
             MemoryBudget.of(

@@ -33,6 +33,7 @@ import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -69,6 +70,7 @@ import java.util.function.Supplier;
 @ParameterizedClass(name = "key usage: {0}")
 @ValueSource(
         ints = {KeyUsage.digitalSignature, KeyUsage.keyEncipherment | KeyUsage.dataEncipherment})
+@Tag("long")
 final class CertificateChecksTest {
     private static final String HOST = "etcd_1";
     private static final Duration TIMEOUT = Duration.ofMinutes(1);

@@ -24,6 +24,7 @@ import io.jangada.testing.Await;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,6 +39,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
+@Tag("long")
 final class TracingTest {
     private static final String PARENT = "00f067aa0ba902b7";
     private static final ByteString SECRET = ByteString.copyFromUtf8("hunter2");

@@ -8,12 +8,14 @@ import io.jangada.simtools.subsystem.SubsystemRuns;
 import io.jangada.testing.Sampling;
 
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.logging.Logger;
 
+@Tag("long")
 final class HostSimulationTest {
     private static final Logger MEMBER_LOG = Logger.getLogger("io.jangada");
 

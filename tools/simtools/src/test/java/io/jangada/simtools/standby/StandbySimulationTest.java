@@ -7,11 +7,13 @@ import io.jangada.simtools.subsystem.Subsystem;
 import io.jangada.simtools.subsystem.SubsystemRuns;
 import io.jangada.testing.Sampling;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
 import java.util.List;
 
+@Tag("long")
 final class StandbySimulationTest {
     @Test
     void seedsViolateNothing() {

@@ -7,6 +7,7 @@ import io.jangada.simtools.storage.CorruptionMatrix.CorruptionKind;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("long")
 final class CorruptionMatrixTest {
     @Test
     void sampledClustersRecoverOrNameALostEntry() {

@@ -13,6 +13,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 import java.util.List;
 
+@Tag("long")
 final class RepairScenariosTest {
     /** Each kind of damage, and the number of cases in the sample of each of its scenarios. */
     static List<Arguments> damage() {

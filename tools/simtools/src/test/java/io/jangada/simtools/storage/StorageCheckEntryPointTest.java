@@ -3,10 +3,12 @@ package io.jangada.simtools.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
 
+@Tag("long")
 final class StorageCheckEntryPointTest {
     @Test
     void findsNoViolationInUnmutatedLog() {

@@ -13,6 +13,7 @@ import io.jangada.raft.ServerId;
 import io.jangada.raft.Standing;
 import io.jangada.raft.Status;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** Members whose disk is slow or stuck, on virtual time. */
+@Tag("long")
 class SlowDiskTest {
     private static final long ELECTION = 150 * VirtualCluster.MILLISECOND;
     private static final long SECOND = 1_000 * VirtualCluster.MILLISECOND;

@@ -10,6 +10,7 @@ import io.jangada.testing.FreePorts;
 import io.jangada.transport.Address;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,6 +32,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 @Timeout(120)
+@Tag("long")
 final class ClientCallServerTest {
     private static final int BUDGET = 256 << 10;
     private static final int FREE = ClientCallServer.bytesForCalls(BUDGET);

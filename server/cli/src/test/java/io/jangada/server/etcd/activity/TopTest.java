@@ -20,6 +20,7 @@ import io.jangada.server.support.TestMember;
 import io.jangada.testing.Await;
 import io.jangada.testing.tls.TestCertificates;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,6 +36,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** {@code jangada top} and its call, on a real member. */
+@Tag("long")
 final class TopTest {
     @TempDir private Path directory;
 

@@ -21,6 +21,7 @@ import io.jangada.testing.Await;
 import io.jangada.testing.FreePorts;
 import io.jangada.testing.tls.TestCertificates;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -37,6 +38,7 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** What a caller without a login can do once authentication is enabled. */
+@Tag("long")
 final class AnonymousRequestsTest {
     private static final List<String> PAGES =
             List.of(

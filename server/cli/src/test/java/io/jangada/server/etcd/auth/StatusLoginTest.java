@@ -10,6 +10,7 @@ import io.jangada.server.support.RawCalls;
 import io.jangada.server.support.TestMember;
 import io.jangada.testing.FreePorts;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,6 +20,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** The status, the member list and the alarms need a login once authentication is enabled. */
+@Tag("long")
 final class StatusLoginTest {
     private static final String MEMBER_LIST = "/v3/cluster/member/list";
     private static final String STATUS = "/v3/maintenance/status";

@@ -27,6 +27,7 @@ import io.jangada.testing.Await;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,6 +42,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /** RangeStream returns the same result as Range, in pieces. */
+@Tag("long")
 final class RangeStreamTest {
     private static final int KEYS = 300;
     private static final int VALUE = 50_000;

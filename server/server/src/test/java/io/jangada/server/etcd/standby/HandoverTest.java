@@ -37,6 +37,7 @@ import io.jangada.testing.Await;
 import io.jangada.testing.FreePorts;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -47,6 +48,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** Promotions, switchovers and rejoins, between members and from a real etcd. */
+@Tag("long")
 final class HandoverTest {
     private static final ByteString ALL = ByteString.copyFrom(new byte[1]);
 

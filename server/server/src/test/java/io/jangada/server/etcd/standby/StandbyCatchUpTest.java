@@ -16,6 +16,7 @@ import io.jangada.standby.follow.StandbyStatus;
 import io.jangada.standby.follow.StandbyStatus.State;
 import io.jangada.testing.Await;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,6 +31,7 @@ import java.nio.file.Path;
 import java.util.stream.IntStream;
 
 /** How a standby that is behind reaches a real etcd: by its watch, or by a copy. */
+@Tag("long")
 final class StandbyCatchUpTest {
     private static final int WRITES_IN_FLIGHT = 200;
 

@@ -32,6 +32,7 @@ import io.jangada.testing.Tools;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -50,6 +51,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** What clients see of a fenced cluster and of a standby. */
+@Tag("long")
 final class StandbyClientsTest {
     private static final String READ_ONLY = "this cluster is a read-only standby of";
     private static final String BEHIND = "etcdserver: this member is behind, nothing was done";

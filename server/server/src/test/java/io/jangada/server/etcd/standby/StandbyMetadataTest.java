@@ -33,6 +33,7 @@ import io.jangada.standby.follow.StandbyStatus;
 import io.jangada.standby.follow.Verification;
 import io.jangada.testing.Await;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -44,6 +45,7 @@ import java.util.List;
 import java.util.Random;
 
 /** A standby of a real etcd: odd transactions, the order of users and keys, and leases. */
+@Tag("long")
 final class StandbyMetadataTest {
     private static final ByteString ALL = ByteString.copyFrom(new byte[1]);
 

@@ -10,6 +10,7 @@ import io.jangada.simtools.explore.model.Reductions;
 import io.jangada.simtools.explore.model.ServerState;
 import io.jangada.simtools.explore.model.ServerTransition;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
@@ -22,6 +23,7 @@ import java.util.Set;
  * Tests the assumptions behind the reductions on every pair of a server state and a message in a
  * small model, including pairs that never meet.
  */
+@Tag("long")
 final class ReductionsTest {
     private static final ModelBounds BOUNDS =
             ModelBounds.parse("servers=3 terms=2 entries=1 crashes=1 heartbeats=1");
