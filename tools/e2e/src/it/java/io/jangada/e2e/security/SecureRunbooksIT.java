@@ -183,12 +183,14 @@ final class SecureRunbooksIT {
                         founders, Comparator.comparing(this::lastUsableEntry, Arrays::compare));
         newest.start("--force-new-cluster");
         newest.awaitData();
+        long jumped = newest.status().header().revision();
+        assertThat(jumped).isGreaterThan(revision + 1_000_000_000);
         newest.control("member", "update", newest.id(), "--peer-urls=" + newest.peerUrl());
         for (Server server : List.of(newest.next(), newest.next().next())) {
             server.generation++;
             join(newest, server);
             server.awaitData();
-            assertThat(server.status().header().revision()).isEqualTo(revision);
+            assertThat(server.status().header().revision()).isEqualTo(jumped);
         }
     }
 
