@@ -24,7 +24,7 @@ import java.util.concurrent.ExecutionException;
  * so that a wrong setting fails the start before anything is written. Thread-safe.
  */
 public final class RemoteAccess implements AutoCloseable {
-    /** Runs a command of an administrator, who is already authorized. It blocks. */
+    /** Runs a command that the admin service has already authorized. It blocks. */
     public interface Commands {
         /** Returns the rows that follow those which it has sent to {@code responses}. */
         List<AdminRow> execute(

@@ -1,5 +1,5 @@
 /**
- * The service behind {@code jangada raft} and who may call it, and the library's part of a restore,
+ * The service behind {@code jangada raft}, its access control, and the library's part of a restore,
  * a verification and a forced new cluster.
  */
 @NullMarked
