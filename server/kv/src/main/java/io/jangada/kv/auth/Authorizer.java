@@ -191,6 +191,6 @@ public final class Authorizer {
      * was authenticated. An empty {@code user} is anonymous.
      */
     public @Nullable Refusal checkExistingWatch(String user, KeyRange keyRange) {
-        return checkWatch(new Caller(user, Long.MAX_VALUE), keyRange);
+        return checkWatch(Caller.unexpiring(user), keyRange);
     }
 }

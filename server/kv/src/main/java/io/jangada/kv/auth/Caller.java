@@ -11,5 +11,13 @@ public record Caller(String name, long revision) {
     public static final Caller ANONYMOUS = new Caller("", 0);
 
     /** A member acting on its own behalf, with the rights of root. */
-    public static final Caller MEMBER = new Caller(AuthStore.ROOT, Long.MAX_VALUE);
+    public static final Caller MEMBER = unexpiring(AuthStore.ROOT);
+
+    /**
+     * Returns a caller whose identity outlasts every change of users and roles, such as the name in
+     * a certificate. It has the user's permissions at the time of each check.
+     */
+    public static Caller unexpiring(String name) {
+        return new Caller(name, Long.MAX_VALUE);
+    }
 }

@@ -5,12 +5,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.client.CallException;
 import io.jangada.client.Client;
+import io.jangada.client.Operation;
 import io.jangada.client.Permission;
 import io.jangada.client.Range;
 import io.jangada.examples.SecureTour;
+import io.jangada.kv.Key;
+import io.jangada.kv.KeyRange;
+import io.jangada.kv.auth.AuthCommand;
+import io.jangada.kv.auth.Caller;
 import io.jangada.server.config.Flags;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.ConfigLoader;
+import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.support.TestMember;
 import io.jangada.testing.Await;
 import io.jangada.testing.FreePorts;
@@ -39,6 +45,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
@@ -134,6 +141,49 @@ final class TlsTest extends OnBothTlsProviders {
                             .build()) {
                 assertThat(eve.get("k")).as("a token takes precedence").isPresent();
             }
+        }
+    }
+
+    /** A client that has only a certificate cannot log in again after a change of roles. */
+    @Test
+    void certificateOutlastsAChangeOfRolesThatTheMemberHasNotApplied() throws Exception {
+        CompletableFuture<Boolean> resumed = new CompletableFuture<>();
+        try (TestMember member =
+                        start(
+                                "--client-cert-auth",
+                                "--trusted-ca-file=" + certificates.file("ca.crt"));
+                Client root = certificates.clientBuilder(member.address(), "root").build();
+                Client alice = certificates.clientBuilder(member.address(), "alice").build()) {
+            root.users().add("root", "secret");
+            root.users().grantRole("root", "root");
+            root.users().add("alice", "secret");
+            root.users().addRole("hers");
+            root.users().grantRole("alice", "hers");
+            for (String key : List.of("kept", "revoked")) {
+                root.users()
+                        .grant("hers", new Permission(Range.key(key), Permission.Type.READWRITE));
+            }
+            root.users().enable();
+            alice.put("kept", "old");
+            Replica replica = member.replica();
+            long last = replica.status().lastLogIndex();
+
+            member.stallApply(resumed);
+            AuthCommand revoke =
+                    new AuthCommand.RevokePermission("hers", KeyRange.of(Key.of("revoked")));
+            var _ = replica.node().propose(replica.encode(Caller.MEMBER, revoke));
+            Await.until(() -> replica.status().commitIndex() > last);
+            var read = alice.async().get(Operation.Get.of(Range.key("kept")));
+            var kept = alice.async().put(Operation.Put.of("kept", "new"));
+            var revoked = alice.async().put(Operation.Put.of("revoked", "new"));
+            Await.until(() -> replica.status().commitIndex() >= last + 3);
+            resumed.complete(true);
+
+            assertThat(read.get().kvs()).hasSize(1);
+            assertThat(kept.get().header().revision()).isEqualTo(3);
+            assertThatThrownBy(revoked::get).hasMessageEndingWith("permission denied");
+        } finally {
+            resumed.complete(true);
         }
     }
 

@@ -153,7 +153,7 @@ final class ElectionObserver implements WatchDispatcher.WatchingCall {
             return;
         }
         // The caller is authenticated now. The stream outlives its token.
-        caller = new Caller(caller.name(), Long.MAX_VALUE);
+        caller = Caller.unexpiring(caller.name());
         wantedBytes = 0;
         if (found.kvs().isEmpty()) {
             leader = null;

@@ -253,7 +253,7 @@ final class LockWaiter implements WatchDispatcher.WatchingCall {
         return user.isEmpty()
                 || executor.guard()
                                 .checkOperation(
-                                        new Caller(user, Long.MAX_VALUE),
+                                        Caller.unexpiring(user),
                                         DeleteRange.of(KeyRange.of(key)),
                                         executor.replica().store())
                         == null;

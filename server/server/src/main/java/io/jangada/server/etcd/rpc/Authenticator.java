@@ -83,7 +83,7 @@ public record Authenticator(
         String token = RequestHeaders.token(exchange.headers());
         if (token == null || !auth.get().isEnabled()) {
             String name = certificateAuth ? commonName(exchange.sslSession()) : "";
-            return name.isEmpty() ? Caller.ANONYMOUS : new Caller(name, auth.get().revision());
+            return name.isEmpty() ? Caller.ANONYMOUS : Caller.unexpiring(name);
         }
         Caller caller =
                 LocalTokens.isLocal(token)
@@ -124,7 +124,7 @@ public record Authenticator(
         if (certificateAuth && !call.headers().contains(RequestHeaders.GATEWAY_MARKER)) {
             String name = commonName(call.sslSession());
             if (!name.isEmpty()) {
-                call.setCallerSource(() -> new Caller(name, auth.get().revision()));
+                call.setCallerSource(() -> Caller.unexpiring(name));
             }
         }
     }
