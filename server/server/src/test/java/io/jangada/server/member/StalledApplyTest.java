@@ -137,6 +137,24 @@ final class StalledApplyTest {
     }
 
     @Test
+    void tokenIsValidAtAMemberThatHasNotYetEnabledAuthentication() throws Exception {
+        members.forEach(TestMember::awaitLatestClusterVersion);
+        stall(follower);
+        logInAsRoot();
+        var kv = KVGrpc.newFutureStub(follower.channel());
+        var written =
+                kv.withInterceptors(MetadataUtils.newAttachHeadersInterceptor(token))
+                        .put(UNAPPLIED);
+        // The member takes the calls of one connection in order.
+        var _ =
+                MaintenanceGrpc.newBlockingStub(follower.channel())
+                        .status(StatusRequest.getDefaultInstance());
+        resumed.complete(true);
+
+        assertThat(written.get().getHeader().getRevision()).isEqualTo(2);
+    }
+
+    @Test
     void renewalsSucceedWhileApplyIsStalled() throws Exception {
         logInAsRoot();
         KeepAlive direct = new KeepAlive(leader);

@@ -58,15 +58,15 @@ public record Authenticator(
             identifyByCertificate(call);
             return null;
         }
-        boolean enabled = auth.get().isEnabled();
-        if (enabled && LocalTokens.isLocal(token)) {
+        if (auth.get().isEnabled() && LocalTokens.isLocal(token)) {
             return identifyByLocalToken(call, rules, token);
         }
         call.setCallerSource(() -> tokens.caller(token));
-        if (!enabled || tokens.caller(token) != null) {
+        if (tokens.caller(token) != null) {
             return null;
         }
-        // Status and health must not wait for a login that this member has not applied.
+        // A member that has not applied the login may not know either that authentication is on.
+        // Status and health must not wait for that.
         if (tokens.isAheadOfApplied(token) && !(rules.isAlwaysServed() && isOpen(rules))) {
             // A member that is cut off cannot tell whether the token is invalid.
             return outcome -> refuseIf(isTokenRejected(rules, token), outcome);

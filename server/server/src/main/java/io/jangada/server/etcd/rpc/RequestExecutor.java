@@ -217,13 +217,13 @@ public final class RequestExecutor {
         }
         Caller caller = call.caller();
         Proposal proposal = new Proposal(this, call, listener);
-        if (replica.isFull() && Replica.growsStore(command)) {
+        if (replica.isDiskFull() && Replica.growsStore(command)) {
             reject(proposal, caller, Refusal.NO_SPACE);
-        } else if (authorizer.isEnabled()) {
-            authorizeAndPropose(
+        } else if (authorizer.isEnabled() || lacksSpace(command)) {
+            checkAndPropose(
                     proposal,
                     caller,
-                    next -> checkPermissions(proposal, caller, command, next),
+                    next -> check(proposal, caller, command, next),
                     () -> submit(proposal, caller, command));
         } else {
             submit(proposal, caller, command);
@@ -244,16 +244,21 @@ public final class RequestExecutor {
                 StateDemand.of(command, replica.store(), inSession));
     }
 
-    /** A check of permissions that gives its verdict on the call's event loop; null permits. */
-    private interface PermissionCheck {
+    private boolean lacksSpace(Command command) {
+        return replica.isFull() && Replica.growsStore(command);
+    }
+
+    /** A check of a write that gives its verdict on the call's event loop; null permits. */
+    private interface WriteCheck {
         void run(Consumer<@Nullable Refusal> next);
     }
 
     /** Using a lease needs permission for all its keys, which may have to be read from disk. */
-    private void checkPermissions(
+    private void check(
             Proposal proposal, Caller caller, Command command, Consumer<@Nullable Refusal> next) {
-
-        if (!authorizer.isEnabled()) {
+        if (lacksSpace(command)) {
+            next.accept(Refusal.NO_SPACE);
+        } else if (!authorizer.isEnabled()) {
             next.accept(null);
         } else if (caller.name().isEmpty()) {
             next.accept(Refusal.USER_EMPTY); // Also for a transaction that names no key.
@@ -280,12 +285,12 @@ public final class RequestExecutor {
     }
 
     /**
-     * Checks permissions before proposing, so that an unauthorized client cannot fill every
-     * member's log with commands that are rejected on apply. A denial is checked again after a
-     * linearizable read, because this member may not have applied a recent grant.
+     * Checks a write before proposing it, so that a client cannot fill every member's log with
+     * commands that are rejected on apply. A refusal is checked again after a linearizable read,
+     * because this member may not have applied a recent grant, compaction or disarm.
      */
-    private void authorizeAndPropose(
-            Proposal proposal, Caller caller, PermissionCheck check, Runnable submit) {
+    private void checkAndPropose(
+            Proposal proposal, Caller caller, WriteCheck check, Runnable submit) {
         check.run(denied -> {
             if (denied == null) {
                 submit.run();
@@ -332,7 +337,7 @@ public final class RequestExecutor {
         Caller caller = call.caller();
         Proposal proposal = withSmallResponse(call, out, body);
         StateDemand demand = new StateDemand(Use.USERS, StateCosts.ofChange(command));
-        authorizeAndPropose(
+        checkAndPropose(
                 proposal,
                 caller,
                 next -> next.accept(authorizer.checkRoot(caller)),

@@ -20,7 +20,11 @@ import io.jangada.api.etcdserverpb.KVGrpc;
 import io.jangada.api.etcdserverpb.MaintenanceGrpc;
 import io.jangada.api.etcdserverpb.MaintenanceGrpc.MaintenanceBlockingStub;
 import io.jangada.api.etcdserverpb.PutRequest;
+import io.jangada.api.etcdserverpb.RangeRequest;
 import io.jangada.client.Client;
+import io.jangada.kv.Disarm;
+import io.jangada.kv.auth.Caller;
+import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.support.MetricsScrape;
 import io.jangada.server.support.TestMember;
 import io.jangada.testing.Await;
@@ -30,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 
 /** Hashes, alarms, auto-compaction and the no-op calls of the Maintenance service. */
@@ -119,6 +124,31 @@ final class MaintenanceServiceTest {
             assertThat(alarm(member, AlarmAction.DEACTIVATE).getAlarmsCount()).isEqualTo(1);
             assertThat(alarm(member, AlarmAction.GET).getAlarmsCount()).isZero();
             put(member, "b", 1);
+        }
+    }
+
+    @Test
+    void acceptsAWriteAfterADisarmThatTheMemberHasNotApplied() throws Exception {
+        CompletableFuture<Boolean> resumed = new CompletableFuture<>();
+        try (TestMember member = TestMember.start(directory, "--quota-backend-bytes=100000")) {
+            put(member, "a", 90_000);
+            assertThatThrownBy(() -> put(member, "b", 20_000)).hasMessageContaining("exceeded");
+            Replica replica = member.replica();
+            long last = replica.status().lastLogIndex();
+            member.stallApply(resumed);
+            var _ = replica.node().propose(replica.encode(Caller.MEMBER, new Disarm()));
+            Await.until(() -> replica.status().commitIndex() > last);
+
+            var kv = KVGrpc.newFutureStub(member.channel());
+            ByteString key = ByteString.copyFromUtf8("b");
+            var written = kv.put(PutRequest.newBuilder().setKey(key).build());
+            // The member takes the calls of one connection in order.
+            kv.range(RangeRequest.newBuilder().setKey(key).setSerializable(true).build()).get();
+            resumed.complete(true);
+
+            assertThat(written.get().getHeader().getRevision()).isEqualTo(3);
+        } finally {
+            resumed.complete(true);
         }
     }
 
