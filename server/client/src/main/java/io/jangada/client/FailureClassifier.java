@@ -30,6 +30,9 @@ final class FailureClassifier {
     private static final String UNSUPPORTED_FOR_LEARNER =
             "etcdserver: rpc not supported for learner";
 
+    /** A membership change is refused with this and UNAVAILABLE, before it is proposed. */
+    private static final String UNHEALTHY = "etcdserver: unhealthy cluster";
+
     private static final String TOO_MANY_REQUESTS = "etcdserver: too many requests";
 
     private static final String STANDBY = "jangada: this cluster is a read-only standby of ";
@@ -73,6 +76,9 @@ final class FailureClassifier {
         }
         if (text.equals(CORRUPT) && endpoints > 1) {
             return Failure.NOT_SENT;
+        }
+        if (text.equals(UNHEALTHY)) {
+            return Failure.REFUSED;
         }
         return switch (status.getCode()) {
             case UNAVAILABLE -> connectionLost(sent && !isSentAway(status));

@@ -50,6 +50,12 @@ final class FailureClassifierTest {
         }
     }
 
+    @Test
+    void unhealthyClusterIsARejection() {
+        assertThat(classify(Status.UNAVAILABLE, "etcdserver: unhealthy cluster", true))
+                .isEqualTo(Failure.REFUSED);
+    }
+
     /** Calls in flight when the connection closed may have been applied. */
     @Test
     void enhanceYourCalmIsNotARejection() {
