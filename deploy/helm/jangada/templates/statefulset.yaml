@@ -123,6 +123,12 @@ spec:
               echo "the member does not start while the ConfigMap {{ $name }}-maintenance has the key $ETCD_NAME"
               while [[ -e $0 ]]; do sleep 1; done
             - /etc/jangada/maintenance/$(ETCD_NAME)
+          # With the credentials and the claim, "jangada recover" can compare the volume with the continuous backup.
+          {{- if and $continuous.to $continuous.credentialsSecretName }}
+          envFrom:
+            - secretRef:
+                name: {{ quote $continuous.credentialsSecretName }}
+          {{- end }}
           env:
             {{- include "jangada.memberEnv" . | nindent 12 }}
           resources:
@@ -132,6 +138,11 @@ spec:
             - name: maintenance
               mountPath: /etc/jangada/maintenance
               readOnly: true
+            {{- if $writesClaim }}
+            - name: continuous-backup
+              mountPath: /backups
+              readOnly: true
+            {{- end }}
       containers:
         - name: jangada
           {{- include "jangada.container" . | nindent 10 }}

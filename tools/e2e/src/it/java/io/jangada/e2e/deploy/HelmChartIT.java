@@ -193,7 +193,7 @@ final class HelmChartIT {
 
         members.getFirst().close();
         containers.loseVolume("data-jangada-0");
-        Container init = kubelet.initContainer(pods.getFirst());
+        Container init = kubelet.initContainer(pods.getFirst(), "restore");
         assertThat(containers.exec(init, init.command()))
                 .as("the init container waits for no second restore")
                 .isEqualTo(new ExitResult("", 0));
@@ -272,6 +272,7 @@ final class HelmChartIT {
             containers.jangadaOk(shell, "put", "greeting", "mistake");
             Await.sparingly("the changes are backed up", () -> lists(shell, "to revision 3"));
         }
+        assertThat(lists(kubelet.initContainer(pod, "maintenance"), "to revision 3")).isTrue();
         kubernetes.kubectlOk(
                 "delete",
                 "-n",
@@ -284,7 +285,7 @@ final class HelmChartIT {
 
         helmOk(kubelet, "upgrade", backup, "restore.from=/backups/db,restore.toRevision=2");
         pod = kubelet.awaitPods(MEMBERS, 1).getFirst();
-        Container init = kubelet.initContainer(pod);
+        Container init = kubelet.initContainer(pod, "restore");
         ExitResult restored = containers.exec(init, init.command());
         assertThat(restored.status()).as(restored.out()).isZero();
         try (TestProcess _ = containers.start(kubelet.container(pod))) {
@@ -294,7 +295,7 @@ final class HelmChartIT {
         }
 
         containers.loseVolume("data-jangada-0");
-        init = kubelet.initContainer(pod);
+        init = kubelet.initContainer(pod, "restore");
         assertThat(containers.exec(init, init.command()).out()).startsWith("not restoring");
         assertThat(containers.volume("data-jangada-0")).isEmptyDirectory();
     }
@@ -570,7 +571,7 @@ final class HelmChartIT {
         byte[] bytes = Files.readAllBytes(backup);
         Files.write(truncated, Arrays.copyOf(bytes, bytes.length / 2));
         for (JsonObject pod : pods) {
-            Container init = kubelet.initContainer(pod);
+            Container init = kubelet.initContainer(pod, "restore");
             TestProcess waiting = containers.start(init);
             waiting.awaitLine("waiting for a backup");
             if (pod.equals(pods.getFirst())) {

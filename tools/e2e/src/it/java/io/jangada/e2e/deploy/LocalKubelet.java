@@ -97,9 +97,9 @@ record LocalKubelet(
         return prepare(pod, mainContainer(pod));
     }
 
-    /** Prepares the init container that restores a backup. */
-    Container initContainer(JsonObject pod) throws IOException {
-        return prepare(pod, named(objects(pod, "spec.initContainers"), "restore"));
+    /** Prepares the init container with this name. */
+    Container initContainer(JsonObject pod, String name) throws IOException {
+        return prepare(pod, named(objects(pod, "spec.initContainers"), name));
     }
 
     private static JsonObject mainContainer(JsonObject pod) {
