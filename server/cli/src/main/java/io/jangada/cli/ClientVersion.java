@@ -7,7 +7,7 @@ public final class ClientVersion {
     public static final String NUMBER = "0.8.0";
 
     /** The version of the etcd API that the client speaks. */
-    private static final String API = "3.6";
+    private static final String API = "3.7";
 
     static final String TEXT = "jangada version: " + NUMBER + "\nAPI version: " + API + "\n";
 

@@ -495,7 +495,7 @@ final class CommandRunnerTest {
                                 Run 'jangada endpoint --help' for usage.
                                 """,
                                 1));
-        assertThat(run(Map.of(), "version").out()).endsWith("API version: 3.6\n");
+        assertThat(run(Map.of(), "version").out()).endsWith("API version: 3.7\n");
         assertThat(run(Map.of(), "get", "a", "--command-timeout=0s").err())
                 .contains("\"0s\" is not positive");
         assertThat(run(Map.of(), "user", "add", "--interactive").err())
