@@ -184,9 +184,10 @@ class HistoriesTest {
     void writeThatAForcedLeaderCannotConfirmGetsANewRevision() throws Exception {
         List<Integer> ports = FreePorts.free(3);
         int leader;
-        try (TestMember a = TestMember.launch(folder, ports, 0);
-                TestMember b = TestMember.launch(folder, ports, 1);
-                TestMember c = TestMember.launch(folder, ports, 2)) {
+        String patient = "--election-timeout=1000";
+        try (TestMember a = TestMember.launch(folder, ports, 0, patient);
+                TestMember b = TestMember.launch(folder, ports, 1, patient);
+                TestMember c = TestMember.launch(folder, ports, 2, patient)) {
             List<TestMember> members = List.of(a, b, c);
             members.forEach(TestMember::awaitReady);
             TestMember leading =

@@ -48,6 +48,7 @@ import io.jangada.server.datadir.ConfigLoader;
 import io.jangada.server.datadir.TestHosts;
 import io.jangada.server.support.MetricsScrape;
 import io.jangada.server.support.TestMember;
+import io.jangada.testing.Await;
 import io.jangada.testing.FreePorts;
 
 import org.junit.jupiter.api.Tag;
@@ -243,6 +244,7 @@ final class JoiningTest {
         LockRequest lock = LockRequest.newBuilder().setName(KEY).build();
         assertThat(LockGrpc.newBlockingStub(left.channel()).lock(lock).getKey().isEmpty())
                 .isFalse();
+        long keys = left.replica().store().keys();
         LeaderRequest observed = LeaderRequest.newBuilder().setName(KEY).build();
         ErrorObserver<LeaseKeepAliveResponse> renewing = new ErrorObserver<>();
         ErrorObserver<LeaderResponse> observing = new ErrorObserver<>();
@@ -251,6 +253,7 @@ final class JoiningTest {
         requiringLeader(ElectionGrpc.newStub(left.channel())).observe(observed, observing);
         requiringLeader(LockGrpc.newStub(left.channel())).lock(lock, waiting);
         List<ErrorObserver<?>> all = List.of(watch(left), renewing, observing, waiting);
+        Await.until("the lock waits", () -> left.replica().store().keys() == keys + 1);
         assertThat(all).noneMatch(each -> each.reason.isDone());
         gone.stop();
         for (ErrorObserver<?> each : all) {

@@ -57,7 +57,7 @@ final class MajorityLostIT {
         Path old = CLUSTER.directory().resolve("old");
         Files.move(CLUSTER.data(other), old);
         Files.move(CLUSTER.data(leader), CLUSTER.directory().resolve("lost"));
-        long clusterId = CLUSTER.status(self).orElseThrow().header().clusterId();
+        long clusterId = CLUSTER.awaitStatus(self).header().clusterId();
         CLUSTER.kill(self);
 
         startForced(self);

@@ -172,7 +172,7 @@ abstract class BadInputCases {
             Await.until("m0 refuses", () -> logged(0, line));
             foreignPeer.awaitLine(" WARN  OutboundConnection: refused by peer ");
             CLUSTER.client(0).put("meanwhile", "two of three");
-            assertThat(foreignPeer.log()).doesNotContain("ready to serve");
+            assertThat(foreignPeer.log()).doesNotContain("ready to serve client requests");
         } finally {
             CLUSTER.start(2);
         }

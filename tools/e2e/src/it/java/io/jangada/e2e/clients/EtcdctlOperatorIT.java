@@ -126,9 +126,7 @@ final class EtcdctlOperatorIT {
     @Test
     void allMembersHaveTheSameHash() {
         etcdctl.assertPrints("OK\n", "put", "hashed", "1");
-        for (int i = 0; i < EndToEndCluster.MEMBERS; i++) {
-            CLUSTER.awaitServing(i);
-        }
+        CLUSTER.awaitAllServing();
         String endpoints = String.join(",", CLUSTER.endpoints());
         ExitResult hashes = etcdctl.runAt(endpoints, "endpoint", "hashkv");
         assertThat(hashes.out().lines()).hasSize(EndToEndCluster.MEMBERS);
@@ -146,11 +144,10 @@ final class EtcdctlOperatorIT {
         String id = add("spare", "http://127.0.0.1:1", false);
         assertThat(retryUntilSuccess("member", "update", id, "--peer-urls=http://127.0.0.1:2"))
                 .matches("Member +" + id + " updated in cluster +[0-9a-f]+\n");
-        assertThat(etcdctl.run("member", "list").out())
-                .contains(id + ", unstarted, , http://127.0.0.1:2, , false\n");
+        assertThat(listMembers()).contains(id + ", unstarted, , http://127.0.0.1:2, , false\n");
         assertThat(retryUntilSuccess("member", "remove", id))
                 .matches("Member +" + id + " removed from cluster +[0-9a-f]+\n");
-        assertThat(etcdctl.run("member", "list").out().lines()).hasSize(EndToEndCluster.MEMBERS);
+        assertThat(listMembers().lines()).hasSize(EndToEndCluster.MEMBERS);
     }
 
     @Test
@@ -170,6 +167,12 @@ final class EtcdctlOperatorIT {
             retryUntilSuccess("member", "remove", id);
             assertThat(joiner.program().awaitExit()).isEqualTo(LeaderReplacementScenario.REMOVED);
         }
+    }
+
+    /** etcdctl 3.4 gets the list from the member's own state, which may lag. */
+    private String listMembers() {
+        CLUSTER.awaitAllServing();
+        return etcdctl.run("member", "list").out();
     }
 
     /** Adds a member and returns its ID. */

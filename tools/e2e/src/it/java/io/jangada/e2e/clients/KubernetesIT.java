@@ -156,12 +156,23 @@ final class KubernetesIT {
     /** The API server compacts the history, so a paginated list at an old revision expires. */
     @Test
     void continueTokenExpiresAfterCompaction() {
-        String first = kubernetes.kubectlOk("get", "--raw=/api/v1/namespaces?limit=1");
+        Await.sparingly(
+                "a token is used before it expires",
+                () -> read(secondPage()).contains("\"kind\":\"NamespaceList\""));
+        String page = secondPage();
+        Await.sparingly("it expires", () -> read(page).contains("Expired"));
+    }
+
+    /** Lists the first namespace, and returns the path of the next page. */
+    private static String secondPage() {
+        String path = "/api/v1/namespaces?limit=1";
+        String first = kubernetes.kubectlOk("get", "--raw=" + path);
         Matcher token = Pattern.compile("\"continue\":\"([^\"]+)\"").matcher(first);
         assertThat(token.find()).as(first).isTrue();
-        String next = "--raw=/api/v1/namespaces?limit=1&continue=" + token.group(1);
-        assertThat(kubernetes.kubectlOk("get", next)).contains("\"kind\":\"NamespaceList\"");
-        Await.sparingly(
-                "it expires", () -> kubernetes.kubectl("get", next).out().contains("Expired"));
+        return path + "&continue=" + token.group(1);
+    }
+
+    private static String read(String path) {
+        return kubernetes.kubectl("get", "--raw=" + path).out();
     }
 }

@@ -25,7 +25,7 @@ import java.util.List;
 
 /** A lease lives for as long as its client renews it, whichever member leads, and then expires. */
 abstract class LeaseCases {
-    private static final int SECONDS = 6;
+    private static final int SECONDS = 9;
     private static final Duration LONGER_THAN_THE_LEASE = Duration.ofSeconds(SECONDS + 2);
 
     @TempDir private static Path folder;
@@ -45,10 +45,12 @@ abstract class LeaseCases {
         Lease own = client.grantLease(SECONDS);
         long stoppedNanos;
         try (KeepAlive keepAlive = client.keepAlive(own.id(), _ -> {});
-                TestProcess _ =
+                TestProcess renewing =
                         TestProcess.start(
                                 folder.resolve("renewing.log"),
                                 etcdctl("lease", "keep-alive", lease))) {
+            // The Go client gives up if its first renewal takes three seconds.
+            renewing.awaitLine("keepalived");
             for (int i = 0; i < Sampling.count(1, 2); i++) {
                 int leader = CLUSTER.awaitLeader();
                 CLUSTER.kill(leader);

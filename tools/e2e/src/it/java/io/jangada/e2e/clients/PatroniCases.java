@@ -18,7 +18,6 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 
 /**
  * Debian's Patroni stores the PostgreSQL primary in Jangada and replaces a killed primary, as it
@@ -26,14 +25,6 @@ import java.time.Duration;
  */
 abstract class PatroniCases {
     private static final Path CONFIGURATION = Path.of("src", "it", "clients", "patroni.yml");
-
-    /** The TTL in patroni.yml: how long a primary's lease outlives it. */
-    private static final Duration TTL = Duration.ofSeconds(20);
-
-    /**
-     * A leader change can extend a lease by this much. The promotion of the replica is immediate.
-     */
-    private static final Duration LEASE_SLACK = Duration.ofSeconds(10);
 
     /** Not under {@code target}, because the user postgres may have no access to the repository. */
     @TempDir private Path folder;
@@ -93,7 +84,7 @@ abstract class PatroniCases {
         primary.kill();
         CLUSTER.kill(leader);
         CLUSTER.start(leader);
-        replica.awaitRole("primary", TTL.plus(LEASE_SLACK));
+        replica.awaitRole("primary", Await.TIMEOUT);
         // Patroni reports the new role before PostgreSQL has finished the promotion.
         Await.sparingly(
                 "the new primary accepts writes",

@@ -127,7 +127,7 @@ final class SessionIT {
         for (int member : survivors) {
             assertThat(Answers.from(member, session)).isEqualTo(first);
         }
-        long lastIndex = CLUSTER.status(survivors[0]).orElseThrow().raftIndex();
+        long lastIndex = CLUSTER.awaitStatus(survivors[0]).raftIndex();
         Await.until(
                 "the survivors have compacted their logs",
                 () -> {

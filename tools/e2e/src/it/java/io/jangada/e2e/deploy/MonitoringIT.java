@@ -115,7 +115,7 @@ final class MonitoringIT {
         command.add("--backup-to=" + folder.resolve("backup"));
         command.add("--listen-peer-urls=" + peer);
         command.add("--initial-advertise-peer-urls=" + peer);
-        start("tls", command.toArray(String[]::new)).awaitLine("ready to serve");
+        start("tls", command.toArray(String[]::new)).awaitLine("ready to serve client requests");
     }
 
     private void startStandby() {

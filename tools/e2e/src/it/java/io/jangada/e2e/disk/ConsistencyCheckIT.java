@@ -153,7 +153,7 @@ final class ConsistencyCheckIT {
     }
 
     private long memberId(int member) {
-        return cluster.status(member).orElseThrow().header().memberId();
+        return cluster.awaitStatus(member).header().memberId();
     }
 
     private void start(String... flags) throws IOException {

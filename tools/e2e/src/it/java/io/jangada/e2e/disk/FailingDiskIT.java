@@ -345,7 +345,7 @@ final class FailingDiskIT {
         List<String> lines = CLUSTER.member(member).log().lines().toList();
         // Only the lines of this run. Earlier runs wrote to the same file.
         int start = lines.size() - 1;
-        while (start >= 0 && !lines.get(start).contains("ready to serve")) {
+        while (start >= 0 && !lines.get(start).contains("ready to serve client requests")) {
             start--;
         }
         assertThat(lines.subList(start + 1, lines.size()))

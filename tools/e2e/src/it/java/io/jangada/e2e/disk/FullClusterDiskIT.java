@@ -89,11 +89,7 @@ final class FullClusterDiskIT {
         String all =
                 String.join(",", CLUSTER.endpoint(0), CLUSTER.endpoint(1), CLUSTER.endpoint(2));
         for (int i = 0; i < 20; i++) {
-            assertThat(
-                            new Etcdctl(CLUSTER)
-                                    .runAt(all, "--command-timeout=30s", "put", "k", "v")
-                                    .status())
-                    .isZero();
+            assertThat(new Etcdctl(CLUSTER).runAt(all, "put", "k", "v").status()).isZero();
         }
         DISKS.free(victim);
         awaitWritable(victim);

@@ -29,7 +29,6 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -92,7 +91,7 @@ final class FullDiskIT {
                                     ballast.toString()))
                     .isZero();
             written = 1;
-            while (tryPut(client, written)) {
+            while (tryPut(client.withTimeout(Await.TIMEOUT), written)) {
                 written++;
                 assertThat(written).as("the disk gets full").isLessThan(100);
             }
@@ -100,6 +99,7 @@ final class FullDiskIT {
                     catchThrowableOfType(CallException.class, () -> client.put("more", "x"));
             assertThat(refused.code()).isEqualTo("RESOURCE_EXHAUSTED");
             assertThat(refused).hasMessage("etcdserver: mvcc: database space exceeded");
+            member.awaitLine("the disk is full: ");
             assertThat(log).content().containsPattern("WARN  \\w+: the disk is full: ");
             assertThat(client.get("key0").map(KeyValue::text)).hasValue(value(0));
             assertThat(freeBytes())
@@ -108,7 +108,7 @@ final class FullDiskIT {
 
             Files.delete(ballast);
             int next = written;
-            Await.until("written again", Duration.ofSeconds(10), () -> tryPut(client, next));
+            Await.until("written again", () -> tryPut(client, next));
             written++;
             member.kill();
             member.awaitExit();
@@ -205,7 +205,7 @@ final class FullDiskIT {
             Await.until("two segments are preallocated", () -> freeBytes() < 832L * MIB);
             assertThatThrownBy(() -> createFiles(300)).hasMessageContaining("No space left");
             int written = 1;
-            while (tryPut(client, written)) {
+            while (tryPut(client.withTimeout(Await.TIMEOUT), written)) {
                 written++;
                 assertThat(written).as("the member needs a new file").isLessThan(200);
             }

@@ -43,7 +43,7 @@ final class ClusterQuotaIT {
                             }
                         })
                 .hasMessageContaining("database space exceeded");
-        assertThat(CLUSTER.status(0).orElseThrow().dbSize()).isBetween(89L * MIB, 90L * MIB);
+        assertThat(CLUSTER.awaitStatus(0).dbSize()).isBetween(89L * MIB, 90L * MIB);
         assertThat(CLUSTER.client(1).get("k350")).isPresent();
         assertThat(CLUSTER.client(2).get("k350")).isPresent();
         HostileClientsIT.assertAliveWithoutOutOfMemory(CLUSTER);
@@ -51,7 +51,7 @@ final class ClusterQuotaIT {
         restart(2, "-Xmx64m", 200 * MIB);
         awaitQuota(100 * MIB, 0, 1, 2);
 
-        long limiting = CLUSTER.status(1).orElseThrow().header().memberId();
+        long limiting = CLUSTER.awaitStatus(1).header().memberId();
         CLUSTER.kill(1);
         CLUSTER.awaitLeader(0, 2);
         awaitQuota(100 * MIB, 0, 2);

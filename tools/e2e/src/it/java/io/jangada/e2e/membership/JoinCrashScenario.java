@@ -264,7 +264,7 @@ public final class JoinCrashScenario implements AutoCloseable {
      * leader takes it on demand, at whichever index the load has reached.
      */
     private List<String> snapshotIds() {
-        MemberStatus leader = cluster.status(cluster.awaitLeader()).orElseThrow();
+        MemberStatus leader = cluster.awaitStatus(cluster.awaitLeader());
         return LongStream.range(leader.raftAppliedIndex(), leader.raftIndex() + WRITES_PER_JOIN_MAX)
                 .mapToObj(index -> "%016x-%016x".formatted(index, leader.raftTerm()))
                 .toList();

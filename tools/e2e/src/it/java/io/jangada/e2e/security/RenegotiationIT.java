@@ -44,7 +44,7 @@ final class RenegotiationIT {
         SSLContext trustAll = SSLContext.getInstance("TLS");
         trustAll.init(null, new TrustManager[] {Trust.insecureTrustAll()}, null);
         try (TestProcess member = TestProcess.start(folder.resolve("log"), command)) {
-            member.awaitLine("ready to serve");
+            member.awaitLine("ready to serve client requests");
             assertThat(member.log()).containsOnlyOnce("TLS for the client port uses " + name);
             try (SSLSocket socket =
                     (SSLSocket) trustAll.getSocketFactory().createSocket("127.0.0.1", port)) {

@@ -23,7 +23,7 @@ final class TokensIT {
     private static final String ACCEPTED = "revision";
     private static final String REJECTED = "invalid auth token";
     private static final int HOUR = 3600;
-    private static final Pattern READY = Pattern.compile("ready to serve");
+    private static final Pattern READY = Pattern.compile("ready to serve client requests");
     private static final SkewedClocks CLOCKS = new SkewedClocks(new MemberEnvironment.Loopback());
 
     @RegisterExtension

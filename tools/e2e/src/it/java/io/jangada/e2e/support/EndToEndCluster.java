@@ -141,7 +141,7 @@ public final class EndToEndCluster extends ProcessCluster<TestProcess>
     /** Also lets {@code prepare} fill each member's {@link #data} first. */
     public void startAll(List<String> server, IntConsumer prepare) throws IOException {
         launchAll(server, prepare);
-        IntStream.range(0, size()).forEach(this::awaitServing);
+        awaitAllServing();
     }
 
     /** Starts all members, and does not wait until they serve. */
@@ -272,6 +272,16 @@ public final class EndToEndCluster extends ProcessCluster<TestProcess>
         } catch (CallException unreachable) {
             return Optional.empty();
         }
+    }
+
+    /** Returns the status of a member that runs, however slowly it responds. */
+    public MemberStatus awaitStatus(int i) {
+        return client.withTimeout(Await.TIMEOUT).status(endpoint(i));
+    }
+
+    /** Waits until all members have applied every change that was acknowledged before. */
+    public void awaitAllServing() {
+        IntStream.range(0, size()).forEach(this::awaitServing);
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.jangada.e2e.support;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.e2e.support.TestProcess.ExitResult;
+import io.jangada.testing.Await;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -70,6 +71,7 @@ public final class Etcdctl {
 
     private static List<String> command(String endpoints, String... arguments) {
         List<String> command = new ArrayList<>(List.of("etcdctl", "--endpoints", endpoints));
+        command.add("--command-timeout=" + Await.TIMEOUT.toSeconds() + "s");
         command.addAll(List.of(arguments));
         return command;
     }

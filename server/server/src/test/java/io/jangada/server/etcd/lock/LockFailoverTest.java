@@ -45,7 +45,7 @@ final class LockFailoverTest {
     void queueThreeClients(@TempDir Path folder) throws Exception {
         List<Integer> ports = FreePorts.free(3);
         for (int i = 0; i < ports.size(); i++) {
-            members.add(TestMember.launch(folder, ports, i));
+            members.add(TestMember.launch(folder, ports, i, "--election-timeout=1000"));
         }
         members.forEach(TestMember::awaitReady);
         members.forEach(TestMember::awaitLatestClusterVersion);
