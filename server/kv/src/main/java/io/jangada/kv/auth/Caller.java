@@ -4,7 +4,8 @@ package io.jangada.kv.auth;
  * The user behind a request, as authenticated by the member that received it.
  *
  * @param name the user name; empty if the caller is anonymous
- * @param revision the {@link AuthStore#revision} at authentication; 0 if the caller is anonymous
+ * @param revision the {@link AuthStore#revision} at authentication; 0 if the caller is anonymous,
+ *     and the largest value if it is {@link #unexpiring}
  */
 public record Caller(String name, long revision) {
     /** A caller without credentials. */

@@ -77,7 +77,8 @@ public final class Services {
                                 tokens,
                                 security.commonNameIsUser(),
                                 security.statusRequiresLogin(),
-                                replica.node()::isDiskFull),
+                                replica.node()::isDiskFull,
+                                () -> replica.status().lastApplied()),
                         new MethodPermissions(
                                 auth,
                                 security.secure(),

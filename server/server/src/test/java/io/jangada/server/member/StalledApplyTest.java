@@ -24,6 +24,7 @@ import io.jangada.api.etcdserverpb.PutRequest;
 import io.jangada.api.etcdserverpb.RangeRequest;
 import io.jangada.api.etcdserverpb.StatusRequest;
 import io.jangada.api.etcdserverpb.StatusResponse;
+import io.jangada.kv.auth.AuthCommand;
 import io.jangada.server.support.RawCalls;
 import io.jangada.server.support.TestMember;
 import io.jangada.testing.FreePorts;
@@ -152,6 +153,22 @@ final class StalledApplyTest {
         resumed.complete(true);
 
         assertThat(written.get().getHeader().getRevision()).isEqualTo(2);
+    }
+
+    @Test
+    void tokenOutlastsAChangeOfRolesThatItsReadWaitsFor() throws Exception {
+        logInAsRoot();
+        leader.commitWithoutApplying(new AuthCommand.AddRole("unrelated"), resumed);
+        var kv =
+                KVGrpc.newFutureStub(leader.channel())
+                        .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(token));
+        RangeRequest range = RangeRequest.newBuilder().setKey(UNAPPLIED.getKey()).build();
+        var read = kv.range(range);
+        // The member takes the calls of one connection in order.
+        kv.range(range.toBuilder().setSerializable(true).build()).get();
+        resumed.complete(true);
+
+        assertThat(read.get().getCount()).isZero();
     }
 
     @Test

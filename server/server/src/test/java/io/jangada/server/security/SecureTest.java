@@ -1,11 +1,16 @@
 package io.jangada.server.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.Channel;
 import io.grpc.Grpc;
 import io.grpc.ManagedChannel;
 import io.grpc.TlsChannelCredentials;
+import io.jangada.client.Client;
+import io.jangada.client.Operation;
+import io.jangada.client.Range;
+import io.jangada.kv.auth.AuthCommand;
 import io.jangada.server.etcd.auth.PermissionMatrix;
 import io.jangada.server.support.TestMember;
 import io.jangada.testing.FreePorts;
@@ -34,6 +39,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 import javax.net.ssl.KeyManager;
@@ -90,6 +96,34 @@ final class SecureTest extends OnBothTlsProviders {
             assertThat(isServed(new Socket(InetAddress.getLoopbackAddress(), port)))
                     .as("no TLS")
                     .isFalse();
+        }
+    }
+
+    @Test
+    void servesAUserOnceAuthenticationIsEnabledInTheLog() throws Exception {
+        certificates.client("root", "alice");
+        CompletableFuture<Boolean> resumed = new CompletableFuture<>();
+        String[] flags = certificates.secureSingleMemberFlags(FreePorts.free());
+        try (TestMember member = TestMember.start(data, flags);
+                Client root = certificates.clientBuilder(member.address(), "root").build();
+                Client alice = certificates.clientBuilder(member.address(), "alice").build()) {
+            for (String user : List.of("root", "alice")) {
+                root.users().add(user, "secret");
+                root.users().grantRole(user, "root");
+            }
+            assertThatThrownBy(() -> alice.get("k")).hasMessageEndingWith("permission denied");
+            member.commitWithoutApplying(new AuthCommand.Enable(), resumed);
+
+            var read = alice.async().get(Operation.Get.of(Range.key("k")));
+            // The member takes the calls of one connection in order.
+            assertThatThrownBy(
+                            () -> alice.status("https://127.0.0.1:" + member.address().getPort()))
+                    .hasMessageEndingWith("permission denied");
+            resumed.complete(true);
+
+            assertThat(read.get().kvs()).isEmpty();
+        } finally {
+            resumed.complete(true);
         }
     }
 

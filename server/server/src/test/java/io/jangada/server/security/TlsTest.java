@@ -12,11 +12,9 @@ import io.jangada.examples.SecureTour;
 import io.jangada.kv.Key;
 import io.jangada.kv.KeyRange;
 import io.jangada.kv.auth.AuthCommand;
-import io.jangada.kv.auth.Caller;
 import io.jangada.server.config.Flags;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.ConfigLoader;
-import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.support.TestMember;
 import io.jangada.testing.Await;
 import io.jangada.testing.FreePorts;
@@ -165,18 +163,15 @@ final class TlsTest extends OnBothTlsProviders {
             }
             root.users().enable();
             alice.put("kept", "old");
-            Replica replica = member.replica();
-            long last = replica.status().lastLogIndex();
+            member.commitWithoutApplying(
+                    new AuthCommand.RevokePermission("hers", KeyRange.of(Key.of("revoked"))),
+                    resumed);
+            long last = member.replica().status().lastLogIndex();
 
-            member.stallApply(resumed);
-            AuthCommand revoke =
-                    new AuthCommand.RevokePermission("hers", KeyRange.of(Key.of("revoked")));
-            var _ = replica.node().propose(replica.encode(Caller.MEMBER, revoke));
-            Await.until(() -> replica.status().commitIndex() > last);
             var read = alice.async().get(Operation.Get.of(Range.key("kept")));
             var kept = alice.async().put(Operation.Put.of("kept", "new"));
             var revoked = alice.async().put(Operation.Put.of("revoked", "new"));
-            Await.until(() -> replica.status().commitIndex() >= last + 3);
+            Await.until(() -> member.replica().status().commitIndex() >= last + 2);
             resumed.complete(true);
 
             assertThat(read.get().kvs()).hasSize(1);

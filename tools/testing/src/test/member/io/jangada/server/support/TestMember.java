@@ -12,9 +12,12 @@ import io.jangada.embedded.internal.host.LifecycleEnvironment;
 import io.jangada.embedded.internal.host.LogLimits;
 import io.jangada.frontend.memory.MemoryAccount;
 import io.jangada.frontend.memory.MemoryBudget;
+import io.jangada.kv.auth.AuthCommand;
+import io.jangada.kv.auth.Caller;
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.Stop;
 import io.jangada.node.internal.member.NodeRuntime;
+import io.jangada.raft.Bytes;
 import io.jangada.server.config.Flags;
 import io.jangada.server.config.MemberUrl;
 import io.jangada.server.config.ServerConfig;
@@ -178,6 +181,20 @@ public final class TestMember implements AutoCloseable {
     /** Stops the Raft node alone, so that the member keeps its clients but cannot serve them. */
     public void closeNode() throws ReflectiveOperationException {
         ((NodeRuntime<?>) field(member, "node")).close();
+    }
+
+    /** Commits a change of users or roles, which the member applies only after {@code until}. */
+    public void commitWithoutApplying(AuthCommand change, CompletableFuture<?> until) {
+        commitWithoutApplying(replica().encode(Caller.MEMBER, change), until);
+    }
+
+    /** Commits a log entry, which the member applies only after {@code until}. */
+    public void commitWithoutApplying(Bytes entry, CompletableFuture<?> until) {
+        awaitLatestClusterVersion();
+        stallApply(until);
+        long last = replica().status().lastLogIndex();
+        var _ = replica().node().propose(entry);
+        Await.until(() -> replica().status().commitIndex() > last);
     }
 
     /** Blocks the apply thread, on which a read's callback runs unless the read is complete. */

@@ -84,10 +84,13 @@ public record MemberChangeExecutor(
         return isTransient(thrown);
     }
 
-    /** A client would repeat the change on another member after {@code BEHIND}. */
+    /** A client takes {@code BEHIND} and {@code UNHEALTHY} to mean that nothing was done. */
     @Override
     public Throwable asUnknown(Throwable thrown) {
-        return errorOf(thrown) == EtcdError.BEHIND ? noResponse(timeout) : thrown;
+        EtcdError error = errorOf(thrown);
+        return error == EtcdError.BEHIND || error == EtcdError.UNHEALTHY
+                ? noResponse(timeout)
+                : thrown;
     }
 
     private final class Execution extends MembershipChanger {

@@ -39,14 +39,13 @@ public record KeysService(RequestExecutor executor) implements KeysGrpc.AsyncSer
     public void list(KeyListRequest request, StreamObserver<KeyListResponse> out) {
         requireNotNegative("limit", request.getLimit());
         CallContext call = CallContext.current();
-        Caller caller = call.caller();
         start(
                 request.getSerializable(),
                 out,
                 () ->
                         listResponse(
                                 read(
-                                        caller,
+                                        call.caller(),
                                         request.getPrefix(),
                                         request.getDelimiter(),
                                         request.getRevision(),
@@ -63,14 +62,14 @@ public record KeysService(RequestExecutor executor) implements KeysGrpc.AsyncSer
     @Override
     public void usage(KeyUsageRequest request, StreamObserver<KeyUsageResponse> out) {
         requireNotNegative("start_revision", request.getStartRevision());
-        Caller caller = CallContext.current().caller();
+        CallContext call = CallContext.current();
         start(
                 request.getSerializable(),
                 out,
                 () ->
                         usageResponse(
                                 read(
-                                        caller,
+                                        call.caller(),
                                         request.getPrefix(),
                                         request.getDelimiter(),
                                         request.getRevision(),

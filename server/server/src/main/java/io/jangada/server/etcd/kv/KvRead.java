@@ -12,7 +12,6 @@ import io.jangada.kv.Range;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
 import io.jangada.kv.Txn;
-import io.jangada.kv.auth.Caller;
 import io.jangada.kv.internal.record.StoredPairs;
 import io.jangada.kv.store.ResultBudget;
 import io.jangada.kv.store.Store;
@@ -44,7 +43,6 @@ final class KvRead {
     private final KvResponder responder;
     private final CallContext call;
     private final Operation operation;
-    private final Caller caller;
     private final ResponseReservation reservation;
     private final boolean singleKeys;
 
@@ -58,7 +56,6 @@ final class KvRead {
         this.responder = responder;
         this.call = responder.call;
         this.operation = operation;
-        this.caller = call.caller();
         this.reservation = new ResponseReservation(call, responder.out, this::start);
         this.singleKeys = readsSingleKeys(operation);
     }
@@ -79,7 +76,7 @@ final class KvRead {
             budget.sortInPasses();
         }
         // A read has no leases, so the check does not touch the store.
-        Refusal denied = responder.executor.guard().checkOperation(caller, operation, store);
+        Refusal denied = responder.executor.guard().checkOperation(call.caller(), operation, store);
         switch (denied != null ? denied : executeCharged(store, budget, mayBlock)) {
             case null ->
                     responder.executor.readers().readKeys(call, responder.out, () -> read(true));

@@ -14,8 +14,8 @@ import java.util.function.Consumer;
  * role revoked or a password changed. Without a quorum, a {@link LocalBackup} and a hash go on with
  * the users of this store; see {@link LocalFallback}.
  *
- * <p>Reads and writes of keys need no such barrier: they carry the revision of the users and roles
- * that their token was checked against, and are authorized by the state that they read or change.
+ * <p>Reads and writes of keys need no such barrier: they are authorized by the state that they read
+ * or change, which refuses a token that was checked against older users and roles.
  */
 final class AdminBarrier {
     private static final System.Logger LOG = System.getLogger(AdminBarrier.class.getName());

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.security.cert.X509Certificate;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -38,7 +39,8 @@ public record Authenticator(
         AuthTokens tokens,
         boolean certificateAuth,
         boolean statusRequiresLogin,
-        BooleanSupplier diskFull) {
+        BooleanSupplier diskFull,
+        LongSupplier appliedIndex) {
 
     /** The key under which a TLS session keeps its client's name, which is costly to parse. */
     private static final String COMMON_NAME = "io.jangada.commonName";
@@ -67,7 +69,8 @@ public record Authenticator(
         }
         // A member that has not applied the login may not know either that authentication is on.
         // Status and health must not wait for that.
-        if (tokens.isAheadOfApplied(token) && !(rules.isAlwaysServed() && isOpen(rules))) {
+        if (tokens.isIssuedAfter(token, appliedIndex.getAsLong())
+                && !(rules.isAlwaysServed() && isOpen(rules))) {
             // A member that is cut off cannot tell whether the token is invalid.
             return outcome -> refuseIf(isTokenRejected(rules, token), outcome);
         }

@@ -5,6 +5,7 @@ import io.jangada.frontend.call.ClientKind;
 import io.jangada.frontend.call.ServiceCall;
 import io.jangada.frontend.call.ServiceMethod;
 import io.jangada.frontend.http.HttpExchange;
+import io.jangada.kv.auth.AuthStore;
 import io.jangada.kv.auth.Caller;
 import io.jangada.node.ReadOutcome;
 import io.jangada.server.etcd.state.EtcdError;
@@ -119,10 +120,20 @@ public final class CallChecks {
             executor.standby.checkRenewalOfPatroni(call);
         }
         Authenticator.AfterRead recheck = authenticator.identify(call, rules);
-        if (recheck == null) {
+        if (recheck != null) {
+            authorizeAfterRead(call, rules, recheck);
+        } else if (permissions.isLockedDown(rules)
+                && !rules.isAlwaysServed()
+                && !call.caller().name().equals(AuthStore.ROOT)) {
+            // Another member may just have enabled authentication.
+            authorizeAfterRead(call, rules, _ -> {});
+        } else {
             authorize(call, rules);
-            return;
         }
+    }
+
+    private void authorizeAfterRead(
+            ServiceCall call, MethodRules rules, Authenticator.AfterRead recheck) {
         Consumer<ReadOutcome> resume =
                 outcome ->
                         call.execute(() ->

@@ -49,8 +49,13 @@ public record MethodPermissions(
         }
     }
 
+    /** Returns whether the call is only for root because authentication is not enabled yet. */
+    boolean isLockedDown(MethodRules rules) {
+        return strict && !auth.get().isEnabled() && !rules.isHealth();
+    }
+
     private @Nullable EtcdError checkRoot(Caller caller, MethodRules rules) {
-        if (strict && !auth.get().isEnabled() && !rules.isHealth()) {
+        if (isLockedDown(rules)) {
             return caller.name().equals(AuthStore.ROOT) ? null : EtcdError.PERMISSION_DENIED;
         }
         Refusal refusal = rules.isRootOnly() ? auth.get().checkRoot(caller) : null;

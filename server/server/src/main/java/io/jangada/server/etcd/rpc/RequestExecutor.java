@@ -304,7 +304,18 @@ public final class RequestExecutor {
                             reject(proposal, caller, stillDenied);
                         }
                     };
-            afterRead(proposal.call(), proposal::fail, () -> check.run(decide));
+            // The read holds the request even if its client cancels the call.
+            Runnable unpin = proposal.call().memory().pinRequest();
+            afterRead(
+                    proposal.call(),
+                    error -> {
+                        unpin.run();
+                        proposal.fail(error);
+                    },
+                    () -> {
+                        unpin.run();
+                        check.run(decide);
+                    });
         });
     }
 

@@ -71,9 +71,6 @@ public final class AuthTokens {
     /** No simple token was last used before this time. */
     private volatile long oldestUseNanos;
 
-    /** The index of the last login that was applied here. */
-    private volatile long lastLoginIndex;
-
     private volatile boolean caughtUp;
 
     /** Stores or, for null, deletes a login entry by its record's name. Apply thread only. */
@@ -161,7 +158,6 @@ public final class AuthTokens {
             records.accept(RECORD_PREFIX + index, login);
             limitRootTokens();
         }
-        lastLoginIndex = index;
     }
 
     void chargeTo(StateMemory state) {
@@ -239,7 +235,6 @@ public final class AuthTokens {
                     if (name.startsWith(RECORD_PREFIX)) {
                         long index = Long.parseLong(name.substring(RECORD_PREFIX.length()));
                         boolean _ = add(login, index, now);
-                        lastLoginIndex = Math.max(lastLoginIndex, index);
                     }
                 });
         records = database::setRecord;
@@ -291,13 +286,10 @@ public final class AuthTokens {
         return account != null && account.hash().equals(hash);
     }
 
-    /**
-     * Returns whether the token's log index is beyond the last login applied here, so that another
-     * member may just have issued it.
-     */
-    public boolean isAheadOfApplied(String token) {
+    /** Returns whether the token's login comes after this index in the log. */
+    public boolean isIssuedAfter(String token, long index) {
         try {
-            return jwt == null && Long.parseLong(indexSuffix(token)) > lastLoginIndex;
+            return jwt == null && Long.parseLong(indexSuffix(token)) > index;
         } catch (NumberFormatException _) {
             return false;
         }

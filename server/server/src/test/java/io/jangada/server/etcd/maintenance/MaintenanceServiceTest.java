@@ -22,9 +22,11 @@ import io.jangada.api.etcdserverpb.MaintenanceGrpc.MaintenanceBlockingStub;
 import io.jangada.api.etcdserverpb.PutRequest;
 import io.jangada.api.etcdserverpb.RangeRequest;
 import io.jangada.client.Client;
+import io.jangada.frontend.memory.MemoryAccount;
+import io.jangada.frontend.memory.MemoryKind;
 import io.jangada.kv.Disarm;
+import io.jangada.kv.auth.AuthCommand;
 import io.jangada.kv.auth.Caller;
-import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.support.MetricsScrape;
 import io.jangada.server.support.TestMember;
 import io.jangada.testing.Await;
@@ -133,11 +135,8 @@ final class MaintenanceServiceTest {
         try (TestMember member = TestMember.start(directory, "--quota-backend-bytes=100000")) {
             put(member, "a", 90_000);
             assertThatThrownBy(() -> put(member, "b", 20_000)).hasMessageContaining("exceeded");
-            Replica replica = member.replica();
-            long last = replica.status().lastLogIndex();
-            member.stallApply(resumed);
-            var _ = replica.node().propose(replica.encode(Caller.MEMBER, new Disarm()));
-            Await.until(() -> replica.status().commitIndex() > last);
+            member.commitWithoutApplying(
+                    member.replica().encode(Caller.MEMBER, new Disarm()), resumed);
 
             var kv = KVGrpc.newFutureStub(member.channel());
             ByteString key = ByteString.copyFromUtf8("b");
@@ -147,6 +146,34 @@ final class MaintenanceServiceTest {
             resumed.complete(true);
 
             assertThat(written.get().getHeader().getRevision()).isEqualTo(3);
+        } finally {
+            resumed.complete(true);
+        }
+    }
+
+    @Test
+    void cancelledWriteStaysChargedWhileItWaitsForTheStateOfTheQuota() throws Exception {
+        CompletableFuture<Boolean> resumed = new CompletableFuture<>();
+        try (TestMember member = TestMember.start(directory, "--quota-backend-bytes=100000")) {
+            put(member, "a", 90_000);
+            assertThatThrownBy(() -> put(member, "b", 20_000)).hasMessageContaining("exceeded");
+            member.commitWithoutApplying(new AuthCommand.AddRole("any"), resumed);
+            MemoryAccount memory = member.memory();
+            var kv = KVGrpc.newFutureStub(member.channel());
+            ByteString large = ByteString.copyFrom(new byte[1 << 20]);
+            ByteString key = ByteString.copyFromUtf8("b");
+
+            var written = kv.put(PutRequest.newBuilder().setKey(key).setValue(large).build());
+            Await.until(() -> memory.usedBytes(MemoryKind.REQUESTS) >= large.size());
+            RangeRequest local =
+                    RangeRequest.newBuilder().setKey(key).setSerializable(true).build();
+            kv.range(local).get();
+            written.cancel(true);
+            kv.range(local).get();
+
+            assertThat(memory.usedBytes(MemoryKind.REQUESTS)).isGreaterThanOrEqualTo(large.size());
+            resumed.complete(true);
+            Await.until(() -> memory.usedBytes(MemoryKind.REQUESTS) == 0);
         } finally {
             resumed.complete(true);
         }

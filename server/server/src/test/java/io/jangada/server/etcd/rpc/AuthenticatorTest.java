@@ -1,6 +1,7 @@
 package io.jangada.server.etcd.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
 
 import io.grpc.StatusRuntimeException;
 import io.jangada.api.etcdserverpb.KVGrpc;
@@ -25,8 +26,9 @@ final class AuthenticatorTest {
     private final AuthStore auth = new AuthStore(AuthStore.State.INITIAL);
     private final AuthTokens tokens = new AuthTokens(() -> auth, null, Duration.ofMinutes(5));
     private boolean diskFull;
+    private long applied;
     private final Authenticator authenticator =
-            new Authenticator(() -> auth, tokens, false, false, () -> diskFull);
+            new Authenticator(() -> auth, tokens, false, false, () -> diskFull, () -> applied);
     private ReadOutcome read = new ReadOutcome.Ready(7);
 
     AuthenticatorTest() {
@@ -72,12 +74,22 @@ final class AuthenticatorTest {
     @Test
     void rejectsForgedTokenAtOnceOrAfterCatchingUp() {
         tokens.applyLogin(tokens.newLoginEntry("root"), 7);
+        applied = 7;
         List<String> waited = new ArrayList<>();
         for (String forged : List.of("abcdefghijklmnop.7", "a", "abcdefghijklmnop.8")) {
             assertThat(callWithToken(forged, () -> waited.add(forged)))
                     .isEqualTo("UNAUTHENTICATED");
         }
         assertThat(waited).containsExactly("abcdefghijklmnop.8");
+    }
+
+    /** A member that has restarted since knows nothing of the login. */
+    @Test
+    void ignoresAnOldTokenAtOnceWhileAuthenticationIsDisabled() {
+        assertThat(auth.apply(new AuthCommand.Disable())).isNull();
+        applied = 8;
+        String token = AuthTokens.token(tokens.newLoginEntry("root"), 7);
+        assertThat(callWithToken(token, () -> fail("the call waits"))).isEmpty();
     }
 
     @Test
