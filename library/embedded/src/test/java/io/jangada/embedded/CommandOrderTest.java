@@ -109,7 +109,7 @@ final class CommandOrderTest extends ClusterTestBase {
                 var third = member(3, 3).start()) {
             List<RaftNode<String>> nodes = List.of(first, second, third);
             nodes.forEach(node -> Await.until(() -> node.status().clusterVersion() == 4));
-            first.transferLeadership(1).join();
+            Await.until(() -> first.transferLeadership(1).handle((_, e) -> e == null).join());
             try (var client = client(2);
                     var session = second.openSession().join();
                     var threads = Executors.newCachedThreadPool()) {

@@ -150,6 +150,7 @@ class HostClusterTest extends HostTestBase {
                                 });
         CompletableFuture<Void> move = host(a).moveReplica(7, c, d);
         CompletableFuture.anyOf(applying, move).join();
+        Await.until(() -> host(d).findGroup(7).isPresent());
         long learner = host(d).group(7).id();
         assertThat(host(a).group(7).membership().voters()).doesNotContain(learner);
         stop(a);
@@ -221,7 +222,8 @@ class HostClusterTest extends HostTestBase {
         startWithGroup();
         Path backup = root.resolve("backup");
         host(a).group(7).backup(backup);
-        host(a).group(7).transferLeadership(host(a).group(7).id()).join();
+        RaftNode<Long> group = host(a).group(7);
+        Await.until(() -> group.transferLeadership(group.id()).handle((_, e) -> e == null).join());
         add(a, 7, 1);
         Await.until(() ->
                 host(a).group(7).node().status().durableIndex()

@@ -70,8 +70,11 @@ class HostOperationsTest {
             Await.until(() ->
                     host.status().isReady() && host.status().degradedGroups().size() == GROUPS);
             assertThat(host.status().isHealthy()).isFalse();
-            assertThat(host.status().degradedGroups().get(0L))
-                    .contains("2 of 3 replicas work", hosts.address(3));
+            // A group has no leader for a moment while its leadership moves to the preferred host.
+            Await.until(() -> {
+                String reason = host.status().degradedGroups().getOrDefault(0L, "");
+                return reason.contains("2 of 3 replicas work") && reason.contains(hosts.address(3));
+            });
 
             List<String> progress = new ArrayList<>();
             host.refill(

@@ -236,14 +236,21 @@ final class SubscriptionTest extends ClusterTestBase {
         try (var client = WordCounts.client(port(1), port(2), port(3)).build()) {
             Recorder subscriber = Recorder.of(client.subscribe(WORDS), ALL);
             for (long id = 1; id <= size; id++) {
-                cluster.node(id).propose(commands, QUIET).join().orElseThrow();
+                proposeUntilAccepted(cluster.node(id), commands, QUIET);
                 cluster.node(id).snapshot().join();
                 cluster.stop(id);
                 start(builders.apply(id), id, size).awaitReady().join();
             }
-            cluster.node(1).propose(commands, "7").join().orElseThrow();
+            proposeUntilAccepted(cluster.node(1), commands, "7");
             subscriber.assertGets(List.of("7"));
         }
+    }
+
+    /** A follower rejects commands while it lags behind a new leader. */
+    private static void proposeUntilAccepted(
+            RaftNode<Long> node, RaftCodec<String> commands, String command) {
+        Await.until(
+                () -> !(node.propose(commands, command).join() instanceof RaftOutcome.Rejected));
     }
 
     @Test
@@ -255,8 +262,9 @@ final class SubscriptionTest extends ClusterTestBase {
                 subscriber = Recorder.polling(client.subscribe(7, WORDS));
                 var changed = client.awaitChange(7, COUNT, "", 0L);
                 client.propose(7, QUIET).join().orElseThrow();
-                // The polls take turns, so the subscriber's has seen the command too.
                 changed.join();
+                // The polls take turns, so the subscriber's sees the command before a new one does.
+                client.awaitChange(7, COUNT, "", 0L).join();
                 host.group(7).snapshot().join();
             }
             try (var host = host(1)) {
@@ -274,6 +282,7 @@ final class SubscriptionTest extends ClusterTestBase {
             var changed = client.awaitChange(COUNT, "", 0L);
             propose(client, List.of(QUIET));
             changed.join();
+            client.awaitChange(COUNT, "", 0L).join();
             node.snapshot().join();
             cluster.stop(1);
             start(1, 1);

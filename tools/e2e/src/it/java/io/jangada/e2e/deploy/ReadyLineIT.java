@@ -42,7 +42,14 @@ final class ReadyLineIT {
             assertThat(standby.log()).doesNotContain(READY);
             try (TestProcess _ = start(1, "--initial-cluster=m1=" + urls.get(3))) {
                 standby.awaitLine(READY);
-                assertThat(JangadaCommand.runClient("--endpoints", urls.get(0), "get", "key"))
+                assertThat(
+                                JangadaCommand.runClient(
+                                        "--dial-timeout=1m",
+                                        "--command-timeout=1m",
+                                        "--endpoints",
+                                        urls.get(0),
+                                        "get",
+                                        "key"))
                         .isEqualTo(new TestProcess.ExitResult("", 0));
             }
         }

@@ -72,7 +72,7 @@ final class LargeResponseIT {
                 "the store is on disk",
                 () -> MetricsScraper.read(CLUSTER.endpoint(0), "jangada_store_on_disk") == 1);
         for (int i = 0; i < KEYS; i++) {
-            CLUSTER.client(0).put(key(i), value(i));
+            CLUSTER.patientClient(0).put(key(i), value(i));
         }
     }
 

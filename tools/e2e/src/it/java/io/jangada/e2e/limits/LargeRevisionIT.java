@@ -49,7 +49,7 @@ final class LargeRevisionIT {
                 "the store is on disk",
                 () -> MetricsScraper.read(CLUSTER.endpoint(0), "jangada_store_on_disk") == 1);
         for (int i = 0; i < KEYS; i++) {
-            CLUSTER.client(0).put(ByteString.copyFromUtf8("large/" + i), VALUE);
+            CLUSTER.patientClient(0).put(ByteString.copyFromUtf8("large/" + i), VALUE);
         }
         ManagedChannel first = connect();
         ManagedChannel second = connect();
@@ -58,7 +58,7 @@ final class LargeRevisionIT {
             var whole = watch(first, false);
             var fragmented = watch(second, true);
             Operation delete = Operation.Delete.of(Range.prefix("large/"));
-            assertThat(CLUSTER.client(0).txn(Operation.Txn.when().then(delete)).succeeded())
+            assertThat(CLUSTER.patientClient(0).txn(Operation.Txn.when().then(delete)).succeeded())
                     .isTrue();
 
             long events = 0;

@@ -36,6 +36,10 @@ import java.util.regex.Pattern;
 @Tag("long")
 final class MemoryBudgetIT {
     private static final long MIB = 1 << 20;
+
+    /** Each JVM of a process prints one line that has this option. */
+    private static final String PRINT_FLAGS = "-XX:+PrintCommandLineFlags";
+
     private static final String SMALLEST = "--memory-budget-bytes=" + 256 * MIB;
     private static final String READY = "ready to serve client requests";
 
@@ -112,6 +116,7 @@ final class MemoryBudgetIT {
 
         member = ready(start(0, 1, SMALLEST));
         assertThat(heapMib(member)).isEqualTo(64);
+        assertThat(wasReplaced(member)).isTrue();
         assertThat(MetricsScraper.read(endpoint(0), "jangada_memory_budget_bytes"))
                 .isEqualTo(256 * MIB);
         member.signal("TERM");
@@ -166,7 +171,10 @@ final class MemoryBudgetIT {
     private TestProcess start(int i, int members, String... flags) {
         List<String> options =
                 new ArrayList<>(
-                        List.of("-XX:TieredStopAtLevel=1", "-Djangada.stopAtEndOfInput=true"));
+                        List.of(
+                                "-XX:TieredStopAtLevel=1",
+                                PRINT_FLAGS,
+                                "-Djangada.stopAtEndOfInput=true"));
         List<String> server = new ArrayList<>();
         List.of(flags).forEach(flag -> (flag.startsWith("-X") ? options : server).add(flag));
         List<String> cluster = new ArrayList<>();
@@ -220,9 +228,8 @@ final class MemoryBudgetIT {
                 Pattern.compile(regex).matcher(text).results().toList().getLast().group(1));
     }
 
-    /** Only the second JVM of a process has this option. */
-    private static boolean wasReplaced(TestProcess member) throws IOException {
-        return proc(member, "cmdline").contains("ExplicitGCInvokesConcurrent");
+    private static boolean wasReplaced(TestProcess member) {
+        return member.log().lines().filter(line -> line.contains(PRINT_FLAGS)).count() > 1;
     }
 
     private static String proc(TestProcess member, String file) throws IOException {

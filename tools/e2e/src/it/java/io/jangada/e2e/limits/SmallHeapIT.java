@@ -59,21 +59,22 @@ final class SmallHeapIT {
             Operation[] puts = new Operation[125];
             int offset = first;
             Arrays.setAll(puts, i -> Operation.Put.of("small/" + (offset + i), VALUE));
-            assertThat(CLUSTER.client(0).txn(Operation.Txn.when().then(puts)).succeeded()).isTrue();
+            assertThat(CLUSTER.patientClient(0).txn(Operation.Txn.when().then(puts)).succeeded())
+                    .isTrue();
         }
         Operation[] operations = new Operation[128];
         Arrays.fill(operations, Operation.Get.of(Range.prefix("small/")));
         operations[0] = Operation.Put.of("written", "once");
 
         // Each member reads about 240,000 keys from its engine before the result is too large.
-        Client patient = CLUSTER.client(0).withTimeout(Await.TIMEOUT);
+        Client patient = CLUSTER.patientClient(0);
         assertThatThrownBy(() -> patient.txn(Operation.Txn.when().then(operations)))
                 .hasMessageContaining("the write was applied");
 
         everyMemberIsAlive();
         restartAll();
         for (int i = 0; i < EndToEndCluster.MEMBERS; i++) {
-            assertThat(CLUSTER.client(i).get("written")).isPresent();
+            assertThat(CLUSTER.patientClient(i).get("written")).isPresent();
         }
     }
 
@@ -90,7 +91,7 @@ final class SmallHeapIT {
             for (int i = 0; i < 200; i++) {
                 watchers.add(watch(channel, false));
             }
-            CLUSTER.client(2).put("large/one", "x".repeat(1_400_000));
+            CLUSTER.patientClient(2).put("large/one", "x".repeat(1_400_000));
 
             for (BlockingClientCall<WatchRequest, WatchResponse> watcher : watchers) {
                 assertThat(next(watcher).getEventsCount()).isOne();
@@ -99,7 +100,7 @@ final class SmallHeapIT {
         } finally {
             channel.shutdownNow();
         }
-        CLUSTER.client(2).delete("large/one");
+        CLUSTER.patientClient(2).delete("large/one");
     }
 
     static BlockingClientCall<WatchRequest, WatchResponse> watch(

@@ -199,6 +199,11 @@ public final class EndToEndCluster extends ProcessCluster<TestProcess>
         return client.pinnedTo(endpoint(i));
     }
 
+    /** As {@link #client(int)}, for large requests, which may outlast the default timeout. */
+    public Client patientClient(int i) {
+        return client(i).withTimeout(Await.TIMEOUT);
+    }
+
     @Override
     public Path data(int i) {
         return environment.data(i);

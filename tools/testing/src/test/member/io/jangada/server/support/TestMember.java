@@ -99,7 +99,7 @@ public final class TestMember implements AutoCloseable {
         started.member.awaitReady();
         Replica replica = started.replica();
         boolean isAlone = replica.memberView().members().all().size() == 1;
-        if (replica.clusterVersion() == 2 || (isAlone && replica.maxClusterVersion() == 2)) {
+        if (replica.clusterVersion() >= 2 || (isAlone && replica.maxClusterVersion() >= 2)) {
             started.awaitLatestClusterVersion();
         }
         return started;

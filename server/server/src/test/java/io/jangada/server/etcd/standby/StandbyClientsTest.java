@@ -2,6 +2,7 @@ package io.jangada.server.etcd.standby;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.protobuf.ByteString;
 
@@ -152,8 +153,13 @@ final class StandbyClientsTest {
         try (Client client = source.client().build()) {
             assertThat(client.members().header().clusterId())
                     .isEqualTo(source.replica().clusterId());
-            assertThatThrownBy(() -> client.withTimeout(Duration.ofSeconds(2)).get("k"))
-                    .hasMessageContaining("fenced, because http://next takes over");
+            // The deadline may fall into the last attempt, which then has no reason.
+            Client brief = client.withTimeout(Duration.ofSeconds(2));
+            Await.until(
+                    "the fence's reason",
+                    () ->
+                            String.valueOf(catchThrowable(() -> brief.get("k")))
+                                    .contains("fenced, because http://next takes over"));
 
             changeFence(StandbyFenceRequest.Action.LIFT);
 

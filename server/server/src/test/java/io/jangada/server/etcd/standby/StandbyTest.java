@@ -371,6 +371,7 @@ final class StandbyTest {
             members.forEach(TestMember::awaitReady);
             long first = put(source.channel(), "a", 0);
             members.forEach(member -> awaitRevision(member, first));
+            Await.until(() -> members.stream().anyMatch(member -> member.replica().isLeader()));
             TestMember leader =
                     members.stream()
                             .filter(member -> member.replica().isLeader())
