@@ -264,6 +264,7 @@ final class HelmChartIT {
         helmOk(kubelet, "install", backup);
         JsonObject pod = kubelet.awaitPods(MEMBERS, 1).getFirst();
         kubelet.publishServices();
+        Container maintenance = kubelet.initContainer(pod, "maintenance");
         Container shell = kubelet.container(pod);
         try (TestProcess _ = containers.start(shell)) {
             kubelet.await(pod, "readinessProbe");
@@ -272,7 +273,7 @@ final class HelmChartIT {
             containers.jangadaOk(shell, "put", "greeting", "mistake");
             Await.sparingly("the changes are backed up", () -> lists(shell, "to revision 3"));
         }
-        assertThat(lists(kubelet.initContainer(pod, "maintenance"), "to revision 3")).isTrue();
+        assertThat(lists(maintenance, "to revision 3")).isTrue();
         kubernetes.kubectlOk(
                 "delete",
                 "-n",

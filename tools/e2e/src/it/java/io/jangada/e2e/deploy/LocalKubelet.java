@@ -192,6 +192,10 @@ record LocalKubelet(
         String kind = volume.has("secret") ? "secret" : "configMap";
         JsonObject source = volume.getAsJsonObject(kind);
         String name = text(source, kind.equals("secret") ? "secretName" : "name");
+        if (source.has("optional")
+                && kubernetes.kubectl("get", "-n", namespace, kind, name).status() != 0) {
+            return directory;
+        }
         for (Map.Entry<String, String> entry : data(kind, name).entrySet()) {
             Path file = directory.resolve(entry.getKey());
             Files.deleteIfExists(file);
