@@ -234,8 +234,12 @@ final class StandbyClientsTest {
         assertThat(etcdctl(endpoint(standby), "put", "k", "v")).contains(error);
         assertThat(etcdctl(endpoint(standby), "lease", "grant", "60")).contains(error);
         assertThat(etcdctl(endpoint(standby), "lock", "name")).contains(error);
-        assertThat(etcdctl(endpoint(standby), "lease", "keep-alive", "--once", "1"))
-                .contains(error);
+        String renewal;
+        do {
+            // The Go client drops the status of a stream that is refused before it has sent on it.
+            renewal = etcdctl(endpoint(standby), "lease", "keep-alive", "--once", "1");
+        } while (renewal.equals("Error: EOF\n"));
+        assertThat(renewal).contains(error);
         try (Client alone = standby.client().build()) {
             assertThatThrownBy(() -> alone.put("k", "v")).hasMessageContaining(READ_ONLY);
         }
