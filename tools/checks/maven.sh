@@ -69,8 +69,11 @@ test_modules() {
       server=${server:-$module}
     elif is_adapter "$module"; then
       adapters+=" $module"
-    elif [[ $module == */sim* ]]; then
-      simulator+=" $module"
+    elif [[ $module == tools/simtools ]]; then
+      # Some of its tests lie in the packages of sim.
+      simulator='library/sim tools/simtools'
+    elif [[ $module == library/sim ]]; then
+      simulator=${simulator:-$module}
     else
       cores+=" $module"
     fi
