@@ -54,6 +54,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 /** What clients see of a fenced cluster and of a standby. */
 @Tag("long")
 final class StandbyClientsTest {
+    private static final String EOF = "Error: EOF\n";
     private static final String READ_ONLY = "this cluster is a read-only standby of";
     private static final String BEHIND = "etcdserver: this member is behind, nothing was done";
 
@@ -234,11 +235,11 @@ final class StandbyClientsTest {
         assertThat(etcdctl(endpoint(standby), "put", "k", "v")).contains(error);
         assertThat(etcdctl(endpoint(standby), "lease", "grant", "60")).contains(error);
         assertThat(etcdctl(endpoint(standby), "lock", "name")).contains(error);
-        String renewal;
-        do {
-            // The Go client drops the status of a stream that is refused before it has sent on it.
+        // The Go client drops the status of a stream that is refused before it has sent on it.
+        String renewal = EOF;
+        for (int attempt = 0; attempt < 10 && renewal.equals(EOF); attempt++) {
             renewal = etcdctl(endpoint(standby), "lease", "keep-alive", "--once", "1");
-        } while (renewal.equals("Error: EOF\n"));
+        }
         assertThat(renewal).contains(error);
         try (Client alone = standby.client().build()) {
             assertThatThrownBy(() -> alone.put("k", "v")).hasMessageContaining(READ_ONLY);
