@@ -6,7 +6,7 @@
 
   <groupId>io.jangada</groupId>
   <artifactId>jangada</artifactId>
-  <version>0.8.0</version>
+  <version>0.9.0</version>
   <packaging>pom</packaging>
   <name>Jangada</name>
   <description>A Raft consensus library for the JVM and a replicated key-value database on top of it.</description>

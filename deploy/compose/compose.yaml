@@ -5,7 +5,7 @@
 name: jangada
 
 x-member: &member
-  image: ${JANGADA_IMAGE:-jangada:0.8.0}
+  image: ${JANGADA_IMAGE:-jangada:0.9.0}
   # The image is in no public registry, so a pull of this name could only fetch a stranger's.
   pull_policy: ${JANGADA_PULL_POLICY:-never}
   restart: unless-stopped

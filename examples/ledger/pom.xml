@@ -10,7 +10,7 @@
   <description>The replicated ledger of Jangada's tutorial.</description>
 
   <properties>
-    <jangada.version>0.8.0</jangada.version>
+    <jangada.version>0.9.0</jangada.version>
     <maven.compiler.release>21</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>

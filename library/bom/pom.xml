@@ -7,7 +7,7 @@
   <!-- No parent: an application that imports this would otherwise get Jangada's versions of gRPC, protobuf and JUnit. -->
   <groupId>io.jangada</groupId>
   <artifactId>bom</artifactId>
-  <version>0.8.0</version>
+  <version>0.9.0</version>
   <packaging>pom</packaging>
   <name>Jangada BOM</name>
   <description>The versions of Jangada's libraries, to import in dependencyManagement.</description>

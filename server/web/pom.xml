@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.jangada</groupId>
     <artifactId>jangada</artifactId>
-    <version>0.8.0</version>
+    <version>0.9.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>web</artifactId>

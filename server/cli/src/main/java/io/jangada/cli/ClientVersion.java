@@ -4,7 +4,7 @@ package io.jangada.cli;
 public final class ClientVersion {
 
     /** Must equal the version in the pom; a test checks this. */
-    public static final String NUMBER = "0.8.0";
+    public static final String NUMBER = "0.9.0";
 
     /** The version of the etcd API that the client speaks. */
     private static final String API = "3.7";

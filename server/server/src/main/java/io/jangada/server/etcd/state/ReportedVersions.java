@@ -8,7 +8,7 @@ import io.jangada.backup.etcdfile.EtcdSchema;
  */
 public final class ReportedVersions {
     /** The version of Jangada itself. The other constants are etcd versions. */
-    public static final String JANGADA = "0.8.0";
+    public static final String JANGADA = "0.9.0";
 
     public static final String SERVER = "3.7.0";
 
