@@ -40,9 +40,7 @@
 
   <properties>
     <repository.root>${project.basedir}/../..</repository.root>
-    <!-- The libraries lower the release to 21. Their tests may use Java 25 all the same. -->
     <maven.compiler.release>25</maven.compiler.release>
-    <maven.compiler.testRelease>25</maven.compiler.testRelease>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
@@ -388,7 +386,7 @@
         <module>tools/rules</module>
       </modules>
     </profile>
-    <!-- `mvn install -Dlibraries` builds what applications depend on, with sources, Javadoc and the licence. It needs only JDK 21. -->
+    <!-- `mvn install -Dlibraries` builds what applications depend on, with sources, Javadoc and the licence. -->
     <profile>
       <id>libraries</id>
       <activation><property><name>libraries</name></property></activation>
@@ -401,7 +399,7 @@
         <mdep.skip>true</mdep.skip>
         <!-- A build that skips Javadoc can have javac check the comments with this. -->
         <javac.doclint>none</javac.doclint>
-        <jdk.range>[21,)</jdk.range>
+        <jdk.range>[25,)</jdk.range>
       </properties>
       <build>
         <!-- Apart from the build that ./jangada runs. -->

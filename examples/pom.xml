@@ -13,7 +13,6 @@
   <description>Runnable examples of the Raft library and the Java client.</description>
   <properties>
     <repository.root>${project.basedir}/..</repository.root>
-    <maven.compiler.release>21</maven.compiler.release>
     <skipTests>${skip.adapters}</skipTests>
     <test.tier>1</test.tier>
   </properties>

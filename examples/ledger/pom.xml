@@ -11,7 +11,7 @@
 
   <properties>
     <jangada.version>0.9.0</jangada.version>
-    <maven.compiler.release>21</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
 

@@ -13,7 +13,6 @@
   <name>Jangada embedded</name>
   <description>A Raft member for applications: storage, network and TLS behind one builder.</description>
   <properties>
-    <maven.compiler.release>21</maven.compiler.release>
     <skipTests>${skip.adapters}</skipTests>
     <test.forks>${waiting.forks}</test.forks>
     <test.tier>1</test.tier>

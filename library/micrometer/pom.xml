@@ -13,7 +13,6 @@
   <name>Jangada Micrometer</name>
   <description>Micrometer metrics of an embedded Raft member.</description>
   <properties>
-    <maven.compiler.release>21</maven.compiler.release>
     <skipTests>${skip.adapters}</skipTests>
     <test.tier>1</test.tier>
   </properties>

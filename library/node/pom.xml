@@ -12,9 +12,6 @@
   <artifactId>node</artifactId>
   <name>Jangada node</name>
   <description>The Raft library: runs one member with its write-ahead log, snapshots and the application's state machine.</description>
-  <properties>
-    <maven.compiler.release>21</maven.compiler.release>
-  </properties>
   <dependencies>
     <dependency><groupId>io.jangada</groupId><artifactId>raft</artifactId></dependency>
   </dependencies>

@@ -12,9 +12,6 @@
   <artifactId>raft</artifactId>
   <name>Jangada raft</name>
   <description>The Raft protocol as a pure function.</description>
-  <properties>
-    <maven.compiler.release>21</maven.compiler.release>
-  </properties>
   <build>
     <plugins>
       <!-- Adds the trace formatter to the tests. The simulator compiles the same source. -->

@@ -13,7 +13,6 @@
   <name>Jangada sim</name>
   <description>The deterministic simulator, with a testkit for the state machines of applications.</description>
   <properties>
-    <maven.compiler.release>21</maven.compiler.release>
     <!-- Tests run two seeds at a time, each with the disks of up to seven members in memory, and have used 0.8 GiB. -->
     <test.heap>2g</test.heap>
   </properties>

@@ -13,7 +13,6 @@
   <name>Jangada Spring Boot starter</name>
   <description>An embedded Raft member in a Spring Boot application.</description>
   <properties>
-    <maven.compiler.release>21</maven.compiler.release>
     <skipTests>${skip.adapters}</skipTests>
     <test.tier>1</test.tier>
     <spring-boot.version>4.2.1</spring-boot.version>

@@ -13,7 +13,6 @@
   <name>Jangada TLS</name>
   <description>TLS certificates from PEM files, reloaded when they change.</description>
   <properties>
-    <maven.compiler.release>21</maven.compiler.release>
     <skipTests>${skip.adapters}</skipTests>
     <test.tier>1</test.tier>
   </properties>

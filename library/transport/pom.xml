@@ -13,7 +13,6 @@
   <name>Jangada transport</name>
   <description>The gRPC transport between members.</description>
   <properties>
-    <maven.compiler.release>21</maven.compiler.release>
     <skipTests>${skip.adapters}</skipTests>
     <test.tier>1</test.tier>
   </properties>

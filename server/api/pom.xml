@@ -13,7 +13,6 @@
   <name>Jangada api</name>
   <description>The etcd v3 wire contract, and helpers that the server and the client share.</description>
   <properties>
-    <maven.compiler.release>21</maven.compiler.release>
     <!-- The generated code calls deprecated methods. -->
     <xlint>-Xlint:all,-processing,-classfile,-exports,-missing-explicit-ctor,-deprecation</xlint>
   </properties>

@@ -12,9 +12,6 @@
   <artifactId>database</artifactId>
   <name>Jangada database</name>
   <description>The key-value store as a replicated state machine.</description>
-  <properties>
-    <maven.compiler.release>21</maven.compiler.release>
-  </properties>
   <dependencies>
     <dependency><groupId>io.jangada</groupId><artifactId>node</artifactId></dependency>
     <dependency><groupId>io.jangada</groupId><artifactId>kv</artifactId></dependency>

@@ -12,9 +12,5 @@
   <artifactId>kv</artifactId>
   <name>Jangada kv</name>
   <description>The multi-version key-value store, pure and deterministic.</description>
-  <properties>
-    <maven.compiler.release>21</maven.compiler.release>
-  </properties>
-
 
 </project>

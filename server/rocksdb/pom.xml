@@ -13,7 +13,6 @@
   <name>Jangada RocksDB</name>
   <description>RocksDB as the storage engine of the key-value store.</description>
   <properties>
-    <maven.compiler.release>21</maven.compiler.release>
     <skipTests>${skip.adapters}</skipTests>
     <test.tier>1</test.tier>
   </properties>

@@ -13,8 +13,6 @@
   <name>Jangada simtools</name>
   <description>The commands of the simulator, the model checker and mutation testing, and the simulated fault tests. Not published.</description>
   <properties>
-    <!-- Java21IT runs a seed with these commands on JDK 21. Only the backup's simulation needs JDK 25. -->
-    <maven.compiler.release>21</maven.compiler.release>
     <!-- Tests run seeds and mutants, each with the disks of up to seven members in memory. -->
     <test.heap>2g</test.heap>
   </properties>
