@@ -13,12 +13,8 @@ public final class ClusterVersion {
     /** The version at which a cluster starts. It uses only the formats of release 0.4.0. */
     public static final int INITIAL = 1;
 
-    /**
-     * The highest version that this release supports. Release 0.5.0 introduces version 2. Version 3
-     * adds only the server's standby clusters. Release 0.8.0 introduces version 4, for the server
-     * and for the library.
-     */
-    public static final int LATEST = 4;
+    /** The highest version that this release supports. Release 0.8.0 supports up to 4. */
+    public static final int LATEST = 5;
 
     private ClusterVersion() {}
 }
