@@ -58,7 +58,7 @@ final class RestoreCommand {
         }
         if (version < ServerFlags.CLUSTER_VERSION_MIN || version > ClusterVersion.LATEST) {
             throw new StartupException(
-                    "--max-cluster-version must be from %d to %d, was %s"
+                    "--max-cluster-version must be from %d to %d, was %s; to restore at a lower version, use the release that is to run the cluster"
                             .formatted(
                                     ServerFlags.CLUSTER_VERSION_MIN, ClusterVersion.LATEST, text));
         }

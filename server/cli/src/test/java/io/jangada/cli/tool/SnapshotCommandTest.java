@@ -301,17 +301,17 @@ final class SnapshotCommandTest {
     void restoreRaisesTheClusterVersion() throws Exception {
         int port = FreePorts.free();
         assertThat(restore(backup, "raised", port).exit()).isZero();
-        try (TestMember member = start("raised", port, TestMember.HELD_AT_VERSION_1)) {
-            assertThat(member.replica().clusterVersion()).isEqualTo(4);
+        try (TestMember member = start("raised", port, "--max-cluster-version=4")) {
+            assertThat(member.replica().clusterVersion()).isEqualTo(5);
             assertThat(range(member, 0).getCount()).isEqualTo(KEYS);
         }
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 5})
+    @ValueSource(ints = {3, 6})
     void refusesAClusterVersionThatItCannotStartAt(int version) {
         assertThat(restore(backup, "a", 1, "--max-cluster-version=" + version).err())
-                .contains("--max-cluster-version must be from 2 to 4, was " + version);
+                .contains("--max-cluster-version must be from 4 to 5, was " + version);
         assertThat(folder.resolve("a")).doesNotExist();
     }
 

@@ -77,25 +77,11 @@ final class BackupFormatsTest {
                         "--max-cluster-version=" + clusterVersion);
         assertThat(result.err()).isEmpty();
         assertThat(result.exit()).isZero();
-        return TestMember.start(data, TestMember.HELD_AT_VERSION_1);
+        return TestMember.start(data, "--max-cluster-version=4");
     }
 
     @Test
-    void heldClusterSendsTheFormatOfVersion1() throws Exception {
-        Path backup;
-        try (TestMember member =
-                TestMember.start(folder.resolve("a"), TestMember.HELD_AT_VERSION_1)) {
-            assertThat(formatOf(member, null)).isEqualTo("jangada 1");
-            assertThat(formatOf(member, "etcd")).isEqualTo("etcd");
-            backup = save(member.channel(), null);
-        }
-        try (TestMember member = restore(backup, 2)) {
-            assertThat(member.replica().clusterVersion()).isEqualTo(2);
-        }
-    }
-
-    @Test
-    void raisedClusterSendsEtcdsFormatUnlessTheCallChooses() throws Exception {
+    void sendsEtcdsFormatUnlessTheCallChooses() throws Exception {
         try (TestMember member = TestMember.start(folder.resolve("a"));
                 Client client = member.client().build()) {
             member.awaitLatestClusterVersion();

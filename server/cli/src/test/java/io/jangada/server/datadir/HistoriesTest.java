@@ -168,17 +168,6 @@ class HistoriesTest {
                 .contains("give either --bump-revision or --keep-revisions");
     }
 
-    @Test
-    void restoreAtOlderClusterVersionNeedsADecision() throws Exception {
-        Path backup;
-        try (TestMember member = TestMember.start(folder.resolve("a"), "--max-cluster-version=2")) {
-            backup = save(member, "etcd");
-        }
-        assertThat(restore(backup, "held", "--max-cluster-version=2").err())
-                .contains("the revision cannot jump");
-        assertThat(folder.resolve("held")).doesNotExist();
-    }
-
     /** Its peers could have elected another leader, and given that revision to another write. */
     @Test
     void writeThatAForcedLeaderCannotConfirmGetsANewRevision() throws Exception {
@@ -211,9 +200,9 @@ class HistoriesTest {
     }
 
     @Test
-    void forcingJumpsOnceDespiteAHold() throws Exception {
+    void forcingJumpsOnce() throws Exception {
         Path data = folder.resolve("a");
-        String hold = "--max-cluster-version=2";
+        String hold = "--max-cluster-version=4";
         try (TestMember member = TestMember.start(data, hold)) {
             put(member);
         }
@@ -233,7 +222,7 @@ class HistoriesTest {
             assertThat(put(member)).isEqualTo(forced + 3);
             assertThat(histories(member).all())
                     .extracting(History::cause)
-                    .containsExactly(Cause.FORCED, Cause.FORCED);
+                    .containsExactly(Cause.FOUNDED, Cause.FORCED, Cause.FORCED);
         }
     }
 }

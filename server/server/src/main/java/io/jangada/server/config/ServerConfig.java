@@ -171,7 +171,7 @@ public record ServerConfig(
                         flags.get(ServerFlags.MAX_LEARNERS, warnings).intValue(),
                         flags.get(ServerFlags.LEADER_PRIORITY, warnings).intValue(),
                         reads.equals("lease") ? ReadMode.LEASE : ReadMode.READ_INDEX,
-                        StandbyFlags.maxClusterVersion(flags, warnings),
+                        flags.get(ServerFlags.MAX_CLUSTER_VERSION, warnings).intValue(),
                         flags.get(ServerFlags.FORCE_NEW_CLUSTER),
                         flags.get(ServerFlags.KEEP_REVISIONS),
                         flags.get(ServerFlags.HEARTBEAT_INTERVAL, warnings).intValue(),

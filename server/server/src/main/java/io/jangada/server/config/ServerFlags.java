@@ -156,12 +156,12 @@ public final class ServerFlags {
                                 + " --election-timeout on all members. Not in etcd.");
 
     /** The lowest cluster version that a member may hold. */
-    public static final int CLUSTER_VERSION_MIN = 2;
+    public static final int CLUSTER_VERSION_MIN = 4;
 
     public static final Flag<Long> MAX_CLUSTER_VERSION =
             CLUSTER.flag(
                             "max-cluster-version",
-                            inRange("N", CLUSTER_VERSION_MIN, ClusterVersion.LATEST),
+                            new FlagType<>("N", ServerFlags::parseMaxClusterVersion),
                             ClusterVersion.LATEST)
                     .help(
                             "Keep the cluster version from rising above this, so that the members"
@@ -201,9 +201,8 @@ public final class ServerFlags {
                     .shownAs("%s, which is 256 MiB")
                     .help(
                             "Take a snapshot after this many bytes of log, even if --snapshot-count"
-                                    + " is not reached. From cluster version 2 on, a member takes"
-                                    + " one after 32 MiB at the latest, also by default. Not in"
-                                    + " etcd.");
+                                + " is not reached. A member takes one after 32 MiB at the latest,"
+                                + " also by default. Not in etcd.");
     public static final Flag<Long> SNAPSHOT_CATCHUP_ENTRIES =
             LIMITS.flag(
                             "snapshot-catchup-entries",
@@ -314,7 +313,7 @@ public final class ServerFlags {
             LIMITS.flag("backup-format", oneOf("auto", "etcd", "jangada"), "auto")
                     .help(
                             "File format of the backups that \"snapshot save\" receives. auto means"
-                                + " jangada below cluster version 2, and etcd from then on. Not in"
+                                + " etcd, or jangada if etcd's format cannot hold the store. Not in"
                                 + " etcd.");
     public static final Flag<String> FOLLOW =
             STANDBY.flag("follow", text("ENDPOINTS"))
@@ -667,5 +666,16 @@ public final class ServerFlags {
             group.flags.add(flag);
             return flag;
         }
+    }
+
+    private static long parseMaxClusterVersion(FlagValue value) throws StartupException {
+        long version = value.inRange(Long.MIN_VALUE, Long.MAX_VALUE);
+        if (version > 0 && version < CLUSTER_VERSION_MIN) {
+            throw new StartupException(
+                    ("--max-cluster-version must be at least %d, was %d; remove the hold under"
+                         + " 0.8.0 first, or omit the flag and upgrade with all members stopped")
+                            .formatted(CLUSTER_VERSION_MIN, version));
+        }
+        return value.inRange(CLUSTER_VERSION_MIN, ClusterVersion.LATEST);
     }
 }

@@ -2,7 +2,6 @@ package io.jangada.server.config;
 
 import io.jangada.standby.etcd.EtcdSource;
 import io.jangada.standby.etcd.SourceSettings;
-import io.jangada.standby.state.StandbyMachine;
 import io.jangada.transport.internal.text.ExceptionMessages;
 
 import org.jspecify.annotations.Nullable;
@@ -52,17 +51,6 @@ final class StandbyFlags {
             throw new StartupException("--follow: " + ExceptionMessages.describe(unusable));
         }
         return settings;
-    }
-
-    static int maxClusterVersion(Flags flags, List<String> warnings) throws StartupException {
-        int given = flags.get(ServerFlags.MAX_CLUSTER_VERSION, warnings).intValue();
-        if (flags.isSet(ServerFlags.FOLLOW) && given < StandbyMachine.CLUSTER_VERSION) {
-            throw new StartupException(
-                    "--follow needs cluster version 3, but --max-cluster-version is "
-                            + given
-                            + "; remove that flag");
-        }
-        return given;
     }
 
     private static @Nullable Path file(Flags flags, Flag<String> flag) throws StartupException {

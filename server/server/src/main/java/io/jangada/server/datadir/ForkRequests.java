@@ -59,13 +59,6 @@ public final class ForkRequests {
                         .encode());
     }
 
-    /** A fork needs cluster version 4, so it overrides a lower {@code --max-cluster-version}. */
-    public static int allowedVersion(ClusterRecord record, int configured) {
-        return record.fork().isEmpty()
-                ? configured
-                : Math.max(configured, ForkRequest.CLUSTER_VERSION);
-    }
-
     /** Whether the flags or an earlier configuration name a member that the latest one lacks. */
     public static boolean leavesMembersBehind(
             ClusterRecord record, ServerConfig config, RecoveryResult.Recovered storage) {

@@ -1,6 +1,5 @@
 package io.jangada.server.datadir;
 
-import io.jangada.database.ForkRequest;
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.host.ClusterRecord.Mode;
 import io.jangada.embedded.internal.host.DataDirectory;
@@ -399,23 +398,17 @@ public final class ServerBootstrap implements MemberApplication<StartupException
     private ClusterRecord afterRecovery(ClusterRecord record, RecoveryResult.Recovered storage) {
         long clusterId = storage.identity().clusterId();
         if (clusterId != record.clusterId()) {
-            ClusterRecord forced =
-                    ForkRequests.afterForce(
-                            record,
+            return ForkRequests.afterForce(
+                    record,
+                    storage,
+                    config.name(),
+                    ownUrls,
+                    !config.keepRevisions(),
+                    tail.count(
                             storage,
-                            config.name(),
-                            ownUrls,
-                            !config.keepRevisions(),
-                            tail.count(
-                                    storage,
-                                    record.initialConfiguration(),
-                                    store.database().position().index()),
-                            store.database().store().histories());
-            // With both flags the operator keeps the way back to an older release.
-            return config.keepRevisions()
-                            && config.maxClusterVersion() < ForkRequest.CLUSTER_VERSION
-                    ? forced.withFork("")
-                    : forced;
+                            record.initialConfiguration(),
+                            store.database().position().index()),
+                    store.database().store().histories());
         }
         return record.mode() == Mode.FORCED && !config.forceNewCluster()
                 ? record.withMode(Mode.KEPT, record.knownMembers())

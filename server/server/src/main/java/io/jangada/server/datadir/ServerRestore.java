@@ -1,7 +1,6 @@
 package io.jangada.server.datadir;
 
 import io.jangada.backup.RestoreSource;
-import io.jangada.database.ForkRequest;
 import io.jangada.database.RaisedImage;
 import io.jangada.database.StoreSize;
 import io.jangada.embedded.internal.backup.Sha256;
@@ -61,10 +60,7 @@ public record ServerRestore(
     public ClusterRecord run(LongConsumer onProgress) throws StartupException {
         checkClusterVersion();
         ClusterRecord founder = ServerRecords.ofInitialMember(cluster, name, restoreDigest());
-        ClusterRecord record =
-                clusterVersion < ForkRequest.CLUSTER_VERSION
-                        ? founder
-                        : ForkRequests.forNewCluster(founder, cause, jumps());
+        ClusterRecord record = ForkRequests.forNewCluster(founder, cause, jumps());
         new BackupRestorer(record, clusterVersion, new LogPosition(1, 1))
                 .restore(
                         new ServerDirectory(directory.toAbsolutePath()),
@@ -109,21 +105,12 @@ public record ServerRestore(
                 cause);
     }
 
-    /**
-     * Refuses a cluster version whose members could not read the backup's store, or not fork it.
-     */
+    /** Refuses a cluster version whose members could not read the backup's store. */
     public void checkClusterVersion() throws StartupException {
         if (clusterVersion < backup.clusterVersion()) {
             throw new StartupException(
-                    ("%s needs cluster version %d, but --max-cluster-version is %d; omit the flag,"
-                                    + " or restore a backup in the format jangada that was taken at"
-                                    + " cluster version %3$d")
+                    "%s needs cluster version %d, but --max-cluster-version is %d; omit the flag"
                             .formatted(backup.file(), backup.clusterVersion(), clusterVersion));
-        }
-        if (jumps() && clusterVersion < ForkRequest.CLUSTER_VERSION) {
-            throw new StartupException(
-                    "at cluster version %d the revision cannot jump, so clients could be misled; omit --max-cluster-version, or add --bump-revision 1000000000 --mark-compacted"
-                            .formatted(clusterVersion));
         }
     }
 
@@ -165,7 +152,7 @@ public record ServerRestore(
     private String restoreDigest() {
         String state = backup.sha256() + " " + (jumps() ? "jump" : revisionBump);
         if (clusterVersion > backup.clusterVersion()) {
-            // Older releases can restore the same file at version 1, which is another cluster.
+            // The same file can be restored at a lower version, which is another cluster.
             state += " " + clusterVersion;
         }
         byte[] digest = Sha256.newDigest().digest(state.getBytes(StandardCharsets.US_ASCII));

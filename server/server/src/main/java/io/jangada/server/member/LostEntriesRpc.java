@@ -25,9 +25,6 @@ final class LostEntriesRpc {
 
     private static final int REQUEST_BYTES = 1 + 2 * Long.BYTES;
 
-    /** The first cluster version whose releases know this call. */
-    private static final int CLUSTER_VERSION = 4;
-
     private static final Duration TIMEOUT = Duration.ofMillis(500);
 
     private LostEntriesRpc() {}
@@ -53,12 +50,10 @@ final class LostEntriesRpc {
         ByteBuffer fields = ByteBuffer.allocate(REQUEST_BYTES).put(TAG);
         fields.putLong(divergence.firstIndex()).putLong(divergence.committed().index());
         Bytes request = Bytes.copyOf(fields.array());
-        replica.node()
-                .memberVersions()
-                .forEach((member, versions) -> {
-                    if (!member.equals(replica.self()) && versions.highest() >= CLUSTER_VERSION) {
-                        transport.ask(member, request, TIMEOUT, _ -> {});
-                    }
-                });
+        for (ServerId member : replica.node().members().all()) {
+            if (!member.equals(replica.self())) {
+                transport.ask(member, request, TIMEOUT, _ -> {});
+            }
+        }
     }
 }

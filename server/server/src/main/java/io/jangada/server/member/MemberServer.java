@@ -115,10 +115,7 @@ public final class MemberServer implements AutoCloseable {
                 new RemovalMarker(config.dataDir(), lifecycle.record(), state.removed::fire, stop);
         StartSummary.log(config, budget, lifecycle.storage(), config.quotaBytes());
         VersionSupport versions =
-                VersionSupport.of(
-                        ReportedVersions.JANGADA,
-                        ForkRequests.allowedVersion(
-                                lifecycle.record(), config.maxClusterVersion()));
+                VersionSupport.of(ReportedVersions.JANGADA, config.maxClusterVersion());
         try {
             node =
                     lifecycle.start(

@@ -412,7 +412,6 @@ final class StandbyTest {
                     ftp://host:1 | --name=default | is not of the form host:port
                     http://root:secret@host | --name=default | must not contain a user or a password
                     , | --name=default | from 1 to 32 endpoints
-                    127.0.0.1:1 | --max-cluster-version=2 | --follow needs cluster version 3
                     127.0.0.1:1 | --follow-user=root | give either --follow-user NAME:PASSWORD
                     127.0.0.1:1 | --follow-cert=a.crt | must be given together
                     127.0.0.1:1 | --follow-cacert=missing.crt | missing.crt
