@@ -18,13 +18,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 
 /**
- * Reads back the directories and backups that 0.5.0 (7651c052), 0.6.0 (aa6ff550) and 0.7.0
- * (32a2382f) wrote for a {@link Counter} and a {@link FileCounter}. Each member added 1 and 20,
- * took a snapshot, added 300, took the backup and was killed. The {@link Counter} added the 1 in a
- * session.
+ * Reads back the directories and backups that 0.5.0 (7651c052), 0.6.0 (aa6ff550), 0.7.0 (32a2382f)
+ * and 0.8.0 (1948fdf4) wrote for a {@link Counter} and a {@link FileCounter}. Each member added 1
+ * and 20, took a snapshot, added 300, took the backup and was killed. The {@link Counter} added the
+ * 1 in a session.
  */
 @ParameterizedClass
-@ValueSource(strings = {"0.5.0", "0.6.0", "0.7.0"})
+@ValueSource(strings = {"0.5.0", "0.6.0", "0.7.0", "0.8.0"})
 final class ReleasedDataTest extends ClusterTestBase {
     private final String release;
 

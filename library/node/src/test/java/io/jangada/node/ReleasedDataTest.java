@@ -53,7 +53,7 @@ final class ReleasedDataTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"0.4.0", "0.5.0", "0.6.0", "0.7.0"})
+    @ValueSource(strings = {"0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0"})
     void everyMemberHasItsSnapshotAndLog(String release) throws IOException {
         Fixtures.unpack("node-" + release + ".tar.gz", folder);
         LocalNetwork network = new LocalNetwork();

@@ -40,6 +40,7 @@ import java.util.Map;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -47,11 +48,24 @@ import java.util.stream.Stream;
  * (aa6ff550) and 0.7.0 (32a2382f) wrote, all with the same content. A directory's snapshot or store
  * holds the users, lease 17 and the history up to a compaction at revision 3. Lease 18, the last
  * puts and the command that enables authentication are only in its log.
+ *
+ * <p>0.8.0 (1948fdf4) restored that content from a backup, which lost revision 32, and jumped. It
+ * then put a value of each of the {@link #SIZES}, which its store holds. A second value for each,
+ * lease 19 and the user bob are only in its log. The archive omits the random bytes of {@code
+ * reserve-N}, as a member does that has used them up.
  */
 final class ReleasedDataTest {
 
     /** Stands for the revision after a fork, which depends on the clock. */
     private static final long JUMPED = -1;
+
+    /** The revision to which 0.8.0 jumped, and its last one. */
+    private static final long JUMP = 221_655_026_787_000L;
+
+    private static final long LAST_AFTER_JUMP = JUMP + 13;
+
+    /** Values in their key's record, under an id, in key order, and under an id again. */
+    private static final List<Integer> SIZES = List.of(5, 100, 512, 4096, 4097, 70_000);
 
     @TempDir private Path folder;
     private final String peerUrl = "http://127.0.0.1:" + FreePorts.free();
@@ -182,6 +196,64 @@ final class ReleasedDataTest {
     @Test
     void opensAndPromotesTheStandby() throws Exception {
         Fixtures.unpack("server-0.7.0.tar.gz", folder);
+
+        assertComplete(promoteStandby(31), JUMPED);
+    }
+
+    @Test
+    void opensAKilledMemberWhoseRevisionHasJumped() throws Exception {
+        Fixtures.unpack("server-0.8.0.tar.gz", folder);
+        Path data = folder.resolve("a");
+
+        assertThat(TestCommands.run("verify", data.toString()).out())
+                .containsPattern("store +up to index 50 ")
+                .contains("30 keys at revision " + LAST_AFTER_JUMP + ", up to index 79")
+                .endsWith("sound\n");
+        assertThat(assertCompleteAfterJump(data)).isEqualTo(LAST_AFTER_JUMP + 1);
+        assertThat(assertCompleteAfterJump(data)).isEqualTo(LAST_AFTER_JUMP + 2);
+    }
+
+    @Test
+    void opensAnUnstartedRestoreOfAJumpedRevision() throws Exception {
+        Fixtures.unpack("server-0.8.0.tar.gz", folder);
+
+        assertForkedAgain(folder.resolve("unstarted"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"backup.db", "backup-etcd.db"})
+    void restoresTheBackupOfAJumpedRevision(String file) throws Exception {
+        Fixtures.unpack("server-0.8.0.tar.gz", folder);
+
+        assertThat(restore("restored", folder.resolve(file).toString()))
+                .startsWith("Restored 30 keys at revision " + LAST_AFTER_JUMP);
+        assertForkedAgain(folder.resolve("restored"));
+    }
+
+    @Test
+    void restoresTheContinuousBackupOfAJumpedRevision() throws Exception {
+        Fixtures.unpack("server-0.8.0.tar.gz", folder);
+        String from = "--from=" + folder.resolve("continuous");
+        String keys = "--backup-key-file=" + folder.resolve("backup.keys");
+
+        assertThat(TestCommands.run("backup", "verify", "--replay", from, keys).exit()).isZero();
+        assertThat(restore("early", from, keys, "--to-revision=" + (JUMP + 7)))
+                .contains("Restored 29 keys at revision " + (JUMP + 7));
+        assertThat(restore("newest", from, keys))
+                .contains("Restored 30 keys at revision " + LAST_AFTER_JUMP);
+        assertForkedAgain(folder.resolve("newest"));
+    }
+
+    /** It copied "a" after the jump, followed the rest, and was killed. */
+    @Test
+    void opensAndPromotesTheStandbyOfAJumpedRevision() throws Exception {
+        Fixtures.unpack("server-0.8.0.tar.gz", folder);
+
+        assertForkedAgain(promoteStandby(LAST_AFTER_JUMP));
+    }
+
+    /** Lets the standby follow "a", promotes it, and returns its directory. */
+    private Path promoteStandby(long revision) throws Exception {
         Path data = folder.resolve("standby");
         assertThat(TestCommands.run("verify", data.toString()).out()).endsWith("sound\n");
 
@@ -199,14 +271,13 @@ final class ReleasedDataTest {
                     () ->
                             standby.replica().standby().follower().status().state()
                                     == StandbyStatus.State.FOLLOWING);
-            assertThat(promote(standby).getRevision()).isEqualTo(31);
+            assertThat(promote(standby).getRevision()).isEqualTo(revision);
         }
-
-        assertComplete(data, JUMPED);
+        return data;
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"server-0.6.0.tar.gz", "server-0.7.0.tar.gz"})
+    @ValueSource(strings = {"server-0.6.0.tar.gz", "server-0.7.0.tar.gz", "server-0.8.0.tar.gz"})
     void replaysTheFlightRecording(String fixture) throws Exception {
         Fixtures.unpack(fixture, folder);
 
@@ -254,8 +325,57 @@ final class ReleasedDataTest {
     }
 
     private void assertComplete(Path data, long nextRevision) throws Exception {
+        try (TestMember member = start(data)) {
+            long revision = assertCommonContent(member);
+            if (nextRevision == JUMPED) {
+                assertThat(revision).isGreaterThan(1_000_000_000);
+            } else {
+                assertThat(revision).isEqualTo(nextRevision);
+            }
+        }
+    }
+
+    private void assertForkedAgain(Path data) throws Exception {
+        assertThat(assertCompleteAfterJump(data)).isGreaterThan(LAST_AFTER_JUMP + 1);
+    }
+
+    /** Returns the revision of a new put. */
+    private long assertCompleteAfterJump(Path data) throws Exception {
         try (TestMember member = start(data);
                 Client root = member.client().user("root", "root-password").build();
+                Client bob = member.client().user("bob", "bob-password").build()) {
+            long revision = JUMP;
+            for (int size : SIZES) {
+                String key = "sized/" + size;
+                revision++;
+                assertThat(valuesAt(root, key, revision - 1)).isEmpty();
+                assertThat(valuesAt(root, key, revision)).containsExactly(sizedValue("a", size));
+                KeyValue head = root.get(Operation.Get.of(Range.key(key))).kvs().getFirst();
+                assertThat(head.text()).isEqualTo(sizedValue("b", size));
+                assertThat(List.of(head.createRevision(), head.modRevision(), head.version()))
+                        .containsExactly(revision, revision + SIZES.size(), 2L);
+            }
+            assertThat(
+                            root.get(Operation.Get.of(Range.prefix("")).atRevision(LAST_AFTER_JUMP))
+                                    .kvs())
+                    .hasSize(30);
+            assertThatThrownBy(() -> valuesAt(root, "lost", 32)).hasMessageContaining("compacted");
+            assertLease(root.leaseTimeToLive(19, true), 10_800, "leased/3");
+            assertThat(valuesAt(bob, "key/10", 31)).containsExactly("value10");
+            return assertCommonContent(member);
+        }
+    }
+
+    private static String sizedValue(String prefix, int size) {
+        return IntStream.range(0, size)
+                .mapToObj(i -> prefix + i % 97 + " ")
+                .collect(Collectors.joining())
+                .substring(0, size);
+    }
+
+    /** Checks what all releases stored, and returns the revision of a new put. */
+    private static long assertCommonContent(TestMember member) throws Exception {
+        try (Client root = member.client().user("root", "root-password").build();
                 Client ann = member.client().user("ann", "ann-password").build();
                 Client anonymous = member.client().build()) {
             assertThat(ann.get(Operation.Get.of(Range.prefix("key/"))).kvs())
@@ -276,12 +396,7 @@ final class ReleasedDataTest {
 
             assertLease(root.leaseTimeToLive(17, true), 3600, "leased/1");
             assertLease(root.leaseTimeToLive(18, true), 7200, "leased/2");
-            long revision = root.put("new", "value").header().revision();
-            if (nextRevision == JUMPED) {
-                assertThat(revision).isGreaterThan(1_000_000_000);
-            } else {
-                assertThat(revision).isEqualTo(nextRevision);
-            }
+            return root.put("new", "value").header().revision();
         }
     }
 
