@@ -3,6 +3,7 @@ package io.jangada.node.internal.apply;
 import io.jangada.node.ClusterVersion;
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.VersionSupport;
+import io.jangada.node.boot.LogPosition;
 import io.jangada.node.internal.buffer.ByteQueue;
 import io.jangada.node.internal.session.SessionTable;
 import io.jangada.node.internal.timer.table.TimerTable;
@@ -18,8 +19,8 @@ import java.util.TreeMap;
 /**
  * All that a member replicates beside its state machine: the deduplication table, incomplete
  * commands, the snapshot counters, the cluster version, and from version 2 on the removed members
- * and the client sessions, and from version 4 on the timers. It depends only on the log, and a
- * {@link SnapshotEnvelope} holds it.
+ * and the client sessions, from version 4 on the timers, and from 5 on the terms. It depends only
+ * on the log, and a {@link SnapshotEnvelope} holds it.
  *
  * <p>The apply thread owns it, and any thread may call the public methods.
  */
@@ -28,6 +29,7 @@ public final class NodeState {
     private static final int REMOVED_MEMBERS_SECTION = 2;
     private static final int SESSIONS_SECTION = 3;
     private static final int TIMERS_SECTION = 4;
+    private static final int TERMS_SECTION = 5;
 
     final SnapshotTrigger trigger;
     private DeduplicationTable deduplication = new DeduplicationTable();
@@ -37,6 +39,7 @@ public final class NodeState {
     private volatile RemovedMembers removedMembers = RemovedMembers.NONE;
     private final SessionTable sessions = new SessionTable();
     private TimerTable timers = new TimerTable();
+    private volatile TermHistory terms = TermHistory.NONE;
 
     /** Creates the state before the first log entry, for a member with this support. */
     public NodeState(VersionSupport support, SnapshotPolicy policy) {
@@ -124,6 +127,16 @@ public final class NodeState {
         return removes;
     }
 
+    public TermHistory terms() {
+        return terms;
+    }
+
+    void onEntryApplied(long index, long term) {
+        if (clusterVersion >= TermHistory.CLUSTER_VERSION && !terms.endsWith(term)) {
+            terms = terms().with(new LogPosition(index, term));
+        }
+    }
+
     void requireSupported(int version) {
         if (version > support.highest()) {
             throw new UnsupportedVersionException(version, support);
@@ -139,6 +152,9 @@ public final class NodeState {
         }
         if (timers.millis() != TimerTable.NO_TIME) {
             sections.put(TIMERS_SECTION, timers.encodeInParts());
+        }
+        if (!terms.starts().isEmpty()) {
+            sections.put(TERMS_SECTION, List.of(terms.encode()));
         }
         return sections;
     }
@@ -159,6 +175,8 @@ public final class NodeState {
         unread.remove(SESSIONS_SECTION);
         ByteQueue pending = unread.remove(TIMERS_SECTION);
         timers.restore(pending == null ? Bytes.EMPTY : pending.readAll());
+        ByteQueue starts = unread.remove(TERMS_SECTION);
+        terms = starts == null ? TermHistory.NONE : TermHistory.decode(starts.readAll());
         if (!unread.isEmpty()) {
             throw new IllegalArgumentException(
                     "the snapshot header has the unknown sections " + unread.keySet());
@@ -177,5 +195,6 @@ public final class NodeState {
     void skipEntries() {
         sessions.restore(Bytes.EMPTY);
         fragments = new FragmentAssembler();
+        terms = TermHistory.NONE;
     }
 }

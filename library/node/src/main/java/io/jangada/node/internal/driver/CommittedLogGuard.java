@@ -2,29 +2,48 @@ package io.jangada.node.internal.driver;
 
 import io.jangada.node.boot.LogPosition;
 import io.jangada.node.internal.protocol.admission.Divergence;
+import io.jangada.node.internal.wire.RepairMessage;
 import io.jangada.raft.Entries;
 import io.jangada.raft.Message;
+import io.jangada.raft.ServerId;
 import io.jangada.raft.Snapshot;
 import io.jangada.raft.Status;
 import io.jangada.raft.internal.Raft;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Keeps a leader from overwriting entries that this member knows to be committed. Raft rules that
+ * Keeps a peer from overwriting entries that this member knows to be committed. Raft rules that
  * out, unless the disk of one of the leader's voters went back in time. The core cannot tell, since
  * it forgets its commit index at a restart. Owned by the driver.
  */
 final class CommittedLogGuard {
     private static final long NO_CONFLICT = Long.MAX_VALUE;
 
+    /** Sends a {@link RepairMessage.TermRequest}, or returns false if the peer cannot respond. */
+    interface TermRequests {
+        boolean send(ServerId peer, long index);
+    }
+
+    /** Do the snapshots that end in this term include this committed entry? */
+    private record Question(long snapshotTerm, LogPosition committed) {}
+
     private final Raft raft;
     private final LogPosition hint;
     private final LogPosition machine;
     private final LogPosition committedAtStart;
     private final LongSupplier firstSuspectIndex;
+    private final TermRequests termRequests;
     private final Consumer<Divergence> onDivergence;
+
+    private @Nullable ServerId askedPeer;
+    private @Nullable Question asked;
+
+    /** The last question whose answer has shown no conflict. */
+    private @Nullable Question settled;
 
     /**
      * @param hint the {@link CommitHint} at the start
@@ -36,21 +55,15 @@ final class CommittedLogGuard {
             LogPosition hint,
             LogPosition machine,
             LongSupplier firstSuspectIndex,
+            TermRequests termRequests,
             Consumer<Divergence> onDivergence) {
         this.raft = raft;
         this.hint = hint;
         this.machine = machine;
         this.firstSuspectIndex = firstSuspectIndex;
+        this.termRequests = termRequests;
         this.onDivergence = onDivergence;
-        Status status = raft.status();
-        long index =
-                Math.max(
-                        status.commitIndex(),
-                        Math.max(heldUpTo(hint, status), heldUpTo(machine, status)));
-        this.committedAtStart =
-                index < status.firstLogIndex() - 1
-                        ? LogPosition.START
-                        : new LogPosition(index, raft.term(index));
+        this.committedAtStart = findCommitted();
     }
 
     /**
@@ -67,29 +80,97 @@ final class CommittedLogGuard {
     /**
      * Returns whether the core may see {@code message}, and reports a divergence that it proves.
      */
-    boolean admit(Message message) {
-        if (!(message instanceof Message.AppendEntries
-                || message instanceof Message.InstallSnapshot)) {
-            return true;
+    boolean admit(ServerId from, Message message) {
+        // The core rejects a deposed leader.
+        return switch (message) {
+            case Message.AppendEntries append -> isDeposed(append) || admitEntries(append);
+            case Message.InstallSnapshot offer ->
+                    isDeposed(offer) || admitSnapshot(from, offer.snapshot());
+            default -> true;
+        };
+    }
+
+    /** Like {@link #admit(ServerId, Message)}, for the repair of a damaged state or log. */
+    boolean admit(ServerId from, RepairMessage message) {
+        if (message instanceof RepairMessage.TermResponse response) {
+            onTermResponse(from, response);
+            return false;
         }
+        return !(message instanceof RepairMessage.SnapshotResponse(Snapshot offer, _))
+                || offer == null
+                || admitSnapshot(from, offer);
+    }
+
+    private boolean isDeposed(Message message) {
+        return message.term() < raft.status().currentTerm();
+    }
+
+    private boolean admitEntries(Message.AppendEntries append) {
         Status status = raft.status();
-        if (message.term() < status.currentTerm()) {
-            return true; // The core rejects a deposed leader.
-        }
         // This member's term is at least the one that committed these entries.
         long binding = Math.max(status.commitIndex(), heldUpTo(hint, status));
         long committed = Math.max(binding, heldUpTo(machine, status));
-        long conflict = findConflict(message, committed, status);
-        if (conflict == NO_CONFLICT) {
-            return true;
+        long base = status.firstLogIndex() - 1;
+        Entries entries = append.entries();
+        long conflict = compare(append.prevLogIndex(), append.prevLogTerm(), base, committed);
+        long last = Math.min(entries.last(), committed);
+        for (long index = entries.first(); index <= last && conflict == NO_CONFLICT; index++) {
+            conflict = compare(index, entries.term(index), base, committed);
         }
         // The machine may have applied an entry before the term that committed it was durable, so
         // the sender may be a deposed leader. Such a leader cannot commit another entry there.
-        if (conflict <= binding || conflict <= leaderCommit(message)) {
-            LogPosition last = new LogPosition(committed, raft.term(committed));
-            onDivergence.accept(new Divergence(conflict, last));
+        if (conflict != NO_CONFLICT && conflict <= Math.max(binding, append.leaderCommit())) {
+            onDivergence.accept(new Divergence(conflict, positionAt(committed)));
         }
-        return false;
+        return conflict == NO_CONFLICT;
+    }
+
+    /** An offer has only its last term, so the sender may first have to name an earlier one. */
+    private boolean admitSnapshot(ServerId from, Snapshot offer) {
+        LogPosition committed = findCommitted();
+        long index = offer.lastIncludedIndex();
+        long term = offer.lastIncludedTerm();
+        long conflict = compare(index, term, raft.status().firstLogIndex() - 1, committed.index());
+        if (conflict != NO_CONFLICT) {
+            onDivergence.accept(new Divergence(conflict, committed));
+            return false;
+        }
+        Question question = new Question(term, committed);
+        if (committed.index() == 0 || term <= committed.term() || question.equals(settled)) {
+            return true;
+        }
+        askedPeer = from;
+        asked = question;
+        return !termRequests.send(from, committed.index()); // The sender repeats its offer.
+    }
+
+    private void onTermResponse(ServerId from, RepairMessage.TermResponse response) {
+        Question question = asked;
+        if (question == null
+                || !from.equals(askedPeer)
+                || question.committed().index() != response.index()) {
+            return;
+        }
+        LogPosition committed = question.committed();
+        if (response.entryTerm() == 0 || response.entryTerm() == committed.term()) {
+            settled = question;
+        } else {
+            long first =
+                    response.entryTerm() > committed.term() ? response.first() : committed.index();
+            onDivergence.accept(new Divergence(first, committed));
+        }
+    }
+
+    /** The last entry of the log that is known to be committed. */
+    private LogPosition findCommitted() {
+        Status status = raft.status();
+        long held = Math.max(heldUpTo(hint, status), heldUpTo(machine, status));
+        long index = Math.max(status.commitIndex(), held);
+        return index < status.firstLogIndex() - 1 ? LogPosition.START : positionAt(index);
+    }
+
+    private LogPosition positionAt(long index) {
+        return new LogPosition(index, raft.term(index));
     }
 
     /**
@@ -107,29 +188,11 @@ final class CommittedLogGuard {
                 : 0;
     }
 
-    /** The lowest index up to {@code committed} at which the sender's log is shown to differ. */
-    private long findConflict(Message message, long committed, Status status) {
-        long base = status.firstLogIndex() - 1;
+    /** Terms never decrease along a log, so an entry outside the known range can conflict too. */
+    private long compare(long index, long term, long base, long committed) {
         if (committed == 0 || committed < base) {
             return NO_CONFLICT;
         }
-        if (message instanceof Message.InstallSnapshot offer) {
-            Snapshot snapshot = offer.snapshot();
-            return compare(
-                    snapshot.lastIncludedIndex(), snapshot.lastIncludedTerm(), base, committed);
-        }
-        Message.AppendEntries append = (Message.AppendEntries) message;
-        Entries entries = append.entries();
-        long conflict = compare(append.prevLogIndex(), append.prevLogTerm(), base, committed);
-        long last = Math.min(entries.last(), committed);
-        for (long index = entries.first(); index <= last && conflict == NO_CONFLICT; index++) {
-            conflict = compare(index, entries.term(index), base, committed);
-        }
-        return conflict;
-    }
-
-    /** Terms never decrease along a log, so an entry outside the known range can conflict too. */
-    private long compare(long index, long term, long base, long committed) {
         boolean conflicts;
         if (index < base) {
             conflicts = term > raft.term(base);
@@ -139,11 +202,5 @@ final class CommittedLogGuard {
             conflicts = term != raft.term(index);
         }
         return conflicts && index > 0 ? Math.min(index, committed) : NO_CONFLICT;
-    }
-
-    private static long leaderCommit(Message message) {
-        return message instanceof Message.InstallSnapshot offer
-                ? offer.snapshot().lastIncludedIndex()
-                : ((Message.AppendEntries) message).leaderCommit();
     }
 }

@@ -145,14 +145,6 @@ public final class Driver<R> implements Agent, ProtocolRunner {
         this.admission = boots.admission();
         this.published = new StatusPublisher(member, raft, latencies);
         LogPosition hint = Objects.requireNonNullElse(hintFile.read(), LogPosition.START);
-        Position machine = member.applier().stored();
-        this.committedLog =
-                new CommittedLogGuard(
-                        raft,
-                        hint,
-                        new LogPosition(machine.index(), machine.term()),
-                        wal::firstSuspectIndex,
-                        this::onDiverged);
         published.localState().setHint(hint);
         Divergence divergence = guard.divergence();
         if (divergence != null) {
@@ -195,6 +187,15 @@ public final class Driver<R> implements Agent, ProtocolRunner {
                         snapshots,
                         commits,
                         proposals::proposeEmptyEntry);
+        Position machine = member.applier().stored();
+        this.committedLog =
+                new CommittedLogGuard(
+                        raft,
+                        hint,
+                        new LogPosition(machine.index(), machine.term()),
+                        wal::firstSuspectIndex,
+                        repairs::askForTerm,
+                        this::onDiverged);
         this.requestQueues = new ArrayList<>(applyRequests);
         requestQueues.add(snapshots.saver().requests().queue());
         this.quiescence = new QuiescenceCoordinator(member, this, requestQueues, this::needsGroup);
@@ -480,7 +481,11 @@ public final class Driver<R> implements Agent, ProtocolRunner {
                 monitor.onControlMessage(from);
                 step(new ProtocolInput.Received(from, beat));
             }
-            case PeerMessage.Repair repair -> repairs.onMessage(from, repair, turnNanos);
+            case PeerMessage.Repair repair -> {
+                if (committedLog.admit(from, repair.message())) {
+                    repairs.onMessage(from, repair, turnNanos);
+                }
+            }
             case PeerMessage.Progress progress -> {
                 if (!monitor.tryReceive(from, progress.message())) {
                     step(new ProtocolInput.Received(from, progress));
@@ -520,7 +525,7 @@ public final class Driver<R> implements Agent, ProtocolRunner {
             }
             default -> {}
         }
-        if (storable && committedLog.admit(core.message())) {
+        if (storable && committedLog.admit(from, core.message())) {
             step(new ProtocolInput.Received(from, core));
         }
     }

@@ -1,7 +1,10 @@
 package io.jangada.node.internal.repair;
 
+import io.jangada.node.VersionSupport;
+import io.jangada.node.boot.LogPosition;
 import io.jangada.node.internal.apply.CommitDispatcher;
 import io.jangada.node.internal.apply.PatchMailbox;
+import io.jangada.node.internal.apply.TermHistory;
 import io.jangada.node.internal.context.MemberContext;
 import io.jangada.node.internal.context.ProtocolRunner;
 import io.jangada.node.internal.membership.VersionTracker;
@@ -90,7 +93,30 @@ public final class RepairCoordinator {
                     requester.onResponse(from, message.term(), response);
             case RepairMessage.PatchRequest(var request) -> patches.onRequest(from, request);
             case RepairMessage.PatchResponse(var patch) -> patches.onPatch(patch);
+            case RepairMessage.TermRequest(long index) -> sendTerm(from, index);
             default -> runner.step(new ProtocolInput.Received(from, message));
+        }
+    }
+
+    /**
+     * Asks {@code peer} for the term of its entry at {@code index}, and returns false if it keeps
+     * no {@link TermHistory}. A member that lags may not have applied the rise of the version.
+     */
+    public boolean askForTerm(ServerId peer, long index) {
+        VersionSupport support = peers.versions().advertisedBy(peer);
+        int version = member.applier().state().clusterVersion();
+        if (Math.max(version, support == null ? 0 : support.allowed())
+                < TermHistory.CLUSTER_VERSION) {
+            return false;
+        }
+        peers.send(peer, new RepairMessage.TermRequest(index));
+        return true;
+    }
+
+    private void sendTerm(ServerId to, long index) {
+        if (index <= member.applier().lastApplied()) {
+            LogPosition start = member.applier().state().terms().startOfTermAt(index);
+            peers.send(to, new RepairMessage.TermResponse(index, start.term(), start.index()));
         }
     }
 

@@ -8,6 +8,8 @@ import io.jangada.node.internal.wire.RepairMessage.PatchRequest;
 import io.jangada.node.internal.wire.RepairMessage.PatchResponse;
 import io.jangada.node.internal.wire.RepairMessage.SnapshotRequest;
 import io.jangada.node.internal.wire.RepairMessage.SnapshotResponse;
+import io.jangada.node.internal.wire.RepairMessage.TermRequest;
+import io.jangada.node.internal.wire.RepairMessage.TermResponse;
 import io.jangada.node.internal.wire.RepairMessage.TurnRequest;
 import io.jangada.node.internal.wire.RepairMessage.TurnResponse;
 import io.jangada.node.storage.Payload;
@@ -38,6 +40,8 @@ final class RepairCodec {
     private static final byte TURN_RESPONSE = 17;
     private static final byte PATCH_REQUEST = 18;
     private static final byte PATCH_RESPONSE = 19;
+    private static final byte TERM_REQUEST = 20;
+    private static final byte TERM_RESPONSE = 21;
 
     private RepairCodec() {}
 
@@ -61,6 +65,9 @@ final class RepairCodec {
                     start(PATCH_REQUEST, request.size()).put(request.buffer());
             case PatchResponse(Bytes patch) ->
                     start(PATCH_RESPONSE, patch.size()).put(patch.buffer());
+            case TermRequest(long index) -> start(TERM_REQUEST, 8).putLong(index);
+            case TermResponse(long index, long entryTerm, long first) ->
+                    start(TERM_RESPONSE, 24).putLong(index).putLong(entryTerm).putLong(first);
             case TurnRequest() -> start(TURN_REQUEST, 0);
             case TurnResponse(boolean granted) ->
                     start(TURN_RESPONSE, 1).put((byte) (granted ? 1 : 0));
@@ -112,6 +119,9 @@ final class RepairCodec {
                         case TURN_RESPONSE -> new TurnResponse(from.get() != 0);
                         case PATCH_REQUEST -> new PatchRequest(takeRest(from));
                         case PATCH_RESPONSE -> new PatchResponse(takeRest(from));
+                        case TERM_REQUEST -> new TermRequest(from.getLong());
+                        case TERM_RESPONSE ->
+                                new TermResponse(from.getLong(), from.getLong(), from.getLong());
                         default -> null;
                     };
             return from.hasRemaining() ? null : message;

@@ -51,6 +51,15 @@ public sealed interface RepairMessage {
     /** Supplies some of those parts. A member that has none sends no response. */
     record PatchResponse(Bytes patch) implements RepairMessage {}
 
+    /** Asks for the term of the entry that the receiver has applied at {@code index}. */
+    record TermRequest(long index) implements RepairMessage {}
+
+    /**
+     * @param entryTerm 0 if the sender no longer knows it
+     * @param first an index from which on the entries up to {@code index} have that term
+     */
+    record TermResponse(long index, long entryTerm, long first) implements RepairMessage {}
+
     /** What a member has of an entry. The codes are part of the wire format. */
     enum Availability {
         INTACT(1),

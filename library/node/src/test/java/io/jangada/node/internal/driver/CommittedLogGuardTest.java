@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.node.boot.LogPosition;
 import io.jangada.node.internal.protocol.admission.Divergence;
+import io.jangada.node.internal.wire.RepairMessage.SnapshotResponse;
+import io.jangada.node.internal.wire.RepairMessage.TermResponse;
 import io.jangada.raft.Entries;
 import io.jangada.raft.Members;
 import io.jangada.raft.Message;
@@ -17,6 +19,8 @@ import io.jangada.raft.internal.Raft;
 import io.jangada.raft.internal.RecoveredState;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +32,11 @@ class CommittedLogGuardTest {
     private static final LogPosition NONE = LogPosition.START;
     private static final LogPosition FOURTH = new LogPosition(4, 3);
 
+    private static final ServerId LEADER = new ServerId(2);
+
     private final List<Divergence> found = new ArrayList<>();
+    private final List<Long> askedIndexes = new ArrayList<>();
+    private boolean peerKeepsTerms;
 
     private CommittedLogGuard guard(LogPosition hint, LogPosition machine) {
         Entries log = Entries.of(1, new long[] {1, 1, 3, 3, 3}, Sizes.of(1, 1, 1, 1, 1));
@@ -42,7 +50,13 @@ class CommittedLogGuardTest {
                         6,
                         0);
         Raft raft = new Raft(recovered, Settings.of(30, 150), (min, _) -> min, Probes.NONE);
-        return new CommittedLogGuard(raft, hint, machine, () -> Long.MAX_VALUE, found::add);
+        return new CommittedLogGuard(
+                raft,
+                hint,
+                machine,
+                () -> Long.MAX_VALUE,
+                (_, index) -> peerKeepsTerms && askedIndexes.add(index),
+                found::add);
     }
 
     private static Message append(long term, long prevIndex, long prevTerm, long leaderCommit) {
@@ -62,7 +76,7 @@ class CommittedLogGuardTest {
     void admitsWhatCannotOverwriteACommittedEntry() {
         CommittedLogGuard guard = guard(FOURTH, NONE);
         assertThat(List.of(append(4, 4, 3, 5), append(2, 2, 1, 2), offer(4, 3), offer(9, 4)))
-                .allMatch(guard::admit);
+                .allMatch(message -> guard.admit(LEADER, message));
         assertThat(guard.admitReadIndex(4)).isTrue();
         assertThat(found).isEmpty();
     }
@@ -71,25 +85,58 @@ class CommittedLogGuardTest {
     void findsAConflictInEntriesPreviousTermsAndOffers() {
         CommittedLogGuard guard = guard(FOURTH, NONE);
         assertThat(List.of(append(4, 2, 1, 0), append(4, 4, 4, 0), offer(3, 4), offer(9, 2)))
-                .noneMatch(guard::admit);
+                .noneMatch(message -> guard.admit(LEADER, message));
         assertThat(found).extracting(Divergence::firstIndex).containsExactly(3L, 4L, 3L, 4L);
         assertThat(found).extracting(Divergence::committed).containsOnly(FOURTH);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {3, 0})
+    void snapshotOfALaterTermWaitsForTheSendersTermOfTheCommittedEntry(long entryTerm) {
+        peerKeepsTerms = true;
+        CommittedLogGuard guard = guard(FOURTH, NONE);
+        assertThat(guard.admit(LEADER, offer(9, 3))).isTrue();
+        assertThat(guard.admit(LEADER, offer(9, 4))).isFalse();
+        assertThat(askedIndexes).containsExactly(4L);
+
+        guard.admit(new ServerId(3), new TermResponse(4, entryTerm, 3));
+        guard.admit(LEADER, new TermResponse(2, entryTerm, 1));
+        assertThat(guard.admit(LEADER, offer(9, 4))).isFalse();
+
+        guard.admit(LEADER, new TermResponse(4, entryTerm, 3));
+        assertThat(guard.admit(LEADER, offer(20, 4))).isTrue();
+        assertThat(found).isEmpty();
+    }
+
+    @Test
+    void findsAConflictInTheSnapshotOfARepair() {
+        peerKeepsTerms = true;
+        CommittedLogGuard guard = guard(FOURTH, NONE);
+        assertThat(guard.admit(LEADER, new SnapshotResponse(null, true))).isTrue();
+        assertThat(guard.admit(LEADER, new SnapshotResponse(new Snapshot(4, 4, MEMBERS), true)))
+                .isFalse();
+        assertThat(guard.admit(LEADER, new SnapshotResponse(new Snapshot(9, 4, MEMBERS), true)))
+                .isFalse();
+        guard.admit(LEADER, new TermResponse(4, 4, 3));
+        assertThat(found).containsExactly(new Divergence(4, FOURTH), new Divergence(3, FOURTH));
     }
 
     @Test
     void machineAloneProvesNoLossUntilTheLeaderHasCommittedTheConflict() {
         CommittedLogGuard guard = guard(NONE, FOURTH);
-        assertThat(guard.admit(append(4, 2, 1, 2))).isFalse();
+        assertThat(guard.admit(LEADER, append(4, 2, 1, 2))).isFalse();
         assertThat(found).isEmpty();
-        assertThat(guard.admit(append(4, 2, 1, 3))).isFalse();
+        assertThat(guard.admit(LEADER, append(4, 2, 1, 3))).isFalse();
         assertThat(found).containsExactly(new Divergence(3, FOURTH));
     }
 
     @Test
     void positionCountsOnlyAsFarAsTheLogLeadsToIt() {
-        assertThat(guard(new LogPosition(4, 2), new LogPosition(9, 4)).admit(append(4, 2, 1, 9)))
+        assertThat(
+                        guard(new LogPosition(4, 2), new LogPosition(9, 4))
+                                .admit(LEADER, append(4, 2, 1, 9)))
                 .isTrue();
-        assertThat(guard(NONE, new LogPosition(9, 3)).admit(append(4, 4, 3, 9))).isFalse();
+        assertThat(guard(NONE, new LogPosition(9, 3)).admit(LEADER, append(4, 4, 3, 9))).isFalse();
         assertThat(found).containsExactly(new Divergence(5, new LogPosition(5, 3)));
     }
 }
