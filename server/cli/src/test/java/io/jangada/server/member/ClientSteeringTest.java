@@ -12,6 +12,7 @@ import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
@@ -71,6 +72,7 @@ final class ClientSteeringTest {
     private static final String BEHIND = "etcdserver: this member is behind, nothing was done";
     private static final String NOT_SENT = "there is no connection available";
     private static final String GO = "grpc-go/1.71.1";
+    private static final String RANGE_STREAM = "etcdserverpb.KV/RangeStream";
     private static final String UNKNOWN = "grpc-python/1.60.0";
     private static final long TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
     private static final String[] FLAGS = {"--election-timeout=400"};
@@ -292,6 +294,39 @@ final class ClientSteeringTest {
         Await.until(() -> !watch(single, 1, false).responses().isEmpty());
     }
 
+    /** gRPC repeats a refused stream once, and etcd's Go client repeats neither of these. */
+    @Test
+    void refusesStreamsThatTheGoClientDoesNotRepeat() throws Exception {
+        TestMember cutOff = start(2);
+        members.removeLast().close();
+        Await.until(() -> cutOff.replica().readiness().cannotServe());
+
+        for (String method : List.of(RANGE_STREAM, "v3electionpb.Election/Observe")) {
+            assertThat(call(cutOff, GO, method, RANGE).join().toString())
+                    .as(method)
+                    .contains("UNAVAILABLE", "REFUSED_STREAM");
+        }
+        assertThat(call(cutOff, "jangada", RANGE_STREAM, RANGE).join().getDescription())
+                .startsWith(BEHIND);
+    }
+
+    /** The Go client reports EOF in place of a status that arrives before it has sent. */
+    @Test
+    void refusesAGoClientsRenewalOnlyOnceItIsSent() throws Exception {
+        TestMember member = start(2);
+        members.removeLast().close();
+        Await.until(() -> member.replica().readiness().cannotServe());
+        ManagedChannel channel = connect(member, GO);
+        assertThat(read(channel).isOk()).isTrue();
+
+        RecordedStream<LeaseKeepAliveResponse> silent = new RecordedStream<>();
+        long startNanos = System.nanoTime();
+        var _ = LeaseGrpc.newStub(channel).leaseKeepAlive(silent);
+        assertThat(silent.awaitError()).startsWith(BEHIND);
+        assertThat(System.nanoTime() - startNanos)
+                .isGreaterThan(TimeUnit.MILLISECONDS.toNanos(200));
+    }
+
     @Test
     void loginWithoutQuorumServesSerializableReadsAndEndsAWatch() throws Exception {
         TestMember member = start(2);
@@ -322,15 +357,22 @@ final class ClientSteeringTest {
     private Channel logIn(TestMember member, String user) {
         ManagedChannel channel = connect(member, GO);
         var login = AuthenticateRequest.newBuilder().setName(user).setPassword("secret").build();
-        String token =
+        var auth =
                 AuthGrpc.newBlockingStub(channel)
+                        .withDeadlineAfter(1, TimeUnit.MINUTES)
                         .withInterceptors(
                                 MetadataUtils.newAttachHeadersInterceptor(
-                                        header("hasleader", "true")))
-                        .authenticate(login)
-                        .getToken();
-        return ClientInterceptors.intercept(
-                channel, MetadataUtils.newAttachHeadersInterceptor(header("token", token)));
+                                        header("hasleader", "true")));
+        for (int attempt = 1; ; attempt++) {
+            try {
+                String token = auth.authenticate(login).getToken();
+                assertThat(attempt).as("another member gets the login first").isGreaterThan(1);
+                return ClientInterceptors.intercept(
+                        channel, MetadataUtils.newAttachHeadersInterceptor(header("token", token)));
+            } catch (StatusRuntimeException sentAway) {
+                assertThat(sentAway).hasMessageContaining(NOT_SENT);
+            }
+        }
     }
 
     @Test

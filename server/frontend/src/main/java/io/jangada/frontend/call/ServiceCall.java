@@ -200,6 +200,12 @@ public abstract class ServiceCall extends ExchangeCallContext implements Respons
         }
     }
 
+    /** Like {@link #awaitRequest(Runnable)}, but waits at most {@code timeoutMillis}. */
+    public final void awaitRequest(Runnable check, long timeoutMillis) {
+        Future<?> _ = schedule(this::resumeChecks, timeoutMillis, TimeUnit.MILLISECONDS);
+        awaitRequest(check);
+    }
+
     /** Returns the request that {@link #awaitRequest} has waited for. */
     public final @Nullable Object firstRequest() {
         return firstRequest;

@@ -45,6 +45,7 @@ final class GrpcCall extends ServiceCall implements CallMemory.Compactable {
             Status.UNAVAILABLE.withDescription("there is no connection available");
 
     private static final String KEEP_ALIVE = "etcdserverpb.Lease/LeaseKeepAlive";
+    private static final String BACKUP = "etcdserverpb.Maintenance/Snapshot";
 
     private final AdmissionController.Permit permit;
     private final GrpcRequestReader reader;
@@ -175,10 +176,13 @@ final class GrpcCall extends ServiceCall implements CallMemory.Compactable {
         });
     }
 
-    /**
-     * Sends {@link RequestErrors#BEHIND_TEXT} in the form that makes the client try another member.
-     */
+    /** Sends a refusal in the form that makes the client try another member. */
     private void writeStatus(Status status, Metadata trailers) {
+        if (status.getCode() == Status.Code.UNAVAILABLE && isRepeatedOnlyByGrpc()) {
+            exchange.dismissClient(Dismissal.AT_ONCE);
+            exchange.refuse();
+            return;
+        }
         String text = status.getDescription();
         boolean behind = text != null && text.startsWith(RequestErrors.BEHIND_TEXT);
         ClientKind client = behind ? clientKind() : ClientKind.OTHER;
@@ -190,6 +194,18 @@ final class GrpcCall extends ServiceCall implements CallMemory.Compactable {
             exchange.dismissClient(dismissalOf(client));
             writer.close(method().hasSingleResponse() ? NOT_SENT : status, trailers);
         }
+    }
+
+    /**
+     * Of the calls that only read a stream, etcd's Go client repeats just a backup. gRPC repeats
+     * any call once if the server refuses its stream.
+     */
+    private boolean isRepeatedOnlyByGrpc() {
+        return !writer.hasStarted()
+                && method().hasSingleRequest()
+                && !method().hasSingleResponse()
+                && !method().name().equals(BACKUP)
+                && clientKind() == ClientKind.GO;
     }
 
     /** A lease has time for few attempts, so the next one must reach another member. */

@@ -15,7 +15,9 @@ import io.jangada.api.etcdserverpb.AuthGrpc;
 import io.jangada.api.etcdserverpb.AuthStatusRequest;
 import io.jangada.api.etcdserverpb.ClusterGrpc;
 import io.jangada.api.etcdserverpb.KVGrpc;
+import io.jangada.api.etcdserverpb.LeaseGrantRequest;
 import io.jangada.api.etcdserverpb.LeaseGrpc;
+import io.jangada.api.etcdserverpb.LeaseKeepAliveRequest;
 import io.jangada.api.etcdserverpb.LeaseKeepAliveResponse;
 import io.jangada.api.etcdserverpb.LeaseLeasesRequest;
 import io.jangada.api.etcdserverpb.MaintenanceGrpc;
@@ -47,6 +49,7 @@ import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.ConfigLoader;
 import io.jangada.server.datadir.TestHosts;
 import io.jangada.server.support.MetricsScrape;
+import io.jangada.server.support.RecordedStream;
 import io.jangada.server.support.TestMember;
 import io.jangada.testing.Await;
 import io.jangada.testing.FreePorts;
@@ -111,6 +114,7 @@ final class JoiningTest {
                         .extracting(Member::getName)
                         .containsExactlyInAnyOrder("default", "second");
                 assertServesOnlyLocalReads(second);
+                assertServesStreams(second, first);
                 assertNotReady(second);
                 MetricsScrape.await(
                         first,
@@ -147,8 +151,6 @@ final class JoiningTest {
         String message = "etcdserver: rpc not supported for learner";
         Status.Code code = Status.Code.FAILED_PRECONDITION;
         TestMember.assertRejected(() -> kv.range(range), code, message);
-        assertThat(watch(learner).reason.get(30, TimeUnit.SECONDS))
-                .hasMessage("FAILED_PRECONDITION: " + message);
         TestMember.assertRejected(
                 () -> kv.put(PutRequest.newBuilder().setKey(KEY).build()), code, message);
         TestMember.assertRejected(() -> list(learner), code, message);
@@ -176,6 +178,37 @@ final class JoiningTest {
                                         .build()),
                 code,
                 message);
+    }
+
+    /** etcd's Go client takes a unary call from a learner to a voter, but not a stream. */
+    private static void assertServesStreams(TestMember learner, TestMember voter) {
+        long lease =
+                LeaseGrpc.newBlockingStub(voter.channel())
+                        .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(600).build())
+                        .getID();
+        ByteString key = ByteString.copyFromUtf8("streamed");
+        long revision =
+                KVGrpc.newBlockingStub(voter.channel())
+                        .put(PutRequest.newBuilder().setKey(key).build())
+                        .getHeader()
+                        .getRevision();
+        var range = RangeRequest.newBuilder().setKey(key).build();
+        var listed = KVGrpc.newBlockingStub(learner.channel()).rangeStream(range).next();
+        assertThat(listed.getRangeResponse().getCount()).isOne();
+
+        RecordedStream<WatchResponse> events = new RecordedStream<>();
+        var create = WatchCreateRequest.newBuilder().setKey(key).setStartRevision(revision);
+        WatchGrpc.newStub(learner.channel())
+                .watch(events)
+                .onNext(WatchRequest.newBuilder().setCreateRequest(create).build());
+        Await.until(() -> events.responses().stream().anyMatch(each -> each.getEventsCount() > 0));
+
+        RecordedStream<LeaseKeepAliveResponse> renewals = new RecordedStream<>();
+        LeaseGrpc.newStub(learner.channel())
+                .leaseKeepAlive(renewals)
+                .onNext(LeaseKeepAliveRequest.newBuilder().setID(lease).build());
+        renewals.awaitResponseOrEnd();
+        assertThat(renewals.responses()).extracting(LeaseKeepAliveResponse::getTTL).contains(600L);
     }
 
     /** A load balancer that checks /readyz must not send clients to a learner. */

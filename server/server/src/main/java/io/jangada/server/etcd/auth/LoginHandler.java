@@ -6,12 +6,14 @@ import io.grpc.stub.StreamObserver;
 import io.jangada.api.etcdserverpb.AuthenticateRequest;
 import io.jangada.api.etcdserverpb.AuthenticateResponse;
 import io.jangada.frontend.call.CallContext;
+import io.jangada.frontend.call.ClientKind;
 import io.jangada.frontend.log.UserText;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.Reason;
 import io.jangada.server.etcd.rpc.LocalFallback;
 import io.jangada.server.etcd.rpc.RequestExecutor;
+import io.jangada.server.etcd.rpc.ReturningCalls;
 import io.jangada.server.etcd.state.AuthTokens;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.JwtTokens;
@@ -36,6 +38,9 @@ final class LoginHandler {
     private final PasswordHasher passwords;
     private final LocalFallback fallback;
     private final LoginBackoff backoff = new LoginBackoff(System::nanoTime);
+
+    /** etcdctl gives a login only two seconds, so it is sent away just once. */
+    private final ReturningCalls returningLogins = new ReturningCalls(2);
 
     LoginHandler(
             RequestExecutor executor,
@@ -66,6 +71,7 @@ final class LoginHandler {
     private final class LoginAttempt {
         private final CallContext call = CallContext.current();
         private final InetAddress from = call.clientAddress();
+        private final boolean hasAwaitedConnection = call.hasAwaitedConnection();
         private final String user;
         private final String password;
         private final StreamObserver<AuthenticateResponse> out;
@@ -99,7 +105,20 @@ final class LoginHandler {
                         LocalFallback.LOGIN,
                         call,
                         read -> passwords.submit(call, out, () -> authenticate(read)),
-                        () -> passwords.submit(call, out, () -> authenticate(null)));
+                        this::authenticateWithoutQuorum);
+            }
+        }
+
+        /**
+         * The Go client logs in before each stream, and sends that to its next endpoint, which
+         * would refuse this member's token. So it gets one only if it has no other endpoint.
+         */
+        private void authenticateWithoutQuorum() {
+            if (call.clientKind() == ClientKind.GO
+                    && !returningLogins.onArrival(call, user, hasAwaitedConnection)) {
+                out.onError(EtcdError.BEHIND.exception());
+            } else {
+                passwords.submit(call, out, () -> authenticate(null));
             }
         }
 

@@ -20,6 +20,9 @@ import java.util.function.Consumer;
  * status. One that has to wait is the last of its method, and continues with the next method.
  */
 public final class CallChecks {
+    /** A stream that has no renewal due yet must still leave in time for the next one. */
+    private static final long FIRST_RENEWAL_MILLIS = 250;
+
     private final RequestExecutor executor;
     private final Replica replica;
     private final ReadinessGate readiness;
@@ -87,6 +90,22 @@ public final class CallChecks {
     private void checkHeaders(ServiceCall call, MethodRules rules) {
         call.startDeadline();
         SessionCheck.check(call, rules);
+        if (mayRefuseRenewalOfGoClient(call, rules)) {
+            call.awaitRequest(() -> checkReadiness(call, rules), FIRST_RENEWAL_MILLIS);
+        } else {
+            checkReadiness(call, rules);
+        }
+    }
+
+    /** If the status arrives before that client has sent, it reports EOF and does not retry. */
+    private boolean mayRefuseRenewalOfGoClient(ServiceCall call, MethodRules rules) {
+        return rules.takesStream()
+                && rules.name().equals(ClientSteering.KEEP_ALIVE)
+                && call.clientKind() == ClientKind.GO
+                && (!replica.readiness().current().isReady() || replica.standby().isActive());
+    }
+
+    private void checkReadiness(ServiceCall call, MethodRules rules) {
         // Before the leader's check, because clients end a watch for good when they hear "no
         // leader".
         if (replica.readiness().current().isReady()) {

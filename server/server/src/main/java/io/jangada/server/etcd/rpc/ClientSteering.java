@@ -48,7 +48,7 @@ final class ClientSteering {
 
     private final Replica replica;
     private final ServerReadiness readiness;
-    private final ReturningCalls returningCalls = new ReturningCalls();
+    private final ReturningCalls returningCalls = new ReturningCalls(ReturningCalls.ARRIVALS);
 
     ClientSteering(Replica replica) {
         this.replica = replica;

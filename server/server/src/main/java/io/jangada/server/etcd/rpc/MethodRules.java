@@ -10,7 +10,8 @@ import java.util.Set;
  *
  * @param isHealth whether a member in strict mode serves it to anyone
  * @param isAlwaysServed whether a member serves it in every state
- * @param isServedByLearner a read must also be serializable, which its service checks
+ * @param isServedByLearner a unary read must also be serializable, which its service checks. A
+ *     learner serves every stream, because etcd's Go client would not take that to a voter
  * @param isOpen whether it is served even with an invalid token, as in etcd. A watch stream rejects
  *     each create request instead
  * @param showsStatus whether it needs a login although it needs no role
@@ -79,8 +80,7 @@ record MethodRules(
                     "jangadapb.Keys/List",
                     "jangadapb.Keys/Usage",
                     TOP,
-                    LocalFallback.LOGIN,
-                    LocalFallback.BACKUP);
+                    LocalFallback.LOGIN);
     private static final Set<String> OPEN =
             Set.of(LocalFallback.LOGIN, MEMBER_LIST, STATUS, ClientSteering.WATCH, SESSION_CHECK);
     private static final Set<String> STATUS_READS = Set.of(MEMBER_LIST, ALARM, STATUS);
@@ -100,13 +100,14 @@ record MethodRules(
                 name.equals(STATUS) || name.equals(SESSION_CHECK) || name.startsWith("grpc.");
         boolean rootOnly = CLUSTER_CHANGES.contains(name) || ROOT_MAINTENANCE.contains(name);
         boolean auth = name.startsWith("etcdserverpb.Auth/") && !name.equals(LocalFallback.LOGIN);
+        boolean unary = method.getType() == MethodDescriptor.MethodType.UNARY;
         return new MethodRules(
                 name,
-                /* isUnary= */ method.getType() == MethodDescriptor.MethodType.UNARY,
+                /* isUnary= */ unary,
                 /* takesStream= */ !method.getType().clientSendsOneMessage(),
                 /* isHealth= */ health,
                 /* isAlwaysServed= */ always,
-                /* isServedByLearner= */ always || LEARNER_READS.contains(name),
+                /* isServedByLearner= */ always || !unary || LEARNER_READS.contains(name),
                 /* isOpen= */ health || OPEN.contains(name),
                 /* showsStatus= */ STATUS_READS.contains(name),
                 /* isRootOnly= */ rootOnly,

@@ -116,12 +116,13 @@ final class OpenCallMonitor {
         }
 
         /**
-         * After a switchover the cluster is a standby, which renews no lease and grants no lock.
+         * A list that has begun reads a fixed revision, so it may finish. After a switchover the
+         * cluster is a standby, which renews no lease and grants no lock.
          */
         private boolean isStoppedByFence(MemberState state) {
             String method = rules.name();
             return state.fenced()
-                    ? StandbySteering.isStoppedByFence(method, client)
+                    ? rules.waitsForEvents() && StandbySteering.isStoppedByFence(method, client)
                     : state.readOnly()
                             && startedWritable
                             && (rules.isUnary() || method.equals(ClientSteering.KEEP_ALIVE));

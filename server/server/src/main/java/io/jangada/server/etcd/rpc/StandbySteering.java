@@ -10,8 +10,6 @@ import io.jangada.server.etcd.state.StandbyGate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.OptionalLong;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Refuses the calls that a standby or a fenced cluster does not serve, each in the form that makes
@@ -41,14 +39,11 @@ final class StandbySteering {
                     "v3electionpb.Election/",
                     "jangadapb.Keys/");
 
-    /** The deadlines of one call's attempts differ by less, and its connections by more. */
-    private static final long DEADLINE_STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
-
     /** Twice Patroni's default TTL, within which it has to reach the promoted cluster. */
     private static final Duration PATRONI_ARRIVAL = Duration.ofMinutes(1);
 
     private final StandbyGate gate;
-    private final ReturningCalls returningCalls = new ReturningCalls();
+    private final ReturningCalls returningCalls = new ReturningCalls(ReturningCalls.ARRIVALS);
 
     StandbySteering(StandbyGate gate) {
         this.gate = gate;
@@ -131,19 +126,14 @@ final class StandbySteering {
 
     /**
      * The Go client repeats a write only after a text that hides the reason, so a call gets the
-     * reason once it keeps coming back. Its deadline tells it from later calls that are alike.
+     * reason once it keeps coming back.
      */
     private boolean hasNoOtherCluster(
             CallContext call, Object request, boolean hasAwaitedConnection) {
         if (gate.isBeingPromoted()) {
             return false; // Both clusters refuse writes for a moment.
         }
-        OptionalLong deadline = call.deadlineNanos();
-        int hash = Objects.hash(request, deadline.orElse(0) / DEADLINE_STEP_NANOS);
-        return returningCalls.onArrival(
-                new ReturningCalls.Id(call.clientAddress(), hash),
-                hasAwaitedConnection || deadline.isPresent(),
-                System.nanoTime());
+        return returningCalls.onArrival(call, request, hasAwaitedConnection);
     }
 
     private Status explain() {

@@ -10,8 +10,10 @@ import io.grpc.Status;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
+import io.jangada.api.etcdserverpb.KVGrpc;
 import io.jangada.api.etcdserverpb.LeaseGrpc;
 import io.jangada.api.etcdserverpb.LeaseKeepAliveRequest;
+import io.jangada.api.etcdserverpb.RangeRequest;
 import io.jangada.api.etcdserverpb.WatchCreateRequest;
 import io.jangada.api.etcdserverpb.WatchGrpc;
 import io.jangada.api.etcdserverpb.WatchRequest;
@@ -54,7 +56,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 /** What clients see of a fenced cluster and of a standby. */
 @Tag("long")
 final class StandbyClientsTest {
-    private static final String EOF = "Error: EOF\n";
     private static final String READ_ONLY = "this cluster is a read-only standby of";
     private static final String BEHIND = "etcdserver: this member is behind, nothing was done";
 
@@ -113,6 +114,34 @@ final class StandbyClientsTest {
         return HealthGrpc.newBlockingStub(source.channel())
                 .check(HealthCheckRequest.getDefaultInstance())
                 .getStatus();
+    }
+
+    @Test
+    void listThatHasBegunOutlastsTheFence() throws Exception {
+        int keys = 40;
+        try (Client client = source.client().build()) {
+            for (int i = 0; i < keys; i++) {
+                client.put("list/" + i, "v".repeat(256 << 10));
+            }
+        }
+        var range =
+                RangeRequest.newBuilder()
+                        .setKey(ByteString.copyFromUtf8("list/"))
+                        .setRangeEnd(ByteString.copyFromUtf8("list0"));
+        var list = KVGrpc.newBlockingStub(source.channel()).rangeStream(range.build());
+        int listed = list.next().getRangeResponse().getKvsCount();
+        var watch = WatchGrpc.newBlockingV2Stub(source.channel()).watch();
+        var create = WatchCreateRequest.newBuilder().setKey(ByteString.copyFromUtf8("k"));
+        watch.write(WatchRequest.newBuilder().setCreateRequest(create).build());
+        assertThat(watch.read().getCreated()).isTrue();
+
+        changeFence(StandbyFenceRequest.Action.RAISE);
+        assertThatThrownBy(watch::read).hasMessageContaining(BEHIND);
+
+        while (list.hasNext()) {
+            listed += list.next().getRangeResponse().getKvsCount();
+        }
+        assertThat(listed).isEqualTo(keys);
     }
 
     @Test
@@ -235,12 +264,8 @@ final class StandbyClientsTest {
         assertThat(etcdctl(endpoint(standby), "put", "k", "v")).contains(error);
         assertThat(etcdctl(endpoint(standby), "lease", "grant", "60")).contains(error);
         assertThat(etcdctl(endpoint(standby), "lock", "name")).contains(error);
-        // The Go client drops the status of a stream that is refused before it has sent on it.
-        String renewal = EOF;
-        for (int attempt = 0; attempt < 10 && renewal.equals(EOF); attempt++) {
-            renewal = etcdctl(endpoint(standby), "lease", "keep-alive", "--once", "1");
-        }
-        assertThat(renewal).contains(error);
+        assertThat(etcdctl(endpoint(standby), "lease", "keep-alive", "--once", "1"))
+                .contains(error);
         try (Client alone = standby.client().build()) {
             assertThatThrownBy(() -> alone.put("k", "v")).hasMessageContaining(READ_ONLY);
         }
