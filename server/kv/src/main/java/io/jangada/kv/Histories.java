@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The history of a store and its ancestors, oldest first. It is empty below cluster version 4 and
+ * The history of a store and its ancestors, oldest first. It is empty until the first leader begins one, and
  * in data from etcd.
  */
 public record Histories(List<History> all) {

@@ -149,8 +149,7 @@ final class ReplicaBackupSource implements BackupSource {
 
     @Override
     public boolean leaderWritesClaims() {
-        return replica.clusterVersion() >= ForkRequest.CLUSTER_VERSION
-                && replica.backupObstacle() == null;
+        return  replica.backupObstacle() == null;
     }
 
     @Override
@@ -163,10 +162,6 @@ final class ReplicaBackupSource implements BackupSource {
     @Override
     public Snapshot takeSnapshot() throws IOException {
         awaitCommitted();
-        if (replica.clusterVersion() == ClusterVersion.INITIAL) {
-            throw new IOException(
-                    "the cluster version is still 1, and a continuous backup needs 2");
-        }
         if (replica.isCorrupt()) {
             throw new IOException("this member has the CORRUPT alarm");
         }

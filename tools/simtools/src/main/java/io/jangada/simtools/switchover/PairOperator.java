@@ -60,7 +60,7 @@ final class PairOperator {
                 "the primary is founded",
                 () -> {
                     PairedMember leader = primary.drawLeader();
-                    if (leader != null && leader.clusterVersion() >= ForkRequest.CLUSTER_VERSION) {
+                    if (leader != null ) {
                         var unused = leader.propose(founding);
                     }
                     return oracle.of(primary).takesWrites();

@@ -34,7 +34,7 @@ public final class HistoryFile {
         timeline.write(FOLDER + name, new byte[1]);
     }
 
-    /** Returns the histories without their tokens, oldest first; none below cluster version 4. */
+    /** Returns the histories without their tokens, oldest first; none if the store has none. */
     public static List<History> list(Timeline timeline) throws IOException {
         List<History> found = new ArrayList<>();
         timeline.list(FOLDER, HistoryFile::parse, found::add);

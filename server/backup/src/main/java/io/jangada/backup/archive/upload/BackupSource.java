@@ -51,7 +51,7 @@ public interface BackupSource {
      */
     List<Bytes> fetchPeerLineages();
 
-    /** The store's current history; null below cluster version 4. */
+    /** The store's current history; null while it has none. */
     @Nullable History history();
 
     boolean isLeader();
@@ -63,7 +63,7 @@ public interface BackupSource {
         return leaderTerm() > 0;
     }
 
-    /** False while the leader may be of a release that writes no claims, or writes nothing. */
+    /** False while the leader writes nothing, as that of a standby without a copy. */
     boolean leaderWritesClaims();
 
     /** Waits until this member has applied every entry that was committed before the call. */
