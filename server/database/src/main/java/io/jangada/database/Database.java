@@ -36,9 +36,6 @@ public final class Database implements StateMachine<Result> {
      */
     public static final int WRITE_ORDER_CLUSTER_VERSION = 2;
 
-    /** From this cluster version on, no member needs an engine that release 0.7.0 can open. */
-    static final int STORE_FORMAT_2_CLUSTER_VERSION = 4;
-
     /** Replaced when a snapshot is restored. Written by the apply thread. */
     private volatile Stores stores =
             new Stores(emptyStore(), new AuthStore(AuthStore.State.INITIAL));
@@ -158,7 +155,6 @@ public final class Database implements StateMachine<Result> {
         return new StoreRestorer(
                 new MemoryEngineDirectory().create(),
                 Store.MEMORY_CACHE_BYTES,
-                false,
                 (store, auth, hasEventOrders) -> {
                     if (store().sortsEventsByKey() && !hasEventOrders) {
                         store.sortEventsByKey();

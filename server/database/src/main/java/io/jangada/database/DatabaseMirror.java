@@ -46,7 +46,6 @@ public final class DatabaseMirror {
                 new EngineRestorer(
                         context.directory(),
                         context.cacheBytes(),
-                        context.store().usesFormat2(),
                         (engine, auth) -> {
                             copy = null;
                             owner.switchToMirroredCopy(engine, auth);

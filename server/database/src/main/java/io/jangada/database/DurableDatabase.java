@@ -159,7 +159,7 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
 
     @Override
     public void applyWithoutResult(long index, Bytes command) {
-        Result unused = apply(index, command, noResult);
+        Result _ = apply(index, command, noResult);
     }
 
     /** See {@link Database#apply(long, Bytes, ResultBudget)}. */
@@ -193,7 +193,7 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
                         .formatted(fork.unconfirmed()));
         List<History> histories = store().histories().all();
         if (histories.size() == Histories.COUNT_MAX) {
-            Result unused =
+            Result _ =
                     store().apply(
                                     new Compact(histories.getFirst().firstRevision()),
                                     Long.MAX_VALUE);
@@ -277,9 +277,6 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
     @Override
     public void clusterVersionRaised(int version) {
         database.clusterVersionRaised(version);
-        if (version >= Database.STORE_FORMAT_2_CLUSTER_VERSION) {
-            store().useFormat2();
-        }
     }
 
     /** Returns the engine, and first creates it if there is none. */
@@ -297,9 +294,6 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
     private void switchTo(DatabaseEngine next, AuthStore auth, boolean sortEventsByKey) {
         if (sortEventsByKey) {
             next.store().sortEventsByKey();
-        }
-        if (store().usesFormat2()) {
-            next.store().useFormat2();
         }
         records.forEach(next::writeOwnerRecord);
         DatabaseEngine previous = current;
@@ -511,7 +505,6 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
                 new EngineRestorer(
                         directory,
                         cacheBytes,
-                        clusterVersion >= Database.STORE_FORMAT_2_CLUSTER_VERSION,
                         (engine, auth) -> {
                             restorer = null;
                             switchTo(

@@ -78,29 +78,6 @@ final class DurableDatabaseTest {
         database.clusterVersionRaised(clusterVersion);
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void ordersItsValuesOnlyFromClusterVersion4(boolean checkpoint) {
-        restore(snapshotOfPeer(checkpoint, 200), 3);
-        database.commit(new Position(200, RandomLog.TERM));
-        while (database.maintain()) {}
-        assertThat(database.store().usesFormat2()).isFalse();
-
-        database.clusterVersionRaised(4);
-        database.commit(new Position(200, RandomLog.TERM));
-        assertThat(database.store().isMigrating()).isTrue();
-        while (database.maintain()) {}
-        assertThat(database.store().isMigrating()).isFalse();
-        assertHasStateAt(200);
-
-        restore(snapshotOfPeer(checkpoint, 300), 4);
-        database.commit(new Position(300, RandomLog.TERM));
-        assertThat(database.store().isMigrating())
-                .as("only files have an old format")
-                .isEqualTo(checkpoint);
-        assertHasStateAt(300);
-    }
-
     @Test
     void holdsExactlyTheStateOfSomeCommitAfterEachCrash() {
         Random random = new Random(5);

@@ -20,7 +20,9 @@ import io.jangada.kv.Txn;
 import io.jangada.kv.Value;
 import io.jangada.kv.engine.EngineException;
 import io.jangada.kv.engine.MemoryEngineDirectory;
+import io.jangada.kv.engine.StorageEngine;
 import io.jangada.kv.engine.Table;
+import io.jangada.kv.engine.WriteBatch;
 import io.jangada.kv.store.ResultBudget;
 import io.jangada.node.DurableStateMachine.Position;
 import io.jangada.raft.Bytes;
@@ -68,6 +70,21 @@ final class StoreSalvageTest {
                 .isInstanceOf(EngineException.class);
     }
 
+    /** Marks the store's commit record as that of format 1, so that a migration begins. */
+    private void reopenInFormat1() {
+        database.flush();
+        StorageEngine engine = Objects.requireNonNull(database.store().engine());
+        byte[] key = {0, 'c'};
+        byte[] commit = Objects.requireNonNull(engine.get(Table.METADATA, key)).clone();
+        commit[0] = 1;
+        WriteBatch batch = new WriteBatch();
+        batch.put(Table.METADATA, key, commit);
+        engine.write(batch);
+        engine.flush().join();
+        database = open();
+        assertThat(database.store().isMigrating()).isTrue();
+    }
+
     private void maintain() {
         while (database.maintain()) {}
     }
@@ -83,8 +100,7 @@ final class StoreSalvageTest {
                 log.apply(database, index);
             }
             if (seed % 2 == 0) {
-                database.clusterVersionRaised(4);
-                database.commit(database.position());
+                reopenInFormat1();
                 boolean _ =
                         database.maintain(); // The damage is met in the middle of the migration.
             }
@@ -101,6 +117,14 @@ final class StoreSalvageTest {
             assertThat(bytes(database.snapshot())).as("seed %d", seed).isEqualTo(log.stateAt(400));
             assertThat(database.savedResult(100)).isEqualTo(RandomLog.result(100));
         }
+    }
+
+    @Test
+    void maintenanceEndsAMigration() {
+        List.of("a", "b").forEach(this::put);
+        reopenInFormat1();
+        maintain();
+        assertThat(database.store().isMigrating()).isFalse();
     }
 
     @Test

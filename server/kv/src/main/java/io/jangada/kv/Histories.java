@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The history of a store and its ancestors, oldest first. It is empty until the first leader begins one, and
- * in data from etcd.
+ * The history of a store and its ancestors, oldest first. It is empty until the first leader begins
+ * one, and in data from etcd.
  */
 public record Histories(List<History> all) {
 

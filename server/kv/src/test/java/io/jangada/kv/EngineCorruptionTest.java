@@ -21,21 +21,14 @@ import io.jangada.kv.store.Store;
 import io.jangada.kv.store.StoreSnapshot;
 
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.Arrays;
 import java.util.function.Consumer;
 
 /** A record that is missing or malformed is corruption, and is never taken for an absent key. */
-@ParameterizedClass
-@ValueSource(ints = {1, 2})
 final class EngineCorruptionTest {
-
-    @Parameter int format;
 
     private static final String LARGE = "v".repeat(100);
 
@@ -43,10 +36,6 @@ final class EngineCorruptionTest {
     private ObservedEngine filledEngine() {
         ObservedEngine engine = new ObservedEngine();
         Store store = Store.open(engine, 0);
-        if (format == 2) {
-            store.useFormat2();
-            store.commit(new WriteBatch());
-        }
         apply(store, new LeaseGrant(7, 10));
         puts(store, "a", LARGE + 1, LARGE + 2, LARGE + 3);
         apply(store, txn(put("b", "1"), put("a", "4")));

@@ -156,9 +156,6 @@ final class EngineTwinTest {
             twin.commit(new WriteBatch());
             twin.collectGarbage(random.nextInt(4));
             disk.collectGarbage(random.nextInt(8));
-            if (random.nextInt(50) == 0) {
-                disk.useFormat2();
-            }
             disk.migrate(random.nextInt(600));
             switch (random.nextInt(60)) {
                 case 0, 1, 2, 3 -> {
@@ -192,6 +189,9 @@ final class EngineTwinTest {
                 int unflushed = directory.unflushedBatches();
                 directory.crash(random.nextBoolean() ? unflushed : random.nextInt(unflushed + 1));
                 engine = requireNonNull(directory.open());
+                if (random.nextInt(4) == 0) {
+                    Format1.convert(engine);
+                }
                 SnapshotContents readOnly = SnapshotContents.of(Store.openReadOnly(engine, 0));
                 same(directory.unflushedBatches(), 0, "writes of a read-only store");
                 disk = Store.open(engine, random.nextBoolean() ? 0 : cacheBytes);
@@ -214,19 +214,13 @@ final class EngineTwinTest {
             twin = base.restoreInMemory();
             engine = directory.create();
             disk =
-                    ofTwin.restore(all -> {
-                        StoreBuilder builder =
-                                new StoreBuilder(
-                                        engine,
-                                        cacheBytes,
-                                        all.revision(),
-                                        all.compactRevision(),
-                                        all.full());
-                        if (random.nextBoolean()) {
-                            builder.useFormat2();
-                        }
-                        return builder;
-                    });
+                    ofTwin.restore(all ->
+                            new StoreBuilder(
+                                    engine,
+                                    cacheBytes,
+                                    all.revision(),
+                                    all.compactRevision(),
+                                    all.full()));
             directory.activate(engine);
             same(SnapshotContents.of(disk), base, "snapshot after a restore");
         }
@@ -402,7 +396,7 @@ final class EngineTwinTest {
             commit();
             collectAllGarbage(disk);
             same(count(Table.KEYS), 1, "the head");
-            same(count(Table.CHANGES), disk.usesFormat2() ? 1 : 2, "the change and its summary");
+            same(count(Table.CHANGES), 1, "the change and its summary");
             same(count(Table.VALUES) + count(Table.ORDERED_VALUES), 0, "values");
             same(count(Table.METADATA), 3 + disk.leases().size(), "metadata");
             List<String> unused = new ArrayList<>();

@@ -44,7 +44,7 @@ final class PageValuesTest {
                         pair.value()
                                 .toString()
                                 .equals(pair.key().toString().substring(1).repeat(300)));
-        assertThat(lookups()).hasSize(500).containsOnly("get VALUES");
+        assertThat(lookups()).hasSize(500).containsOnly("get ORDERED_VALUES");
         assertThat(engine.batches).isOne();
     }
 
@@ -57,7 +57,7 @@ final class PageValuesTest {
                 (StoredPairs) ((Result.RangeResult) store.range(ALL, budget)).kvs()) {
             List<KeyValue> batch = pairs.read(7, 11 * PAIR_BYTES - 1);
 
-            assertThat(lookups()).hasSize(10).containsOnly("get VALUES");
+            assertThat(lookups()).hasSize(10).containsOnly("get ORDERED_VALUES");
             assertThat(engine.batches).isOne();
             assertThat(batch).isEqualTo(pairs.subList(7, 17));
             assertThat(pairs.read(3, 0)).containsExactly(pairs.get(3));
@@ -92,7 +92,7 @@ final class PageValuesTest {
 
         try (StoredPairs pairs = (StoredPairs) ((Result.RangeResult) result).kvs()) {
             assertThat(pairs.read(0, Long.MAX_VALUE)).isEqualTo(expected);
-            assertThat(engine.calls).containsOnly("get VALUES");
+            assertThat(engine.calls).containsOnly("get ORDERED_VALUES");
         }
     }
 
@@ -107,7 +107,7 @@ final class PageValuesTest {
 
         try (StoredPairs pairs = (StoredPairs) ((Result.RangeResult) result).kvs()) {
             assertThat(pairs.read(0, Long.MAX_VALUE)).isEqualTo(expected);
-            assertThat(engine.calls).hasSize(400).containsOnly("get VALUES");
+            assertThat(engine.calls).hasSize(400).containsOnly("get ORDERED_VALUES");
         }
     }
 

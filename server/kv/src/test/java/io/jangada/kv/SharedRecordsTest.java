@@ -25,7 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/** In format 2, versions of a key share a record, and so do a lone change and its summary. */
+/** Versions of a key share a record, and so do a lone change and its summary. */
 final class SharedRecordsTest {
 
     private static final String LONG = "v".repeat(Records.INLINE_VALUE_BYTES_MAX);
@@ -33,14 +33,7 @@ final class SharedRecordsTest {
     private static final long LEASE = 7;
 
     private ObservedEngine engine = new ObservedEngine();
-    private Store store = inFormat2(engine);
-
-    private static Store inFormat2(ObservedEngine engine) {
-        Store opened = Store.open(engine, 0);
-        opened.useFormat2();
-        opened.commit(new WriteBatch());
-        return opened;
-    }
+    private Store store = Store.open(engine, 0);
 
     private void update(int times) {
         for (int i = 0; i < times; i++) {
@@ -82,7 +75,7 @@ final class SharedRecordsTest {
         for (int committed = 1; committed < 10; committed++) {
             for (int lost = 1; lost < 20; lost++) {
                 engine = new ObservedEngine();
-                store = inFormat2(engine);
+                store = Store.open(engine, 0);
                 update(committed);
                 store.commit(new WriteBatch());
                 SnapshotContents expected = SnapshotContents.of(store);
@@ -102,7 +95,7 @@ final class SharedRecordsTest {
     void noticesEachMissingRecordOfOlderVersions() {
         for (int lost = 0; lost < 3; lost++) {
             engine = new ObservedEngine();
-            store = inFormat2(engine);
+            store = Store.open(engine, 0);
             update(30);
             store.commit(new WriteBatch());
             engine.damage(Table.KEYS, engine.keys(Table.KEYS).get(lost), null);

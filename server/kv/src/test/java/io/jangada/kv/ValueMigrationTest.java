@@ -53,8 +53,14 @@ final class ValueMigrationTest {
         store.commit(new WriteBatch());
     }
 
+    private void convertToFormat1() {
+        store.commit(new WriteBatch());
+        Format1.convert(engine);
+    }
+
     private void startMigration() {
-        store.useFormat2();
+        convertToFormat1();
+        store = Store.open(engine, 0);
         store.commit(new WriteBatch());
     }
 
@@ -67,13 +73,16 @@ final class ValueMigrationTest {
     }
 
     @Test
-    void keepsFormat1UntilItIsToldOtherwise() {
+    void keepsFormat1UntilAWriterOpensIt() {
         fill(8);
-        assertThat(store.migrate(Long.MAX_VALUE)).isFalse();
+        Result expected = store.range(ALL);
+        convertToFormat1();
+        assertThat(Store.openReadOnly(engine, 0).range(ALL)).isEqualTo(expected);
         assertThat(format()).isEqualTo(1);
         assertThat(valuesById()).isEqualTo(16);
 
-        startMigration();
+        store = Store.open(engine, 0);
+        store.commit(new WriteBatch());
         assertThat(format()).isEqualTo(2);
         assertThat(store.migrate(Long.MAX_VALUE)).isFalse();
 
@@ -93,9 +102,11 @@ final class ValueMigrationTest {
             apply(store, new Compact(store.revision() - 3));
             store.commit(new WriteBatch());
             SnapshotContents expected = SnapshotContents.of(store);
+            apply(store, numbered(2, 600, 8)); // Never committed, and in format 1.
+            Format1.convert(engine);
             engine.writesLeft = writes;
             try {
-                startMigration();
+                store = Store.open(engine, 0);
                 apply(store, numbered(1, 600, 9)); // Never committed.
                 while (store.migrate(1)) {
                     store.collectGarbage(1);
@@ -109,7 +120,6 @@ final class ValueMigrationTest {
             assertThat(SnapshotContents.of(Store.openReadOnly(engine, 0))).isEqualTo(expected);
             store = Store.open(engine, 0);
             assertThat(SnapshotContents.of(store)).isEqualTo(expected);
-            startMigration();
             while (store.migrate(1)) {}
             StoreFixtures.collectAllGarbage(store);
             assertThat(SnapshotContents.of(store)).isEqualTo(expected);
@@ -166,8 +176,8 @@ final class ValueMigrationTest {
     void readerFindsEachValueWhileItMoves() throws Exception {
         fill(200);
         List<KeyValue> expected = StoreFixtures.read(store, ALL).kvs();
+        convertToFormat1();
         Store shared = Store.open(requireNonNull(engine.directory.copy().open()), 0);
-        shared.useFormat2();
         shared.commit(new WriteBatch());
         AtomicBoolean done = new AtomicBoolean();
         Semaphore reads = new Semaphore(0);
@@ -197,7 +207,6 @@ final class ValueMigrationTest {
 
     @Test
     void listAndSnapshotAskForAdjacentValuesTogether() {
-        startMigration();
         for (int key = 99; key >= 0; key--) {
             apply(store, numbered(key, 600, 0));
         }

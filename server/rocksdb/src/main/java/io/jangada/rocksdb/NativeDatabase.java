@@ -32,9 +32,7 @@ final class NativeDatabase implements AutoCloseable {
 
     private static final int CLOSING = Integer.MIN_VALUE;
 
-    /**
-     * The last table. Its first write creates it, since release 0.7.0 refuses an engine with it.
-     */
+    /** The last table, which an engine of format 1 lacks. Its first write creates it. */
     private static final Table OPTIONAL_TABLE = Table.ORDERED_VALUES;
 
     final Path directory;

@@ -13,6 +13,6 @@ public enum Table {
      * store, and all others to the store's owner.
      */
     METADATA,
-    /** Large records that are written in any order, and scanned. Release 0.7.0 lacks this table. */
+    /** Large records that are written in any order, and scanned. Format 1 lacks this table. */
     ORDERED_VALUES
 }

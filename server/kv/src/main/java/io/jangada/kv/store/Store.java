@@ -300,19 +300,6 @@ public final class Store {
     }
 
     /**
-     * Writes format 2 from the next commit on, which makes puts and ranges faster. {@link #migrate}
-     * moves the older values. Release 0.7.0 then refuses the engine. Only the writer may call this.
-     */
-    public void useFormat2() {
-        storage.useFormat2();
-    }
-
-    /** Whether {@link #useFormat2} is in effect. Only the writer may call this. */
-    public boolean usesFormat2() {
-        return storage.usesFormat2();
-    }
-
-    /**
      * Moves about {@code bytes} of older values into key order. It needs no commit, and continues
      * after a restart. It waits while disk space is low, and for {@link #collectGarbage} to give
      * space back. Only the writer may call this, between commands.

@@ -67,17 +67,6 @@ public final class StoreBuilder {
         this.nextRevision = Math.max(FIRST_WRITE_REVISION, compactRevision + 1);
     }
 
-    /**
-     * Builds a store that {@linkplain Store#useFormat2 has format 2}. Call it before adding
-     * versions.
-     */
-    public void useFormat2() {
-        if (last != null) {
-            throw new IllegalStateException("a version was added already");
-        }
-        target.useFormat2();
-    }
-
     /** Sets the histories. Call it before adding versions. */
     public void histories(Histories all) {
         History current = all.current();

@@ -4,13 +4,11 @@ import io.jangada.backup.BackupFormat;
 import io.jangada.backup.BackupStream;
 import io.jangada.backup.archive.timeline.HashFile;
 import io.jangada.backup.archive.upload.BackupSource;
-import io.jangada.database.ForkRequest;
 import io.jangada.embedded.internal.host.MemberLifecycle;
 import io.jangada.frontend.memory.ClientMemory;
 import io.jangada.frontend.memory.MemoryKind;
 import io.jangada.frontend.memory.Reservation;
 import io.jangada.kv.History;
-import io.jangada.node.ClusterVersion;
 import io.jangada.node.ImageOutcome;
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.internal.member.NodeRuntime;
@@ -149,7 +147,7 @@ final class ReplicaBackupSource implements BackupSource {
 
     @Override
     public boolean leaderWritesClaims() {
-        return  replica.backupObstacle() == null;
+        return replica.backupObstacle() == null;
     }
 
     @Override

@@ -60,8 +60,8 @@ final class PairOperator {
                 "the primary is founded",
                 () -> {
                     PairedMember leader = primary.drawLeader();
-                    if (leader != null ) {
-                        var unused = leader.propose(founding);
+                    if (leader != null) {
+                        var _ = leader.propose(founding);
                     }
                     return oracle.of(primary).takesWrites();
                 });
@@ -154,7 +154,7 @@ final class PairOperator {
             return;
         }
         RejoinRequest request = new RejoinRequest(cluster.other().name, savedRevision, force, 0);
-        var unused =
+        var _ =
                 traced(
                                 cluster,
                                 request.toString(),

@@ -21,7 +21,6 @@ public final class EngineRestorer implements Loader, AutoCloseable {
 
     private final EngineDirectory directory;
     private final long cacheBytes;
-    private final boolean usesFormat2;
     private final BiConsumer<DatabaseEngine, AuthStore> callback;
 
     /** The first bytes, which tell the kind of the snapshot. */
@@ -34,11 +33,9 @@ public final class EngineRestorer implements Loader, AutoCloseable {
     public EngineRestorer(
             EngineDirectory directory,
             long cacheBytes,
-            boolean usesFormat2,
             BiConsumer<DatabaseEngine, AuthStore> callback) {
         this.directory = directory;
         this.cacheBytes = cacheBytes;
-        this.usesFormat2 = usesFormat2;
         this.callback = callback;
     }
 
@@ -90,7 +87,6 @@ public final class EngineRestorer implements Loader, AutoCloseable {
                 new StoreRestorer(
                         engine,
                         cacheBytes,
-                        usesFormat2,
                         (store, auth, ignored) ->
                                 complete(new DatabaseEngine(engine, store), auth));
         logical.take(first);

@@ -73,11 +73,6 @@ public final class StoreCopy implements AutoCloseable {
         return engine;
     }
 
-    /** See {@link Store#useFormat2}. Call it before the first step. */
-    public void useFormat2() {
-        builder.useFormat2();
-    }
-
     /** Leaves the events within each revision in key order, which reads no change. */
     public void skipEventOrders() {
         eventOrdersCopied = true;

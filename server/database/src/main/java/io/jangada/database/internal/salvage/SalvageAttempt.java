@@ -41,9 +41,6 @@ final class SalvageAttempt implements AutoCloseable {
         StoreSnapshot snapshot = index == null ? store.snapshot() : index.snapshot();
         this.trial = snapshot.reopen();
         this.copy = new StoreCopy(snapshot, target, cacheBytes);
-        if (store.usesFormat2()) {
-            copy.useFormat2();
-        }
         if (source == Source.KEYS) {
             copy.skipEventOrders();
         }

@@ -28,7 +28,6 @@ public final class StoreRestorer implements Loader, StoreSnapshotReader.Sink {
 
     private final StorageEngine engine;
     private final long cacheBytes;
-    private final boolean usesFormat2;
     private final Callback callback;
     private final StoreSnapshotReader reader = new StoreSnapshotReader(this);
     private final ParkedEventOrders eventOrders;
@@ -38,13 +37,10 @@ public final class StoreRestorer implements Loader, StoreSnapshotReader.Sink {
 
     /**
      * @param empty receives the store, and must be discarded after a failure
-     * @param usesFormat2 see {@link Store#useFormat2}
      */
-    public StoreRestorer(
-            StorageEngine empty, long cacheBytes, boolean usesFormat2, Callback callback) {
+    public StoreRestorer(StorageEngine empty, long cacheBytes, Callback callback) {
         this.engine = empty;
         this.cacheBytes = cacheBytes;
-        this.usesFormat2 = usesFormat2;
         this.callback = callback;
         this.eventOrders = new ParkedEventOrders(empty);
     }
@@ -74,9 +70,6 @@ public final class StoreRestorer implements Loader, StoreSnapshotReader.Sink {
                         header.revision(),
                         header.compactRevision(),
                         header.full());
-        if (usesFormat2) {
-            started.useFormat2();
-        }
         started.histories(header.histories());
         started.leaseKeeper(header.leaseKeeper());
         started.leaseGrants(header.leaseGrants());

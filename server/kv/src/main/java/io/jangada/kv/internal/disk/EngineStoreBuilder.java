@@ -72,12 +72,8 @@ public final class EngineStoreBuilder {
         this.nextSummary = firstLoggedRevision;
         this.buffer = new WriteBuffer(engine, memory.writeBufferBytes());
         this.buffered = buffer.over(engine);
-        this.values = new ValueRecords(buffer, Placement.BY_ID);
+        this.values = new ValueRecords(buffer, Placement.BY_KEY);
         this.versionRecords = new VersionRecords(buffer, values);
-    }
-
-    public void useFormat2() {
-        values.setPlacement(Placement.BY_KEY);
     }
 
     public void setHistories(Histories all) {
@@ -115,7 +111,7 @@ public final class EngineStoreBuilder {
      * Indexes the changes and counts the versions. {@code revisions} receives the revision of each.
      */
     public SizeAccounting.Totals index(LongConsumer revisions) {
-        boolean unused = indexSome(revisions, Long.MAX_VALUE);
+        boolean _ = indexSome(revisions, Long.MAX_VALUE);
         return sizes.totals();
     }
 
@@ -236,8 +232,7 @@ public final class EngineStoreBuilder {
         if (histories.current() != null) {
             buffer.put(Table.METADATA, Records.HISTORIES_KEY, histories.encode());
         }
-        EngineVersionStorage.initialize(
-                buffer, new Records.Commit(state, nextId, values.placement() == Placement.BY_KEY));
+        EngineVersionStorage.initialize(buffer, new Records.Commit(state, nextId, true));
         buffer.write();
         return EngineVersionStorage.open(engine, memory.cacheBytes(), true);
     }

@@ -79,9 +79,6 @@ public final class EngineVersionStorage implements VersionStorage {
 
     private boolean historiesChanged;
 
-    /** Whether the next commit has format 2. */
-    private boolean usesFormat2;
-
     /** Null unless values have yet to move. */
     private @Nullable ValueMigration migration;
 
@@ -112,7 +109,7 @@ public final class EngineVersionStorage implements VersionStorage {
         this.writable = writable;
         buffer = new WriteBuffer(engine, memory.writeBufferBytes());
         buffered = buffer.over(engine);
-        values = new ValueRecords(buffer, Placement.BY_ID);
+        values = new ValueRecords(buffer, Placement.BY_KEY);
         versionRecords = new VersionRecords(buffer, values);
         index = new CountedIndex(memory.indexBytes());
         cache = new HeadCache(memory.headCacheBytes());
@@ -121,7 +118,7 @@ public final class EngineVersionStorage implements VersionStorage {
                 new EngineVersionReader(this, buffer.over(engine.cached()), records, cache, null);
         if (isEmpty(engine)) {
             // The first batch thus has a commit record, and an engine without one is corrupt.
-            initialize(buffer, new Commit(StoreState.EMPTY, 1, false));
+            initialize(buffer, new Commit(StoreState.EMPTY, 1, true));
         }
         Commit commit =
                 records.commit(metadata(buffered, corruption, Records.COMMIT_KEY, "commit"));
@@ -138,11 +135,10 @@ public final class EngineVersionStorage implements VersionStorage {
         histories = readHistories();
         completedRevision = committed.revision();
         nextId = commit.nextId();
-        usesFormat2 = commit.usesFormat2();
-        if (usesFormat2) {
-            byte[] moved = buffered.get(Table.METADATA, Records.MIGRATION_KEY);
-            migration = moved == null ? null : ValueMigration.resume(this, buffer, moved);
-            values.setPlacement(moved == null ? Placement.BY_KEY : Placement.MIGRATING);
+        byte[] moved = buffered.get(Table.METADATA, Records.MIGRATION_KEY);
+        migration = moved == null ? null : ValueMigration.resume(this, buffer, moved);
+        if (moved != null || !commit.usesFormat2()) {
+            values.setPlacement(Placement.MIGRATING);
         }
         byte[] firstUncommitted = Position.startOf(committed.revision() + 1).key();
         RecordCursor uncommitted = reader.cursor(Table.CHANGES, firstUncommitted, null);
@@ -152,6 +148,10 @@ public final class EngineVersionStorage implements VersionStorage {
         hasUncommittedRecords = uncommitted.peek() != null;
         if (writable) {
             buffer.setStoredChangesEnd(firstUncommitted);
+        }
+        if (writable && !commit.usesFormat2()) {
+            writeCommitRecord(committed);
+            migration = ValueMigration.start(this, buffer, committed.revision());
         }
     }
 
@@ -408,20 +408,19 @@ public final class EngineVersionStorage implements VersionStorage {
             setMetadata(Records.HISTORIES_KEY, histories.encode());
             historiesChanged = false;
         }
-        buffer.put(
-                Table.METADATA,
-                Records.COMMIT_KEY,
-                Records.encode(new Commit(state, nextId, usesFormat2)));
-        if (usesFormat2 && values.placement() == Placement.BY_ID) {
-            // Only at a commit, so that an undo knows where the uncommitted values lie.
-            migration = nextId == 1 ? null : ValueMigration.start(this, buffer, state.revision());
-            values.setPlacement(migration == null ? Placement.BY_KEY : Placement.MIGRATING);
-        }
+        writeCommitRecord(state);
         committed = state;
         awaitsCommit = false;
         if (buffer.bytes() >= memory.bufferedCommitBytes()) {
             writeCommits();
         }
+    }
+
+    private void writeCommitRecord(StoreState state) {
+        buffer.put(
+                Table.METADATA,
+                Records.COMMIT_KEY,
+                Records.encode(new Commit(state, nextId, true)));
     }
 
     public void writeCommits() {
@@ -482,14 +481,6 @@ public final class EngineVersionStorage implements VersionStorage {
             }
             holdCollector();
         }
-    }
-
-    public void useFormat2() {
-        usesFormat2 = true;
-    }
-
-    public boolean usesFormat2() {
-        return usesFormat2;
     }
 
     public long migratedRevision() {

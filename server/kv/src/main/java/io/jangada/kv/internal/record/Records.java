@@ -123,7 +123,7 @@ public final class Records {
     /**
      * The commit record: the store's state, and the id of the next version.
      *
-     * @param usesFormat2 whether new records may have format 2
+     * @param usesFormat2 false in a store of format 1 that no writer has opened since
      */
     public record Commit(StoreState state, long nextId, boolean usesFormat2) {}
 

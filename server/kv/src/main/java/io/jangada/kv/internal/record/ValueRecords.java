@@ -24,12 +24,11 @@ public final class ValueRecords {
 
     public static final int ORDERED_BYTES_MAX = 4096;
 
-    /** Where the values between those limits lie. A store passes through these in their order. */
+    /** Where the values between those limits lie. */
     public enum Placement {
-        /** Under their ids, as releases up to 0.7.0 expect. */
-        BY_ID,
-        /** New ones under their keys, and each older one in either place. */
+        /** New ones under their keys, and each one of format 1 under its id or its key. */
         MIGRATING,
+
         BY_KEY
     }
 
@@ -59,7 +58,7 @@ public final class ValueRecords {
     }
 
     void put(Key key, long id, byte[] value) {
-        if (isOrdered(value.length) && placement != Placement.BY_ID) {
+        if (isOrdered(value.length)) {
             buffer.put(Table.ORDERED_VALUES, Records.valueKey(key, id), value);
         } else {
             buffer.put(Table.VALUES, Records.valueKey(id), value);
@@ -68,7 +67,7 @@ public final class ValueRecords {
 
     /** Writes a stored version's value again, to where a new one would go. */
     public void rewrite(StoredVersion version, byte[] value) {
-        if (isOrdered(version.valueSize()) && placement != Placement.BY_ID) {
+        if (isOrdered(version.valueSize())) {
             // Before the delete, as a reader that misses the old record looks for this one.
             buffer.put(Table.ORDERED_VALUES, keyByKey(version), value);
             buffer.delete(Table.VALUES, Records.valueKey(version.id()));
@@ -80,7 +79,7 @@ public final class ValueRecords {
     /** Deletes the value of a version, unless it is inline. */
     public void delete(StoredVersion version) {
         boolean ordered = isOrdered(version.valueSize());
-        if (ordered && placement != Placement.BY_ID) {
+        if (ordered) {
             buffer.delete(Table.ORDERED_VALUES, keyByKey(version));
         }
         if (ordered ? placement != Placement.BY_KEY : !version.isInline()) {

@@ -65,18 +65,14 @@ public final class VersionRecords {
         if (replaced == null) {
             return Previous.NONE;
         }
-        return usesFormat2() && OlderVersions.canFollow(replaced) ? Previous.NEXT : Previous.APART;
-    }
-
-    private boolean usesFormat2() {
-        return values.placement() != ValueRecords.Placement.BY_ID;
+        return OlderVersions.canFollow(replaced) ? Previous.NEXT : Previous.APART;
     }
 
     /**
      * Writes the {@link Records.Summary} of a revision whose events are in the order of their ids.
      */
     public void writeSummary(byte[] key, long changes, long discardedBytes) {
-        if (changes == 1 && usesFormat2()) {
+        if (changes == 1) {
             buffer.put(
                     Table.CHANGES,
                     changeKey,
