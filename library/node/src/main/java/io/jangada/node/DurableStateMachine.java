@@ -180,7 +180,10 @@ public interface DurableStateMachine<R> extends StateMachine<R> {
         return null;
     }
 
-    /** Allows the machine to delete the saved results up to {@code index}. */
+    /**
+     * Allows the machine to delete the saved results up to {@code index}, once the log has dropped
+     * their entries.
+     */
     default void discardResults(long index) {}
 
     /**

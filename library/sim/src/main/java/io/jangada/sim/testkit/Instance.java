@@ -7,6 +7,7 @@ import io.jangada.node.StateMachine;
 import io.jangada.node.StreamingStateMachine;
 import io.jangada.node.TimedStateMachine;
 import io.jangada.node.VersionSupport;
+import io.jangada.node.internal.runtime.MachineCalls;
 import io.jangada.node.internal.timer.TimerApplier;
 import io.jangada.node.session.ResultCodec;
 import io.jangada.raft.Bytes;
@@ -37,6 +38,7 @@ final class Instance {
     @Nullable Storage storage;
 
     private final Subject subject;
+    private final MachineCalls calls = new MachineCalls();
     private int clusterVersion = ClusterVersion.INITIAL;
 
     /** Where in the log this instance is, as a phrase for messages. */
@@ -53,7 +55,7 @@ final class Instance {
                 () ->
                         TimerApplier.requireUsable(
                                 machine, VersionSupport.of("", ClusterVersion.LATEST)));
-        this.timers = new TimerApplier(machine, null);
+        this.timers = new TimerApplier(machine, null, calls);
     }
 
     /** Calls the application. {@code call} describes the call, as the start of a sentence. */

@@ -48,7 +48,7 @@ public final class Applier<R> implements Agent {
     private final NodeState own;
     private final EntryApplier<R> entries;
     private final ApplyQueue queue = new ApplyQueue();
-    private final ApplyStatus status = new ApplyStatus();
+    private final ApplyStatus status;
     private final BatchApplier<R> batches;
     private final StateRestorer restores;
     private final CaptureScheduler captures;
@@ -97,6 +97,7 @@ public final class Applier<R> implements Agent {
             this.adapter = new MachineAdapter.InMemory<>(machine);
             capture = new FullSnapshotCapture(machine, own, snapshotGuard, inbox);
         }
+        this.status = new ApplyStatus(adapter.calls());
         this.entries =
                 new EntryApplier<>(adapter, own, proposals, self, boot, this::requestSnapshot);
         this.damage = new MachineDamage(adapter);
@@ -312,10 +313,10 @@ public final class Applier<R> implements Agent {
             reads.completeReads();
             if (!restores.isRestoring() && !status.isStopped() && !cutShort) {
                 status.setActivity(Activity.MAINTAINING, status.lastApplied());
-                worked |= machine.maintain();
-                worked |= patches.respond();
-                worked |= patches.advance();
-                damage.poll();
+                worked |= adapter.calls().call("maintain", machine::maintain);
+                worked |= adapter.calls().call("patcher", patches::respond);
+                worked |= adapter.calls().call("patcher", patches::advance);
+                adapter.calls().run("damage", damage::poll);
                 worked |= captures.continueCapture();
                 asleep = !worked && !captures.isRequested() && !adapter.needsMaintenance();
             }
@@ -327,7 +328,7 @@ public final class Applier<R> implements Agent {
             inbox.report(status.fail(thrown));
             return false;
         } catch (Error thrown) {
-            status.recordFailure(thrown); // The thread's handler reports it.
+            inbox.report(status.fail(thrown));
             throw thrown;
         }
         return worked;

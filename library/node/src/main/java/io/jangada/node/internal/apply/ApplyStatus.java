@@ -1,6 +1,7 @@
 package io.jangada.node.internal.apply;
 
 import io.jangada.node.internal.queue.DriverInbox;
+import io.jangada.node.internal.runtime.MachineCalls;
 import io.jangada.node.internal.session.MissingCodecException;
 
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,7 @@ final class ApplyStatus {
         }
     }
 
+    private final MachineCalls calls;
     private volatile long lastApplied;
     private volatile boolean stopped;
 
@@ -35,6 +37,10 @@ final class ApplyStatus {
     private volatile long failedIndex;
     private Activity activity = Activity.APPLYING;
     private long activityIndex;
+
+    ApplyStatus(MachineCalls calls) {
+        this.calls = calls;
+    }
 
     long lastApplied() {
         return lastApplied;
@@ -69,16 +75,14 @@ final class ApplyStatus {
     /** Ends the apply thread's work, and returns the report for the driver. */
     DriverInbox.FatalError fail(Throwable thrown) {
         failed = true;
-        recordFailure(thrown);
-        String what = activity.text + " " + activityIndex + " failed: " + describe(thrown);
-        return new DriverInbox.FatalError(what, thrown);
-    }
-
-    void recordFailure(Throwable thrown) {
         if (activity == Activity.APPLYING && !isLibraryRefusal(thrown)) {
             failedIndex = activityIndex;
             applyFailure = thrown;
         }
+        String call = isLibraryRefusal(thrown) ? null : calls.origin(thrown);
+        String what = activity.text + " " + activityIndex + " failed";
+        return new DriverInbox.FatalError(
+                what + (call == null ? "" : " in " + call) + ": " + describe(thrown), thrown);
     }
 
     long failedIndex(Throwable cause) {

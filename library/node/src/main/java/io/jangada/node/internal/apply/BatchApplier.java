@@ -117,10 +117,10 @@ final class BatchApplier<R> {
             return false;
         }
         status.setActivity(Activity.PUBLISHING, index);
-        machine.applied(index);
-        lingerNanos = machine.linger();
+        adapter.publish(index);
+        lingerNanos = adapter.calls().call("linger", machine::linger);
         snapshotBytes =
-                machine.snapshotBytes()
+                adapter.calls().call("snapshotBytes", machine::snapshotBytes)
                         + own.sessions().snapshotBytes()
                         + own.timers().snapshotBytes();
         status.publish(index);

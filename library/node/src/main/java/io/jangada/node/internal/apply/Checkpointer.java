@@ -109,12 +109,13 @@ public final class Checkpointer implements SnapshotCapture {
         pending =
                 new DriverInbox.CheckpointCaptured(
                         index, SnapshotEnvelope.wrap(own, Image.of(Bytes.EMPTY)));
-        machine.flush();
+        adapter.calls().run("flush", machine::flush);
     }
 
     private boolean reportIfFlushed() {
         DriverInbox.CheckpointCaptured next = pending;
-        if (next == null || machine.durableIndex() < next.index()) {
+        if (next == null
+                || adapter.calls().call("durableIndex", machine::durableIndex) < next.index()) {
             return false;
         }
         pending = null;

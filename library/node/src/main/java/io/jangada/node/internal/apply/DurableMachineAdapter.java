@@ -9,6 +9,7 @@ import io.jangada.node.Patcher;
 import io.jangada.node.SpaceEffect;
 import io.jangada.node.StateMachine;
 import io.jangada.node.internal.queue.SnapshotChunkQueue;
+import io.jangada.node.internal.runtime.MachineCalls;
 import io.jangada.node.internal.session.SavedResults;
 import io.jangada.node.internal.timer.LostTimersException;
 import io.jangada.raft.Bytes;
@@ -32,6 +33,7 @@ import java.util.stream.Stream;
 public final class DurableMachineAdapter<R> implements StateMachine<R>, MachineAdapter<R> {
     private final DurableStateMachine<R> machine;
     private final NodeState state;
+    private final MachineCalls calls = new MachineCalls();
 
     /** False if a turn of an idle apply thread would reach only default methods. */
     private final boolean hasBackgroundWork;
@@ -44,8 +46,8 @@ public final class DurableMachineAdapter<R> implements StateMachine<R>, MachineA
 
     private long term;
 
-    /** The index of the newest durable checkpoint. Written by the driver. */
-    private volatile long checkpointIndex;
+    /** The last index that the log on disk has dropped. Written by the driver. */
+    private volatile long compactedIndex;
 
     private long discardedIndex;
 
@@ -63,9 +65,14 @@ public final class DurableMachineAdapter<R> implements StateMachine<R>, MachineA
         return stored;
     }
 
-    /** Called when a checkpoint is durable. Driver thread. */
-    public void onCheckpointWritten(long writtenIndex) {
-        checkpointIndex = writtenIndex;
+    /** Driver thread. */
+    public void setCompactedIndex(long index) {
+        compactedIndex = index;
+    }
+
+    @Override
+    public MachineCalls calls() {
+        return calls;
     }
 
     @Override
@@ -80,7 +87,7 @@ public final class DurableMachineAdapter<R> implements StateMachine<R>, MachineA
 
     @Override
     public SavedResults newSavedResults() {
-        return new SavedResults(machine, stored.index());
+        return new SavedResults(machine, stored.index(), calls);
     }
 
     @Override
@@ -118,7 +125,9 @@ public final class DurableMachineAdapter<R> implements StateMachine<R>, MachineA
         index = entryIndex;
         term = entryTerm;
         if (endsReplay && state.clusterVersion() > ClusterVersion.INITIAL) {
-            machine.clusterVersionRaised(state.clusterVersion());
+            calls.run(
+                    "clusterVersionRaised",
+                    () -> machine.clusterVersionRaised(state.clusterVersion()));
         }
     }
 
@@ -152,7 +161,11 @@ public final class DurableMachineAdapter<R> implements StateMachine<R>, MachineA
     /** Declares the machine's state, as it is, to be that of the later position {@code next}. */
     void advanceTo(Position next) {
         stored = next;
-        machine.commit(next);
+        commit(next);
+    }
+
+    private void commit(Position position) {
+        calls.run("commit", () -> machine.commit(position));
     }
 
     @Override
@@ -180,17 +193,17 @@ public final class DurableMachineAdapter<R> implements StateMachine<R>, MachineA
             return;
         }
         if (!hasStored(appliedIndex)) {
-            discardResults();
-            machine.commit(new Position(appliedIndex, term));
+            discardResults(Math.min(compactedIndex, appliedIndex));
+            commit(new Position(appliedIndex, term));
         }
         machine.applied(appliedIndex);
     }
 
-    private void discardResults() {
-        long covered = checkpointIndex;
-        if (covered > discardedIndex) {
-            discardedIndex = covered;
-            machine.discardResults(covered);
+    /** After a corrupt checkpoint, a replay needs the result of every entry that is in the log. */
+    private void discardResults(long upTo) {
+        if (upTo > discardedIndex) {
+            discardedIndex = upTo;
+            calls.run("discardResults", () -> machine.discardResults(upTo));
         }
     }
 
@@ -206,7 +219,7 @@ public final class DurableMachineAdapter<R> implements StateMachine<R>, MachineA
 
     @Override
     public boolean isBatchFull() {
-        return machine.isBatchFull();
+        return calls.call("isBatchFull", machine::isBatchFull);
     }
 
     @Override
@@ -221,7 +234,7 @@ public final class DurableMachineAdapter<R> implements StateMachine<R>, MachineA
 
     @Override
     public void releaseResult(R result) {
-        machine.releaseResult(result);
+        calls.run("releaseResult", () -> machine.releaseResult(result));
     }
 
     @Override

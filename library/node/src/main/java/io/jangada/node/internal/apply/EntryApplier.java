@@ -64,7 +64,7 @@ public final class EntryApplier<R> {
         this.own = own;
         SavedResults saved = adapter.newSavedResults();
         this.sessions = new SessionApplier<>(adapter.machine(), own.sessions(), saved);
-        this.timers = new TimerApplier(adapter.machine(), saved);
+        this.timers = new TimerApplier(adapter.machine(), saved, adapter.calls());
         own.setTimers(timers.table());
         this.proposals = proposals;
         this.self = self;
@@ -112,9 +112,14 @@ public final class EntryApplier<R> {
             adapter.requireCoversStored(index - 1);
         }
         timers.beginEntry();
-        switch (proposal) {
-            case EntryContent.Command plain -> applyCommand(index, id, plain.command());
-            case EntryContent.InSession session -> applyInSession(index, id, session.command());
+        try {
+            switch (proposal) {
+                case EntryContent.Command plain -> applyCommand(index, id, plain.command());
+                case EntryContent.InSession session -> applyInSession(index, id, session.command());
+            }
+        } catch (Throwable thrown) {
+            adapter.calls().onFailure("apply", thrown);
+            throw thrown;
         }
         timers.endEntry(index);
     }
@@ -151,8 +156,13 @@ public final class EntryApplier<R> {
             timers.advance(index, time.millis());
         }
         if (own.clusterVersion() > before) {
-            machine.clusterVersionRaised(own.clusterVersion());
+            announceClusterVersion();
         }
+    }
+
+    private void announceClusterVersion() {
+        int version = own.clusterVersion();
+        adapter.calls().run("clusterVersionRaised", () -> machine.clusterVersionRaised(version));
     }
 
     /** Called when a snapshot has taken the place of the entries that it includes. */
@@ -161,7 +171,7 @@ public final class EntryApplier<R> {
         timers.onRestored();
         own.onConfiguration(snapshot.members());
         if (own.clusterVersion() > ClusterVersion.INITIAL) {
-            machine.clusterVersionRaised(own.clusterVersion());
+            announceClusterVersion();
         }
         adapter.onEntryApplied(snapshot.lastIncludedIndex(), snapshot.lastIncludedTerm());
         // The snapshot may contain proposals of this member. They were applied, but their results

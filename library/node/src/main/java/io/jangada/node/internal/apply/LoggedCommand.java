@@ -5,6 +5,7 @@ import io.jangada.node.internal.storage.Inspection;
 import io.jangada.node.internal.wire.EntryCodec;
 import io.jangada.node.internal.wire.EntryContent;
 import io.jangada.node.internal.wire.Fragment;
+import io.jangada.node.internal.wire.NodeCommand;
 import io.jangada.node.internal.wire.SessionCommand;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Payload;
@@ -13,6 +14,7 @@ import io.jangada.raft.Entries;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -53,6 +55,11 @@ public final class LoggedCommand {
                     throw refusal(
                             index,
                             "opens or closes a session, and is not a command of the state machine");
+            case NodeCommand.AdvanceTime time ->
+                    throw refusal(
+                            index,
+                            "has no command: it advances the time to %s, and calls onTimer for each timer that is due. If that has failed, the member's report names the timer"
+                                    .formatted(Instant.ofEpochMilli(time.millis())));
             case Fragment ignored ->
                     throw refusal(index, "is part of a large command that is applied later");
             case null, default ->

@@ -6,6 +6,7 @@ import io.jangada.node.Loader;
 import io.jangada.node.Patcher;
 import io.jangada.node.StateMachine;
 import io.jangada.node.internal.queue.SnapshotChunkQueue;
+import io.jangada.node.internal.runtime.MachineCalls;
 import io.jangada.node.internal.session.SavedResults;
 
 import org.jspecify.annotations.Nullable;
@@ -20,10 +21,10 @@ import java.util.function.LongUnaryOperator;
  * for those of {@link DurableStateMachine}.
  */
 sealed interface MachineAdapter<R> permits MachineAdapter.InMemory, DurableMachineAdapter {
-    record InMemory<R>(StateMachine<R> target, boolean needsMaintenance)
+    record InMemory<R>(StateMachine<R> target, boolean needsMaintenance, MachineCalls calls)
             implements MachineAdapter<R> {
         InMemory(StateMachine<R> target) {
-            this(target, overrides(target, "maintain"));
+            this(target, overrides(target, "maintain"), new MachineCalls());
         }
     }
 
@@ -36,6 +37,8 @@ sealed interface MachineAdapter<R> permits MachineAdapter.InMemory, DurableMachi
             return true; // Another method may name a class that is absent.
         }
     }
+
+    MachineCalls calls();
 
     boolean needsMaintenance();
 
@@ -55,6 +58,11 @@ sealed interface MachineAdapter<R> permits MachineAdapter.InMemory, DurableMachi
     default IntFunction<Loader> restorer(SnapshotChunkQueue chunks) {
         Loader loader = target().restorer();
         return version -> loader;
+    }
+
+    /** Publishes the state at the end of a batch or of a restore. */
+    default void publish(long index) {
+        calls().run("applied", () -> target().applied(index));
     }
 
     /** The position of the machine's state at the start. Any thread. */

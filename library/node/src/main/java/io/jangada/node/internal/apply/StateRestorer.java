@@ -2,6 +2,7 @@ package io.jangada.node.internal.apply;
 
 import io.jangada.node.DurableStateMachine;
 import io.jangada.node.Loader;
+import io.jangada.node.StreamingStateMachine;
 import io.jangada.node.internal.apply.ApplyQueue.Restore;
 import io.jangada.node.internal.apply.ApplyStatus.Activity;
 import io.jangada.node.internal.queue.DriverInbox;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 
 /**
  * Replaces the whole state with a snapshot: one that the driver has queued, or one that is imported
@@ -116,7 +118,7 @@ final class StateRestorer {
         switch (loader.stage()) {
             case ABANDONED -> {
                 status.setActivity(Activity.MAINTAINING, status.lastApplied());
-                loader.discard();
+                adapter.calls().run("abortImport", loader::discard);
             }
             case COMMITTED -> {
                 if (!queue.discardIfSuperseded()) {
@@ -125,7 +127,7 @@ final class StateRestorer {
             }
             default -> {
                 status.setActivity(Activity.LOADING, loader.index());
-                return loader.advance(status.lastApplied() == 0 && queue.isEmpty());
+                return load(() -> loader.advance(status.lastApplied() == 0 && queue.isEmpty()));
             }
         }
         importLoader = null;
@@ -139,6 +141,16 @@ final class StateRestorer {
             publishRestored(restore);
             return true;
         }
+        boolean worked = load(() -> takeNextChunk(chunks));
+        if (restorer == null) {
+            commitRestored(chunks.snapshot());
+            publishRestored(restore);
+        }
+        return worked;
+    }
+
+    /** Leaves {@link #restorer} null after the last chunk. */
+    private boolean takeNextChunk(SnapshotChunkQueue chunks) {
         if (restorer == null) {
             restorer = SnapshotEnvelope.unwrap(own, adapter.restorer(chunks));
         }
@@ -152,15 +164,19 @@ final class StateRestorer {
         }
         restorer.end();
         restorer = null;
-        commitRestored(chunks.snapshot());
-        publishRestored(restore);
         return true;
+    }
+
+    /** Runs a step in which the state machine reads a snapshot. */
+    private boolean load(Supplier<Boolean> step) {
+        boolean streaming = adapter.machine() instanceof StreamingStateMachine;
+        return adapter.calls().call(streaming ? "readSnapshot" : "restorer", step);
     }
 
     private void commitRestored(Snapshot snapshot) {
         entries.onRestored(snapshot);
         capture.onRestored();
-        adapter.target().applied(snapshot.lastIncludedIndex());
+        adapter.publish(snapshot.lastIncludedIndex());
     }
 
     private void publishRestored(Restore restore) {

@@ -1,6 +1,7 @@
 package io.jangada.node.internal.session;
 
 import io.jangada.node.DurableStateMachine;
+import io.jangada.node.internal.runtime.MachineCalls;
 import io.jangada.raft.Bytes;
 
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,7 @@ public final class SavedResults {
 
     private final DurableStateMachine<?> machine;
     private final long storedIndex;
+    private final MachineCalls calls;
 
     /** The result that {@link #saveTimers} will add, or null if results are saved at once. */
     private @Nullable Bytes heldResult;
@@ -30,9 +32,10 @@ public final class SavedResults {
     /**
      * @param storedIndex the last index that the machine held when it was opened
      */
-    public SavedResults(DurableStateMachine<?> machine, long storedIndex) {
+    public SavedResults(DurableStateMachine<?> machine, long storedIndex, MachineCalls calls) {
         this.machine = machine;
         this.storedIndex = storedIndex;
+        this.calls = calls;
     }
 
     /** Whether the machine ran the request at {@code index} before this start. */
@@ -46,7 +49,7 @@ public final class SavedResults {
         summary.writeTo(record.put((byte) summary.size()));
         rest.writeTo(record.put((byte) (response == null ? 0 : 1)));
         if (heldResult == null) {
-            machine.saveResult(index, Bytes.owned(record.array()));
+            write(index, Bytes.owned(record.array()));
         } else {
             heldResult = Bytes.owned(record.array());
         }
@@ -62,13 +65,21 @@ public final class SavedResults {
         ByteBuffer record = ByteBuffer.allocate(TIMERS_OFFSET + changes.size() + result.size());
         changes.writeTo(record.put(TIMERS).putInt(changes.size()));
         result.writeTo(record);
-        machine.saveResult(index, Bytes.owned(record.array()));
+        write(index, Bytes.owned(record.array()));
         heldResult = null;
+    }
+
+    private void write(long index, Bytes record) {
+        calls.run("saveResult", () -> machine.saveResult(index, record));
+    }
+
+    private @Nullable Bytes read(long index) {
+        return calls.<@Nullable Bytes>call("savedResult", () -> machine.savedResult(index));
     }
 
     /** Returns what {@link #saveTimers} was given, or null. */
     public @Nullable Bytes loadTimers(long index) {
-        Bytes saved = machine.savedResult(index);
+        Bytes saved = read(index);
         return saved == null || resultOffset(saved) == 0
                 ? null
                 : saved.slice(TIMERS_OFFSET, resultOffset(saved));
@@ -82,7 +93,7 @@ public final class SavedResults {
 
     /** Returns the request at {@code index}, without a response if the machine has not saved it. */
     AppliedRequest load(long index, long fingerprint) {
-        Bytes saved = machine.savedResult(index);
+        Bytes saved = read(index);
         if (saved == null) {
             return new AppliedRequest(index, fingerprint, Bytes.EMPTY, null);
         }

@@ -56,6 +56,7 @@ final class CheckpointStrategy implements SnapshotStrategy {
 
     @Override
     public void tick(long now) {
+        machine.setCompactedIndex(context.wal().baseIndex());
         Snapshot at = context.protocol().pendingRebase();
         if (at != null) {
             if (claimCheckpoint(now)) {
@@ -122,11 +123,6 @@ final class CheckpointStrategy implements SnapshotStrategy {
             case DriverInbox.ExportReady ready -> transfers.onReady(ready, now);
             case DriverInbox.ExportFailed failed -> transfers.onFailed(failed, now);
         }
-    }
-
-    @Override
-    public void onWritten(long index) {
-        machine.onCheckpointWritten(index);
     }
 
     @Override

@@ -102,7 +102,6 @@ public final class SnapshotCoordinator {
     /** Called when this member's own snapshot at {@code index} is durable; compacts the log. */
     public void onWritten(long index) {
         saver.onWritten();
-        strategy.onWritten(index);
         if (context.isRebasing()) {
             context.step(new ProtocolInput.RebaseWritten());
         } else {

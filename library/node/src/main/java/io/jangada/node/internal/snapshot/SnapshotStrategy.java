@@ -42,9 +42,6 @@ public sealed interface SnapshotStrategy permits FullSnapshotStrategy, Checkpoin
     /** Tells the protocol at startup what the state machine has stored. */
     default void start() {}
 
-    /** Called when this member's own snapshot at {@code index} is durable. */
-    default void onWritten(long index) {}
-
     default void onChunkRequest(ServerId from, Message.FetchSnapshot request, long now) {}
 
     default void onDurableEvent(DriverInbox.DurableEvent event, long now) {}

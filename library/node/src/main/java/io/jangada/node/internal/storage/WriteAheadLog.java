@@ -288,6 +288,11 @@ public final class WriteAheadLog implements AutoCloseable {
         lanes().compactor.compact(awaited, compactedUpTo);
     }
 
+    /** No start will find an entry up to this index, because compaction has dropped them. */
+    public long baseIndex() {
+        return opened.identity().base().index();
+    }
+
     /**
      * The lowest index for which {@link #compact} deletes as many segments as it does for {@code
      * upTo}; 0 if it deletes no segment with entries.

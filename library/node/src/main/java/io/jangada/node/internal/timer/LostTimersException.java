@@ -2,7 +2,7 @@ package io.jangada.node.internal.timer;
 
 /**
  * A durable state machine lacks changes of the timers that a replay needs. That counts as damage,
- * which a peer's snapshot repairs. It happens after a fallback from a corrupt checkpoint.
+ * which a peer's snapshot repairs.
  */
 public final class LostTimersException extends IllegalStateException {
     private static final long serialVersionUID = 1;

@@ -4,6 +4,7 @@ import io.jangada.node.DurableStateMachine;
 import io.jangada.node.StateMachine;
 import io.jangada.node.TimedStateMachine;
 import io.jangada.node.VersionSupport;
+import io.jangada.node.internal.runtime.MachineCalls;
 import io.jangada.node.internal.session.SavedResults;
 import io.jangada.node.internal.timer.table.TimerTable;
 import io.jangada.raft.Bytes;
@@ -23,15 +24,17 @@ public final class TimerApplier {
     private final @Nullable TimedStateMachine<?> timed;
     private final TimerTable table;
     private final @Nullable SavedResults saved;
+    private final MachineCalls calls;
 
     /**
      * @param saved null unless the machine is durable
      */
-    public TimerApplier(StateMachine<?> machine, @Nullable SavedResults saved) {
+    public TimerApplier(StateMachine<?> machine, @Nullable SavedResults saved, MachineCalls calls) {
         this.machine = machine;
         this.timed = machine instanceof TimedStateMachine<?> withTimers ? withTimers : null;
         this.table = timed == null ? new TimerTable() : tableOf(timed);
         this.saved = saved;
+        this.calls = calls;
         table.restore(Bytes.EMPTY);
     }
 
@@ -49,7 +52,7 @@ public final class TimerApplier {
         if (!(machine instanceof TimedStateMachine<?> timed)) {
             return;
         }
-        TimerTable unused = tableOf(timed);
+        var _ = tableOf(timed);
         String name = machine.getClass().getName();
         if (versions.allowed() < TimerTable.CLUSTER_VERSION) {
             throw new IllegalArgumentException(
@@ -92,10 +95,19 @@ public final class TimerApplier {
         beginEntry();
         if (saved == null || !saved.wasExecuted(index)) {
             for (int i = 0; i < TIMERS_PER_ENTRY_MAX && table.hasDueTimer(); i++) {
-                target.onTimer(index, table.removeFirst());
+                fire(target, index, table.removeFirst());
             }
         }
         endEntry(index);
+    }
+
+    private void fire(TimedStateMachine<?> target, long index, long id) {
+        try {
+            target.onTimer(index, id);
+        } catch (Throwable thrown) {
+            calls.onFailure("onTimer for timer " + id + " at " + table.now(), thrown);
+            throw thrown;
+        }
     }
 
     /** Lets the state machine change its timers, until {@link #endEntry}. */

@@ -28,7 +28,7 @@ public final class IdentityFile {
     private static final int INITIAL_CLUSTER_BYTES_MAX = 2048;
 
     private final DualCopyWriter writer;
-    private Content content;
+    private volatile Content content;
     private long sequence;
 
     private IdentityFile(Disk disk, Content content, long sequence) {

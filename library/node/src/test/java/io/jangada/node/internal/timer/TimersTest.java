@@ -34,6 +34,7 @@ import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -350,6 +351,44 @@ class TimersTest {
                         SessionOutcome.Applied.class,
                         applied -> assertThat(applied.result()).isEqualTo(5000L));
         assertFiredOnAll(5000L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void corruptCheckpointCostsNoTimerAndNoResponseWhileTheLogIsWhole(int members) {
+        cluster = VirtualCluster.durable(1, members, EVERY_20);
+        VirtualMember leader = start();
+        var opened = cluster.await(leader.member.openSession(Duration.ofMinutes(1)));
+        RequestId id = new RequestId(((OpenSessionOutcome.Opened) opened).id(), 1, 1);
+        cluster.await(leader.member.propose(id, Bytes.utf8("5000")));
+        cluster.all().forEach(each -> cluster.await(each.member.saveSnapshot()));
+        cluster.run(200 * MS);
+        send(leader, 6000);
+        cluster.run(200 * MS);
+        for (VirtualMember each : cluster.all()) {
+            each.disk.list().stream()
+                    .filter(file -> file.startsWith("checkpoint-"))
+                    .forEach(file -> Arrays.fill(each.disk.bytes(file), (byte) 1));
+        }
+
+        cluster.all().forEach(this::restart);
+        assertThat(cluster.await(cluster.leader().member.propose(id, Bytes.utf8("5000"))))
+                .isInstanceOf(SessionOutcome.Applied.class);
+        assertFiredOnAll(5000L, 6000L);
+    }
+
+    @Test
+    void durableMachineDiscardsTheResultsThatTheLogHasDropped() {
+        cluster = VirtualCluster.durable(1, 1, EVERY_20);
+        VirtualMember leader = start();
+        for (int i = 0; i < 200; i++) {
+            send(leader, 0);
+        }
+        cluster.run(1000 * MS);
+        send(leader, 0);
+        long base = leader.member.context.wal().baseIndex();
+        assertThat(base).isPositive();
+        assertThat(leader.storage.written.results().firstKey()).isBetween(base + 1, base + 2);
     }
 
     @Test

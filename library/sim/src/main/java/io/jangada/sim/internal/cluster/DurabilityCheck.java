@@ -183,6 +183,7 @@ public final class DurabilityCheck {
             report("I28", "restored entry %d, but its state contains entry %d", restoredAt, index);
         }
         index = restoredAt;
+        world.lostResults().onRestored(host, restoredAt);
         if (downloaded) {
             count(
                     seekable
@@ -272,10 +273,6 @@ public final class DurabilityCheck {
                 report("I13", "returned the state of entry %d as a backup of %d", captured, at);
             }
         }
-    }
-
-    void onResultsDiscarded(long upTo) {
-        world.lostResults().onDiscarded(host, upTo);
     }
 
     void onResultMissing(long requestIndex) {

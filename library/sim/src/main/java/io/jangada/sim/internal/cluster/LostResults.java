@@ -7,21 +7,21 @@ import java.util.Set;
 
 /**
  * The results of session requests that members have lost with a corrupt checkpoint, which I15
- * allows. Such a member replays the log from an earlier index, but its state machine has discarded
- * the results that the checkpoint held. It still remembers the requests, and so do the members that
- * restore its snapshot.
+ * allows. Such a member replays the log from an earlier index, and its state machine has no results
+ * of the entries that a snapshot has brought it. It still remembers the requests, and so do the
+ * members that restore its snapshot.
  */
 public final class LostResults {
-    private final Map<Integer, Long> discardedUpTo = new LinkedHashMap<>();
+    private final Map<Integer, Long> restoredUpTo = new LinkedHashMap<>();
     private final Set<Long> indexes = new LinkedHashSet<>();
 
-    void onDiscarded(SimHost<?> host, long upTo) {
-        discardedUpTo.merge(host.number, upTo, Math::max);
+    void onRestored(SimHost<?> host, long upTo) {
+        restoredUpTo.merge(host.number, upTo, Math::max);
     }
 
     /** Called when the machine of {@code host} has no saved result for the request at an index. */
     void onMissing(SimHost<?> host, long index) {
-        if (host.corrupted && index <= discardedUpTo.getOrDefault(host.number, 0L)) {
+        if (host.corrupted && index <= restoredUpTo.getOrDefault(host.number, 0L)) {
             indexes.add(index);
         }
     }

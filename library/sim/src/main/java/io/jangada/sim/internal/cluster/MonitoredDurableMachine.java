@@ -257,7 +257,6 @@ sealed class MonitoredDurableMachine<R> extends MonitoredStateMachine<R>
 
     @Override
     public void discardResults(long index) {
-        check.onResultsDiscarded(index);
         machine.discardResults(index);
     }
 }

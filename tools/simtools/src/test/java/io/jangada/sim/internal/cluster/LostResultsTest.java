@@ -16,7 +16,7 @@ import java.util.List;
 final class LostResultsTest {
     @ParameterizedTest
     @CsvSource({"true, 10, true", "true, 11, false", "false, 10, false"})
-    void resultIsLostOnlyIfItWasDiscardedAndTheHostCorrupted(
+    void resultIsLostOnlyIfASnapshotCoveredItAndTheHostCorrupted(
             boolean corrupted, long index, boolean lost) {
         Scene scene = SceneGenerator.scene(Family.CRASH, 1, 1_000_000_000L);
         var world = new SimWorld<>(1, scene.setup(), List.of(), new KeyValueLoad(scene.load()));
@@ -24,7 +24,7 @@ final class LostResultsTest {
         host.corrupted = corrupted;
         LostResults results = world.lostResults();
 
-        results.onDiscarded(host, 10);
+        results.onRestored(host, 10);
         results.onMissing(host, index);
 
         assertThat(results.contains(index)).isEqualTo(lost);
