@@ -308,7 +308,7 @@
             <configuration>
               <rules>
                 <requireMavenVersion><version>3.10.0</version></requireMavenVersion>
-                <requireJavaVersion><version>17</version></requireJavaVersion>
+                <requireJavaVersion><version>25</version></requireJavaVersion>
               </rules>
             </configuration>
           </execution>

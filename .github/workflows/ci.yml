@@ -27,7 +27,7 @@ jobs:
       - name: Install Git and what the Maven wrapper needs
         run: |
           apt-get update -qq
-          apt-get install -y -qq --no-install-recommends bzip2 ca-certificates curl git openjdk-17-jdk-headless unzip
+          apt-get install -y -qq --no-install-recommends bzip2 ca-certificates curl git unzip
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
 
       # The upgrade tests build the commits of earlier releases.

@@ -12,12 +12,6 @@
   </parent>
   <artifactId>ledger-lint</artifactId>
 
-  <properties>
-    <maven.compiler.release>21</maven.compiler.release>
-    <maven.compiler.testRelease>21</maven.compiler.testRelease>
-    <jdk.range>[21,)</jdk.range>
-  </properties>
-
   <dependencies>
     <dependency><groupId>io.jangada</groupId><artifactId>embedded</artifactId></dependency>
     <dependency><groupId>io.jangada</groupId><artifactId>embedded</artifactId><version>${project.version}</version><classifier>test-cluster</classifier><scope>test</scope></dependency>

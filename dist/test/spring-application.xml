@@ -14,7 +14,7 @@
   <artifactId>spring-application</artifactId>
   <version>1.0-SNAPSHOT</version>
   <properties>
-    <java.version>21</java.version>
+    <java.version>25</java.version>
     <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
   </properties>
   <dependencyManagement>

@@ -24,7 +24,6 @@
     <dependency><groupId>io.jangada</groupId><artifactId>examples</artifactId><scope>test</scope></dependency>
     <!-- Provides the linearizability checker for client histories. -->
     <dependency><groupId>io.jangada</groupId><artifactId>sim</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>io.jangada</groupId><artifactId>simtools</artifactId><scope>test</scope></dependency>
   </dependencies>
   <build>
     <plugins>

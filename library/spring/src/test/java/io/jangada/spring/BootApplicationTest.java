@@ -34,7 +34,7 @@ import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 
-/** Two Boot applications form a cluster. This file is also compiled alone, for Java 21. */
+/** Two Boot applications form a cluster. This file is also compiled alone, under Boot's parent. */
 @NullUnmarked
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @ExtendWith(OutputCaptureExtension.class)

@@ -37,8 +37,7 @@ import java.util.regex.Pattern;
 
 /**
  * An application that runs two members of three over mutual TLS, and then a gRPC service of its
- * own. The third member's host has no address. The source stays within Java 21, because {@link
- * HostApplicationIT} compiles it for that release.
+ * own. The third member's host has no address.
  */
 final class HostApplication {
     /** Printed to the standard error between the members' part and the application's own. */

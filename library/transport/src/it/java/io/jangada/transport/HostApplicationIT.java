@@ -3,7 +3,6 @@ package io.jangada.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.testing.FreePorts;
-import io.jangada.testing.Tools;
 import io.jangada.tls.internal.Authority;
 import io.jangada.transport.internal.socket.GrpcVersions;
 
@@ -32,8 +31,6 @@ import java.util.stream.Stream;
  */
 @Tag("long")
 final class HostApplicationIT {
-    private static final String THIS_JDK = System.getProperty("java.home");
-    private static final String JDK_21 = System.getenv().getOrDefault("JANGADA_JAVA21_HOME", "");
     private static final String SHADED = "io.grpc.netty.shaded.io.grpc.netty";
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
@@ -43,7 +40,7 @@ final class HostApplicationIT {
     private record Run(int status, List<String> out, List<String> err) {}
 
     @BeforeAll
-    static void compileApplicationForJava21() {
+    static void compileApplicationApartFromTheTests() {
         String sources = "src/it/java/io/jangada/transport/";
         int status =
                 ToolProvider.findFirst("javac")
@@ -51,7 +48,6 @@ final class HostApplicationIT {
                         .run(
                                 System.out,
                                 System.err,
-                                "--release=21",
                                 "-proc:none",
                                 "--class-path=" + classPath(List.of()),
                                 "-d",
@@ -77,7 +73,7 @@ final class HostApplicationIT {
 
     @Test
     void printsNoWarningWithItsOwnLibraries() throws Exception {
-        Run run = run(THIS_JDK, List.of(), SHADED);
+        Run run = run(List.of(), SHADED);
 
         assertSucceeded(run);
         assertThat(run.err()).containsExactly(HostApplication.OWN_PART);
@@ -89,7 +85,7 @@ final class HostApplicationIT {
         List<Path> libraries = libraries("oldest-grpc");
         assertThat(libraries.toString()).contains("grpc-core-" + GrpcVersions.OLDEST);
 
-        Run run = run(THIS_JDK, libraries, SHADED);
+        Run run = run(libraries, SHADED);
 
         assertSucceeded(run);
         // The JDK warns of protobuf 3.25 once the application itself uses it.
@@ -97,13 +93,13 @@ final class HostApplicationIT {
     }
 
     @Test
-    void runsOnJava21BesideGrpcNettyAndProtobuf3() throws Exception {
-        Tools.require(!JDK_21.isEmpty(), "JANGADA_JAVA21_HOME is not set");
-
-        Run run = run(JDK_21, libraries("grpc-bom"), "io.grpc.netty");
+    void runsBesideGrpcNettyAndProtobuf3() throws Exception {
+        Run run = run(libraries("grpc-bom"), "io.grpc.netty");
 
         assertSucceeded(run);
-        assertThat(run.err()).containsExactly(HostApplication.OWN_PART);
+        // The JDK warns once, of the old Guava that comes with the application's gRPC.
+        assertThat(run.err()).hasSize(5).endsWith(HostApplication.OWN_PART);
+        assertThat(run.err().get(1)).contains("guava-32.1");
     }
 
     /** The application declares only grpc-stub, which brings an older grpc-api. */
@@ -114,7 +110,7 @@ final class HostApplicationIT {
                         .filter(jar -> artifact(jar).matches("grpc-(stub|api)"))
                         .toList();
 
-        Run run = run(THIS_JDK, libraries, SHADED);
+        Run run = run(libraries, SHADED);
 
         assertThat(run.status()).isEqualTo(1);
         assertThat(run.err().getFirst())
@@ -135,12 +131,12 @@ final class HostApplicationIT {
         assertThat(run.status()).isZero();
     }
 
-    private Run run(String jdk, List<Path> libraries, String ownTransport) throws Exception {
+    private Run run(List<Path> libraries, String ownTransport) throws Exception {
         Path out = folder.resolve("out");
         Path err = folder.resolve("err");
         ProcessBuilder builder =
                 new ProcessBuilder(
-                                Path.of(jdk, "bin", "java").toString(),
+                                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                                 "-XX:TieredStopAtLevel=1",
                                 "-cp",
                                 classPath(libraries),

@@ -2,6 +2,7 @@ package io.jangada.cli.text;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import java.io.Console;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -44,8 +45,8 @@ public record CommandConsole(InputStream in, OutputStream stdout, OutputStream s
     /** Prompts for a password. On a terminal, the input is not echoed. */
     public String readPassword(String prompt) {
         // Without a terminal, System.console() may return null.
-        Optional<java.io.Console> terminal =
-                Optional.ofNullable(System.console()).filter(CommandConsole::isTerminal);
+        Optional<Console> terminal =
+                Optional.ofNullable(System.console()).filter(Console::isTerminal);
         if (terminal.isEmpty()) {
             out(prompt);
             String piped = readLastLine();
@@ -61,15 +62,6 @@ public record CommandConsole(InputStream in, OutputStream stdout, OutputStream s
             throw new CommandException("EOF");
         }
         return ByteText.of(new String(typed));
-    }
-
-    /** Java 22 to 24 return a console even without a terminal. Java 21 lacks {@code isTerminal}. */
-    private static boolean isTerminal(java.io.Console console) {
-        try {
-            return (boolean) java.io.Console.class.getMethod("isTerminal").invoke(console);
-        } catch (ReflectiveOperationException java21) {
-            return true;
-        }
     }
 
     /**

@@ -29,8 +29,7 @@ import java.util.zip.CRC32C;
  */
 public sealed class MonitoredStateMachine<R> implements StateMachine<R>
         permits MonitoredDurableMachine, MonitoredStateMachine.Timed {
-    // The compiler of JDK 21 refuses a private class in a permits clause.
-    static final class Timed<R> extends MonitoredStateMachine<R> implements TimedStateMachine<R> {
+    private static final class Timed<R> extends MonitoredStateMachine<R> implements TimedStateMachine<R> {
         Timed(StateMachine<R> machine, Workload<R> workload, InvariantOracle oracle, ServerId id) {
             super(machine, workload, oracle, id);
         }

@@ -8,14 +8,13 @@ import java.util.List;
 
 /**
  * Initializes the Netty inside grpc-netty-shaded so that it uses only what the JVM permits without
- * a warning. From JDK 24 on, native libraries and {@code sun.misc.Unsafe} each need a JVM flag.
+ * a warning. Native libraries and {@code sun.misc.Unsafe} each need a JVM flag.
  *
  * <p>Netty offers only system properties for this, and reads them once. They are set just for that
  * moment, and only if the application has not set them. If it has already used this copy of Netty,
  * they have no effect.
  */
 final class NettyPlatform {
-    private static final int FIRST_JDK_THAT_WARNS = 24;
     private static final String NO_NATIVE = "io.grpc.netty.shaded.io.netty.transport.noNative";
     private static final String NO_UNSAFE = "io.grpc.netty.shaded.io.netty.noUnsafe";
 
@@ -27,13 +26,11 @@ final class NettyPlatform {
     /** Initializes Netty. Call it before any other use of Netty or of gRPC's Netty builders. */
     static boolean isEpollAvailable() {
         List<String> switches = new ArrayList<>();
-        if (Runtime.version().feature() >= FIRST_JDK_THAT_WARNS) {
-            if (!isNativeAccessEnabled()) {
-                switches.add(NO_NATIVE);
-            }
-            if (!"allow".equals(System.getProperty(UNSAFE_ACCESS))) {
-                switches.add(NO_UNSAFE);
-            }
+        if (!Epoll.class.getModule().isNativeAccessEnabled()) {
+            switches.add(NO_NATIVE);
+        }
+        if (!"allow".equals(System.getProperty(UNSAFE_ACCESS))) {
+            switches.add(NO_UNSAFE);
         }
         switches.removeIf(name -> System.getProperty(name) != null);
         switches.forEach(name -> System.setProperty(name, "true"));
@@ -42,16 +39,6 @@ final class NettyPlatform {
             return Epoll.isAvailable();
         } finally {
             switches.forEach(System::clearProperty);
-        }
-    }
-
-    /** Uses reflection because the method is a preview API in Java 21. */
-    private static boolean isNativeAccessEnabled() {
-        try {
-            return (boolean)
-                    Module.class.getMethod("isNativeAccessEnabled").invoke(Epoll.class.getModule());
-        } catch (ReflectiveOperationException failure) {
-            throw new IllegalStateException("cannot ask the JVM about native access", failure);
         }
     }
 }
