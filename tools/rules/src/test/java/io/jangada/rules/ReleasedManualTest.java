@@ -22,8 +22,8 @@ import java.util.stream.Stream;
  * of the changelog replaces would be listed here.
  */
 final class ReleasedManualTest {
-    /** Release 0.7.0. */
-    private static final String RELEASE = "32a2382ff620b75b1eceeaf9e61569e27b0fa57e";
+    /** Release 0.8.0. */
+    private static final String RELEASE = "1948fdf4fff9e69781ea024fe6367b6606fbc54f";
 
     private static final Path ROOT = ProjectModule.root();
     private static final Pattern JAVA_BLOCK = Pattern.compile("(?s)```java\\n(.*?)```");
@@ -57,11 +57,12 @@ final class ReleasedManualTest {
     }
 
     /**
-     * Drops what a test adds or leaves out: imports, comments, assertions, and {@code at} around a
-     * place.
+     * Drops what a test adds or leaves out: imports, comments, assertions, {@code @Override}, the
+     * class that holds a sample's class, and {@code at} around a place.
      */
     private static String normalize(String code) {
         return code.replaceAll("(?m)^import .*|(?<!:)// .*|assertThat\\([^;]*;", "")
+                .replaceAll("@Override|\\bGuideTest\\.", "")
                 .replaceAll("\\s", "")
                 .replaceAll("(?<![\\w.])at\\((\"[^\"]*\")\\)", "$1");
     }
