@@ -16,8 +16,9 @@ import java.util.regex.Pattern;
 
 /**
  * The texts that the C library may use for each {@link OsError}. Calling strerror(3) needs native
- * access, which an application may not grant, so they come from the library's own catalogs. Reading those of all installed languages avoids
- * repeating its rules for choosing one. Immutable once built.
+ * access, which an application may not grant, so they come from the library's own catalogs. Reading
+ * those of all installed languages avoids repeating its rules for choosing one. Immutable once
+ * built.
  */
 final class OsErrorTranslations {
     /** Ubuntu and SUSE keep their language packs apart. */

@@ -29,7 +29,8 @@ import java.util.zip.CRC32C;
  */
 public sealed class MonitoredStateMachine<R> implements StateMachine<R>
         permits MonitoredDurableMachine, MonitoredStateMachine.Timed {
-    private static final class Timed<R> extends MonitoredStateMachine<R> implements TimedStateMachine<R> {
+    private static final class Timed<R> extends MonitoredStateMachine<R>
+            implements TimedStateMachine<R> {
         Timed(StateMachine<R> machine, Workload<R> workload, InvariantOracle oracle, ServerId id) {
             super(machine, workload, oracle, id);
         }
