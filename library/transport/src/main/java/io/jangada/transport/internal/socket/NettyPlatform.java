@@ -35,7 +35,7 @@ final class NettyPlatform {
         switches.removeIf(name -> System.getProperty(name) != null);
         switches.forEach(name -> System.setProperty(name, "true"));
         try {
-            boolean unused = PlatformDependent.hasUnsafe();
+            var _ = PlatformDependent.hasUnsafe();
             return Epoll.isAvailable();
         } finally {
             switches.forEach(System::clearProperty);
