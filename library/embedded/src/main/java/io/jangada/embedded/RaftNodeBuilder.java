@@ -92,7 +92,7 @@ public final class RaftNodeBuilder<R> {
     private @Nullable Duration stateMachineTimeout;
     private Duration inlineOpenTimeout = Duration.ofHours(1);
     private Duration closeTimeout = Duration.ofSeconds(20);
-    private int maxClusterVersion = ClusterVersion.LATEST;
+    private VersionSupport versions = VersionSupport.DEFAULT;
     private int commandBytesMax = 4 << 20;
     private long snapshotAfterEntries = SnapshotPolicy.DEFAULT.entries();
     private long snapshotAfterBytes = SnapshotPolicy.DEFAULT.bytes();
@@ -378,13 +378,10 @@ public final class RaftNodeBuilder<R> {
     /**
      * Sets the highest {@linkplain ClusterVersion cluster version} that this member allows. The
      * default is {@link ClusterVersion#LATEST}, to which the cluster rises once every member allows
-     * it. A cluster's version never falls, so pass 2 to keep the way back to release 0.7.0. Version
-     * 1 has no sessions and no re-admission.
+     * it. A cluster's version never falls, so pass 4 to keep the way back to release 0.8.0.
      */
     public RaftNodeBuilder<R> maxClusterVersion(int version) {
-        Arguments.requireRange(
-                "maxClusterVersion", version, ClusterVersion.INITIAL, ClusterVersion.LATEST);
-        this.maxClusterVersion = version;
+        this.versions = VersionSupport.of("", version);
         return this;
     }
 
@@ -620,9 +617,6 @@ public final class RaftNodeBuilder<R> {
             refuseInHost("electionTimeout", electionTimeout != null);
             refuseInHost("heartbeatInterval", heartbeatInterval != null);
             refuseInHost("leaderPriority", !priorities.isEmpty());
-            Arguments.check(
-                    maxClusterVersion > ClusterVersion.INITIAL,
-                    "maxClusterVersion must be at least 2 in a RaftHost, was 1");
         }
 
         @Override
@@ -705,7 +699,7 @@ public final class RaftNodeBuilder<R> {
                 listen == null ? null : urls.toUrl("the listen address", listen),
                 urls,
                 fitToHost == null ? config(id) : fitToHost.apply(config(id)),
-                VersionSupport.of("", maxClusterVersion),
+                versions,
                 tls == null ? null : tls.load(),
                 executor,
                 List.copyOf(listeners),

@@ -14,8 +14,6 @@ import io.jangada.transport.internal.rpc.PartialResponses;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -137,10 +135,9 @@ final class CommandOrderTest extends ClusterTestBase {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {2, 4})
-    void anEarlyRequestWaitsOnlyAtVersionFour(int version) throws IOException {
-        try (var node = member(1, 1).maxClusterVersion(version).start();
+    @Test
+    void anEarlyRequestWaits() throws IOException {
+        try (var node = member(1, 1).start();
                 var client = client(1)) {
             var early = new RequestId(node.openSession().join().id(), 2, 1);
 
@@ -164,8 +161,8 @@ final class CommandOrderTest extends ClusterTestBase {
                     (ClientResponse.Batch)
                             node.member.clientRequests().propose(batch, ignored).join();
 
-            assertThat(response.applied()).isEqualTo(version == 4 ? 0 : 2);
-            assertThat(response.responses().isEmpty()).isEqualTo(version != 4);
+            assertThat(response.applied()).isZero();
+            assertThat(response.responses()).isNotEmpty();
             assertThat(response.responses()).allMatch(ClientResponse.Failure.class::isInstance);
             assertThat(positions(burst(200, client::propose))).hasSize(198).doesNotHaveDuplicates();
         }

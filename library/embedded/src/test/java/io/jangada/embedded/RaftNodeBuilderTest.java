@@ -51,7 +51,8 @@ class RaftNodeBuilderTest {
         assertRefused(() -> empty().electionTimeout(Duration.ofMillis(9)), "electionTimeout in ms");
         assertRefused(() -> empty().heartbeatInterval(Duration.ofNanos(1)), "heartbeatInterval");
         assertRefused(() -> empty().requestTimeout(Duration.ofDays(366)), "requestTimeout must");
-        assertRefused(() -> empty().maxClusterVersion(99), "maxClusterVersion must be from 1 to");
+        assertRefused(() -> empty().maxClusterVersion(99), "must be at most 5, was 99");
+        assertRefused(() -> empty().maxClusterVersion(2), "remove the hold under release 0.8.0");
         assertRefused(() -> empty().commandBytesMax(0), "commandBytesMax must be");
         assertRefused(() -> empty().snapshotAfterEntries(0), "snapshotAfterEntries must be");
         assertRefused(() -> empty().snapshotAfterBytes(0), "snapshotAfterBytes must be");

@@ -40,7 +40,7 @@ class RaftTestClusterTest {
                         directory,
                         2,
                         id -> new ClosingMachine(id, closed),
-                        (builder, _) -> builder.maxClusterVersion(1));
+                        (builder, _) -> builder.maxClusterVersion(4));
         try (cluster) {
             cluster.partition(1);
             assertThatThrownBy(() -> cluster.awaitLeader(Duration.ofMillis(50)))
@@ -55,7 +55,7 @@ class RaftTestClusterTest {
             assertThatThrownBy(() -> cluster.awaitLeader(Duration.ofMillis(1500)))
                     .hasMessageContaining("timed out");
             cluster.heal();
-            assertThat(cluster.awaitLeader().status().clusterVersion()).isEqualTo(1);
+            assertThat(cluster.awaitLeader().status().clusterVersion()).isEqualTo(4);
         }
         assertThat(closed).containsExactly(2L, 1L, 2L);
         assertThatThrownBy(() -> cluster.restart(1)).hasMessage("the test cluster is closed");

@@ -90,7 +90,9 @@ final class RestoreRefusalTest {
 
     @Test
     void refusesBackupOfAnotherClusterOrStateMachine() throws IOException {
-        assertRefused(cluster.founder(1, 1).maxClusterVersion(1), "maxClusterVersion is 1");
+        BackupWriter.write(
+                new NodeBackupHeader("test", 1, 1, 5, 9, 4, 9, 0, true), Image.of(sum(5)), file);
+        assertRefused(cluster.founder(1, 1).maxClusterVersion(4), "maxClusterVersion is 4");
         writeBackup(file, "shop\nforged line", sum(5));
         assertRefused(cluster.founder(1, 1), "is of cluster \"shop?forged line\", not \"test\"");
         writeBackup(file, "test", Bytes.utf8("x"));

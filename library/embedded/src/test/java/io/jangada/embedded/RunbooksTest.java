@@ -39,19 +39,6 @@ final class RunbooksTest extends ClusterTestBase {
         followRunbooks();
     }
 
-    @Test
-    void workOnAClusterThatWasUpgradedFromVersion1() throws IOException {
-        for (long id = 1; id <= 3; id++) {
-            cluster.start(cluster.founder(id, 3).maxClusterVersion(1));
-        }
-        cluster.add(1, SUM);
-        for (long id = 1; id <= 3; id++) {
-            cluster.stop(id);
-            cluster.start(cluster.founder(id, 3)).awaitReady().join();
-        }
-        followRunbooks();
-    }
-
     private void followRunbooks() throws IOException {
         for (long id = 1; id <= 3; id++) {
             RaftNode<Long> node = cluster.node(id);

@@ -170,14 +170,12 @@ class SafeDefaultsTest extends ClusterTestBase {
 
     @Test
     void clusterVersionIsTheLatestUnlessHeld() throws IOException {
-        RaftNode<Long> held = cluster.start(cluster.founder(1, 1).maxClusterVersion(1));
+        RaftNode<Long> held = cluster.start(cluster.founder(1, 1).maxClusterVersion(4));
         held.awaitReady().join();
-        assertThat(held.status().clusterVersion()).isEqualTo(1);
-        assertFails(held.openSession(), FailureReason.UNSUPPORTED, "cluster version 2");
-        assertFails(held.readmitMember(1), FailureReason.UNSUPPORTED, "cluster version 2");
+        assertThat(held.status().clusterVersion()).isEqualTo(4);
         cluster.stop(1);
 
         RaftNode<Long> node = cluster.start(cluster.founder(1, 1));
-        Await.until("version 4", () -> node.status().clusterVersion() == 4);
+        Await.until("version 5", () -> node.status().clusterVersion() == 5);
     }
 }

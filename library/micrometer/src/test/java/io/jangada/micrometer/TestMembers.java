@@ -106,7 +106,7 @@ final class TestMembers implements AutoCloseable {
                         scheduler,
                         (_, _) -> {},
                         _ -> "",
-                        VersionSupport.of("test", 2));
+                        VersionSupport.DEFAULT);
         started.add(node);
         return node;
     }

@@ -10,8 +10,14 @@ package io.jangada.node;
  * @see StateMachine#clusterVersionRaised
  */
 public final class ClusterVersion {
-    /** The version at which a cluster starts. It uses only the formats of release 0.4.0. */
+    /** The version of an empty log, and of the data of release 0.4.0. */
     public static final int INITIAL = 1;
+
+    /**
+     * The lowest version at which a member serves proposals and reads. Data of a lower version is
+     * only replayed, and the first leader raises it.
+     */
+    public static final int MINIMUM = 4;
 
     /** The highest version that this release supports. Release 0.8.0 supports up to 4. */
     public static final int LATEST = 5;

@@ -100,9 +100,7 @@ final class ReplacedDirectoryTest {
 
     @Test
     void rolledBackMemberVotesAgainOnceItIsReadmitted() throws IOException {
-        versions = VersionSupport.of("", 2);
         runAndStopTheThird();
-        Await.until("the version rises", () -> node(ONE).clusterVersion() == 2);
         open(THREE, "copy");
         Await.until(
                 "member 3 is refused",

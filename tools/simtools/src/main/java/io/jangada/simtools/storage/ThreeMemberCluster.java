@@ -97,7 +97,7 @@ final class ThreeMemberCluster implements Extension {
         for (SimHost<Result> host : world.hosts()) {
             host.release =
                     clusterVersion == ClusterVersion.INITIAL
-                            ? Release.CURRENT_HELD
+                            ? Release.PREVIOUS_PLAIN
                             : Release.CURRENT;
             hosts.add(new ScriptedHost(world, host, choice));
         }
@@ -212,7 +212,7 @@ final class ThreeMemberCluster implements Extension {
         long last = leader.member().status().lastLogIndex();
         int isolated = hosts.indexOf(leader);
         world.network().partition((from, to) -> from == isolated || to == isolated);
-        var unused = leader.member().propose(BackupLoad.put("uncommitted at " + world.now(), ""));
+        var _ = leader.member().propose(BackupLoad.put("uncommitted at " + world.now(), ""));
         require("the leader has appended", () -> leader.member().status().durableIndex() > last);
         leader.stop();
         world.network().partition((from, to) -> false);

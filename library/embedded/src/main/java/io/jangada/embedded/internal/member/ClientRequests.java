@@ -6,7 +6,6 @@ import io.jangada.embedded.RaftOutcome;
 import io.jangada.embedded.internal.Arguments;
 import io.jangada.embedded.internal.remote.ClientRequest;
 import io.jangada.embedded.internal.remote.ClientResponse;
-import io.jangada.node.ClusterVersion;
 import io.jangada.node.RaftCodec;
 import io.jangada.node.ReadMode;
 import io.jangada.node.StateMachine;
@@ -65,12 +64,6 @@ public record ClientRequests<R>(
 
     public CompletableFuture<ClientResponse> openSession() {
         requireResultCodec();
-        if (node.clusterVersion() == ClusterVersion.INITIAL) {
-            throw RaftExceptions.of(
-                    FailureReason.BEHIND,
-                    "a client's commands need cluster version 2, which a new cluster reaches once"
-                            + " all its members have started");
-        }
         return node.openSession(SESSION_IDLE_TIMEOUT)
                 .thenApply(
                         outcome -> success(Bytes.utf8(NodeOutcomes.sessionOf(outcome).toString())));

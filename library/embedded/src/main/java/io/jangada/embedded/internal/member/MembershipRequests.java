@@ -9,7 +9,6 @@ import io.jangada.embedded.internal.membership.MembershipChange;
 import io.jangada.embedded.internal.membership.MembershipChange.Conflict;
 import io.jangada.embedded.internal.membership.MembershipChanger;
 import io.jangada.node.ChangeOutcome;
-import io.jangada.node.ClusterVersion;
 import io.jangada.node.Reason;
 import io.jangada.node.internal.boot.BootGuard;
 import io.jangada.node.internal.lineage.ReadmissionPlan;
@@ -41,8 +40,7 @@ public record MembershipRequests(
         CompletableFuture<Members> result = execution.run(timeout, gate);
         if (execution.removesSelf()) {
             // The leader may close its connections to this member before it has responded.
-            var unused =
-                    events.removal().thenRun(() -> result.complete(node.members().without(self())));
+            var _ = events.removal().thenRun(() -> result.complete(node.members().without(self())));
         }
         return result.thenApply(Membership::new);
     }
@@ -56,12 +54,6 @@ public record MembershipRequests(
     private MembershipChange planReadmission(ServerId id) {
         if (!node.members().all().contains(id)) {
             throw invalid(id, NOT_A_MEMBER);
-        }
-        if (node.clusterVersion() == ClusterVersion.INITIAL) {
-            throw RaftExceptions.of(
-                    FailureReason.UNSUPPORTED,
-                    "a re-admission needs cluster version 2; remove the member, and add it with a"
-                            + " new id and an empty directory");
         }
         BootGuard guard = host.bootGuard();
         if (!guard.refusedPeers().contains(id)) {

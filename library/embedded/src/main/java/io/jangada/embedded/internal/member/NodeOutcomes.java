@@ -69,9 +69,7 @@ public final class NodeOutcomes {
             case UNSUPPORTED ->
                     RaftExceptions.of(
                             FailureReason.UNSUPPORTED,
-                            "sessions need StateMachine.resultCodec() on every member, and cluster"
-                                    + " version 2, which a new cluster reaches once all its members"
-                                    + " have started");
+                            "sessions need StateMachine.resultCodec() on every member");
             case STALE_SEQUENCE ->
                     RaftExceptions.of(
                             FailureReason.INVALID,

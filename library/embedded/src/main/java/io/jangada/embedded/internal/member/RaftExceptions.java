@@ -46,10 +46,7 @@ public final class RaftExceptions {
             case TIMED_OUT -> of(FailureReason.TIMED_OUT, "the request has timed out");
             case NO_SPACE -> of(FailureReason.NO_SPACE, "this member's disk is full");
             case TOO_LARGE ->
-                    of(
-                            FailureReason.TOO_LARGE,
-                            "the command is larger than commandBytesMax, or than 8 MiB at cluster"
-                                    + " version 1");
+                    of(FailureReason.TOO_LARGE, "the command is larger than commandBytesMax");
             case STOPPED -> of(FailureReason.STOPPED, "this member has stopped");
         };
     }

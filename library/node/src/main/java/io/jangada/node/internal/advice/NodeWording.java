@@ -38,7 +38,7 @@ public final class NodeWording implements Wording {
 
     @Override
     public String healthyMembers() {
-        return "the leader, which needs cluster version 2";
+        return "the leader";
     }
 
     @Override

@@ -46,6 +46,7 @@ public final class DeduplicationTable {
 
     private final TreeMap<Boot, BootState> bootStates = new TreeMap<>(Boot.ORDER);
     private long nextOrdinal;
+    private volatile boolean empty = true;
 
     /** The row of the last command, because each batch in the log comes from one boot. */
     private Map.@Nullable Entry<Boot, BootState> lastUsed;
@@ -60,6 +61,9 @@ public final class DeduplicationTable {
             return false;
         }
         known.sequence = id.sequence();
+        if (empty) {
+            empty = false;
+        }
         return true;
     }
 
@@ -121,6 +125,11 @@ public final class DeduplicationTable {
         return bootStates.keySet().stream().map(Boot::member).distinct().toList();
     }
 
+    /** Whether no command has been admitted. Any thread. */
+    boolean isEmpty() {
+        return empty;
+    }
+
     int size() {
         return bootStates.size();
     }
@@ -161,6 +170,7 @@ public final class DeduplicationTable {
             Boot boot = new Boot(member, from.getLong());
             known.sequence = from.getLong();
             check(known.sequence >= 0, "a sequence number is negative");
+            table.empty &= known.sequence == 0;
             check(table.bootStates.put(boot, known) == null, "a boot appears twice");
             check(table.boots(member).size() <= BOOTS_MAX, "a member has too many boots");
         }

@@ -32,7 +32,7 @@ public final class NodeState {
     private static final int TERMS_SECTION = 5;
 
     final SnapshotTrigger trigger;
-    private DeduplicationTable deduplication = new DeduplicationTable();
+    private volatile DeduplicationTable deduplication = new DeduplicationTable();
     private FragmentAssembler fragments = new FragmentAssembler();
     private final VersionSupport support;
     private volatile int clusterVersion = ClusterVersion.INITIAL;
@@ -49,8 +49,7 @@ public final class NodeState {
 
     /** Returns the state of a new cluster that starts at {@code clusterVersion}. */
     public static NodeState startingAt(int clusterVersion, Members members) {
-        NodeState state =
-                new NodeState(VersionSupport.of("", clusterVersion), SnapshotPolicy.DEFAULT);
+        NodeState state = new NodeState(VersionSupport.DEFAULT, SnapshotPolicy.DEFAULT);
         state.apply(new NodeCommand.RaiseVersion(clusterVersion, members.all()));
         return state;
     }
@@ -82,6 +81,11 @@ public final class NodeState {
 
     public int clusterVersion() {
         return clusterVersion;
+    }
+
+    /** Whether the cluster has applied no proposal since it was founded or restored. */
+    public boolean isUnused() {
+        return deduplication.isEmpty();
     }
 
     /** The removed members. The result is the same object until they may have changed. */

@@ -38,8 +38,7 @@ public final class OfflineApplier<R> {
     /** Any member will do: no proposal has the boot 0 of this one. */
     private static final ServerId SELF = new ServerId(-1);
 
-    private final NodeState own =
-            new NodeState(VersionSupport.of("", ClusterVersion.LATEST), SnapshotPolicy.DEFAULT);
+    private final NodeState own = new NodeState(VersionSupport.DEFAULT, SnapshotPolicy.DEFAULT);
     private final DurableMachineAdapter<R> adapter;
     private final EntryApplier<R> entries;
     private final Set<SessionId> seenSessions = new HashSet<>();

@@ -203,6 +203,13 @@ public final class BootGuard {
         acceptedBy.add(peer);
     }
 
+    /**
+     * Whether this directory has accepted a hello of {@code peer}, or the peer one of this boot.
+     */
+    public boolean hasMet(ServerId peer) {
+        return state.peers().containsKey(peer) || isAcceptedBy(peer);
+    }
+
     /** Whether {@code peer} has accepted a hello of this member since its start. */
     public boolean isAcceptedBy(ServerId peer) {
         return acceptedBy.contains(peer);
@@ -256,7 +263,7 @@ public final class BootGuard {
     }
 
     /** No message depends on such a change, so its delay is like a later arrival of its cause. */
-    void restrictOnExecutor(UnaryOperator<BootState> change) {
+    private void restrictOnExecutor(UnaryOperator<BootState> change) {
         writeExecutor.execute(() -> restrict(change));
     }
 
@@ -404,7 +411,7 @@ public final class BootGuard {
         Ruling ruling =
                 rules().decide(peer, claim, knownIncarnation, verified, clones, clock.getAsLong());
         if (verified && ruling instanceof Ruling.Accepted) {
-            storeIfRoom(state.afterAccepting(peer, claim, founding.observeHello(peer, claim)));
+            storeIfRoom(state.afterAccepting(peer, claim));
             if (founding.hasBegun() && !claim.emptyLog() && !emptyLog) {
                 recordPartner(peer); // Two followers exchange no entries.
             }

@@ -1,9 +1,7 @@
 package io.jangada.node.internal.boot;
 
 import io.jangada.node.internal.advice.Advice;
-import io.jangada.node.internal.lineage.BootClaim;
 import io.jangada.node.internal.protocol.admission.Admission;
-import io.jangada.node.internal.protocol.admission.BootState;
 import io.jangada.node.internal.protocol.admission.Founders;
 import io.jangada.node.internal.protocol.admission.Founders.Contact;
 import io.jangada.node.internal.protocol.admission.FoundingRules;
@@ -18,7 +16,6 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 
@@ -42,7 +39,6 @@ public final class FoundingGuard {
     private volatile boolean foundedAlone;
     private volatile boolean alone;
     private volatile boolean begun;
-    private volatile boolean versionHeld;
 
     FoundingGuard(ServerId self, BootGuard boots, LongSupplier clock) {
         this.self = self;
@@ -194,42 +190,6 @@ public final class FoundingGuard {
     /** Whether a member with an empty log may be elected. */
     public boolean mayFound() {
         return rules().verdict() == Admission.Founding.OPEN;
-    }
-
-    /**
-     * Takes an accepted hello, and returns the next value of {@link BootState#newCluster}. It is
-     * written with the peer's boot, and so is durable before the first election.
-     */
-    boolean observeHello(ServerId peer, BootClaim claim) {
-        BootState state = boots.state();
-        if (!begun || !boots.state().isBlank(boots.hasEmptyLog())) {
-            return state.newCluster();
-        }
-        return (state.newCluster() || state.peers().isEmpty())
-                && (claim.emptyLog() || state.peers().containsKey(peer))
-                && members.isVoter(self)
-                && !versionHeld;
-    }
-
-    /**
-     * A member holds the initial cluster version, so an absent founder may run an older release.
-     * The Raft thread calls it; see {@link BootGuard#setWriteExecutor}.
-     */
-    public void onVersionHeld() {
-        if (!versionHeld) {
-            versionHeld = true;
-            boots.restrictOnExecutor(state -> state.withNewCluster(false));
-        }
-    }
-
-    /** Whether this member saw its cluster founded, and no member hold the initial version. */
-    public boolean isNewCluster() {
-        return !versionHeld && boots.state().newCluster();
-    }
-
-    /** The founders that this member has asked, and that do not run as members of its cluster. */
-    public SortedSet<ServerId> absentFounders() {
-        return founders.select(Contact.REFUSED, Contact.UNREACHABLE);
     }
 
     /** Says why this member does not found a cluster, and what to do; null if it may. */

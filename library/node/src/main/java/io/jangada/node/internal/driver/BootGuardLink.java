@@ -7,7 +7,6 @@ import io.jangada.node.internal.boot.FoundingGuard;
 import io.jangada.node.internal.protocol.admission.Admission;
 import io.jangada.node.internal.protocol.admission.Divergence;
 import io.jangada.raft.Members;
-import io.jangada.raft.ServerId;
 import io.jangada.raft.Standing;
 import io.jangada.raft.Status;
 import io.jangada.raft.internal.Raft;
@@ -15,7 +14,6 @@ import io.jangada.raft.internal.Raft;
 import org.jspecify.annotations.Nullable;
 
 import java.io.UncheckedIOException;
-import java.util.Set;
 
 /**
  * Tells the {@link BootGuard} about the log and the configuration, and reads its verdict for the
@@ -48,20 +46,6 @@ final class BootGuardLink {
     /** Whether this member's directory is refused, or has diverged. Any thread. */
     boolean isRefused() {
         return guard.isRefused() || guard.divergence() != null;
-    }
-
-    /** The founders that this member has found absent; none unless the cluster is new. */
-    Set<ServerId> absentFounders() {
-        return guard.founding().isNewCluster() ? guard.founding().absentFounders() : Set.of();
-    }
-
-    /** Records that a member holds the initial cluster version. May wait for the disk, once. */
-    void onVersionHeld() {
-        try {
-            guard.founding().onVersionHeld();
-        } catch (UncheckedIOException ignored) {
-            // The driver finds it in diskFailure, and stops the member.
-        }
     }
 
     Advice advice() {

@@ -88,6 +88,7 @@ public final class Driver<R> implements Agent, ProtocolRunner {
     private final CommitDispatcher<R> commits;
     private final ProgressMonitor monitor;
     private final LeadershipCoordinator leadership;
+    private final VersionTracker versions;
     private final MembershipCoordinator membership;
     private final SnapshotCoordinator snapshots;
     private final RepairCoordinator repairs;
@@ -150,8 +151,10 @@ public final class Driver<R> implements Agent, ProtocolRunner {
         if (divergence != null) {
             published.localState().setHint(divergence.committed());
         }
-        this.proposals = new ProposalCoordinator<>(member, this, this::receive);
-        this.reads = new ReadDispatcher(member, this);
+        this.versions = new VersionTracker(config, member.applier().state());
+        this.proposals =
+                new ProposalCoordinator<>(member, this, versions::isSettled, this::receive);
+        this.reads = new ReadDispatcher(member, this, versions::isSettled);
         this.commits =
                 new CommitDispatcher<>(
                         wal,
@@ -164,7 +167,7 @@ public final class Driver<R> implements Agent, ProtocolRunner {
                         recovered.snapshot().lastIncludedIndex());
         this.monitor = new ProgressMonitor(member, this, slowDisk, lastTickNanos);
         this.leadership = new LeadershipCoordinator(this, monitor);
-        this.membership = new MembershipCoordinator(member, this, boots::absentFounders);
+        this.membership = new MembershipCoordinator(member, this, versions);
         this.snapshots =
                 new SnapshotCoordinator(
                         new SnapshotContext(
@@ -181,12 +184,7 @@ public final class Driver<R> implements Agent, ProtocolRunner {
                         lastTickNanos);
         this.repairs =
                 new RepairCoordinator(
-                        member,
-                        this,
-                        membership.versions(),
-                        snapshots,
-                        commits,
-                        proposals::proposeEmptyEntry);
+                        member, this, versions, snapshots, commits, proposals::proposeEmptyEntry);
         Position machine = member.applier().stored();
         this.committedLog =
                 new CommittedLogGuard(
@@ -296,6 +294,7 @@ public final class Driver<R> implements Agent, ProtocolRunner {
         if (ticked) {
             step(new ProtocolInput.TimersPolled());
         }
+        versions.update(turnNanos, protocol.core().members(), leader().id() != null);
         boolean proposed = proposals.dispatch(turnNanos, ticked);
         boolean dispatched = reads.dispatch(turnNanos, ticked) || proposed;
         if (dispatched || (ticked && hasUnfinishedWork())) {
@@ -376,12 +375,13 @@ public final class Driver<R> implements Agent, ProtocolRunner {
         commits.dispatch(status.durableIndex());
         member.inbox()
                 .setAwaitsApplier(
-                        commits.holdsEntriesBack() || proposals.forwarder().isWindowFull());
+                        commits.holdsEntriesBack()
+                                || proposals.forwarder().isWindowFull()
+                                || !versions.isSettled());
         membership.tracker().update(raft, status.commitIndex(), now);
         boots.update(status);
         published.followers().update(protocol, status, ticked);
         published.publish(status);
-        membership.versions().update(now, raft.members(), leader().id() != null);
         snapshots.serveRequests(now, status);
         published.notifyListeners(membership.tracker());
         if (ticked && ReadinessRules.isImpaired(this)) {
@@ -459,10 +459,7 @@ public final class Driver<R> implements Agent, ProtocolRunner {
     }
 
     private void onConnected(ServerId peer, VersionSupport support) {
-        membership.versions().onAdvertised(peer, support, published.members());
-        if (membership.versions().isInitialVersionHeld(peer)) {
-            boots.onVersionHeld();
-        }
+        versions.onAdvertised(peer, support, published.members());
         step(new ProtocolInput.ConnectionAccepted(peer));
         repairs.update(turnNanos); // The peer's first frame may follow in this turn.
         membership.versionRaiser().onConnectionChanged(peer);
@@ -756,7 +753,7 @@ public final class Driver<R> implements Agent, ProtocolRunner {
     }
 
     public VersionTracker versions() {
-        return membership.versions();
+        return versions;
     }
 
     public ProgressMonitor monitor() {

@@ -1,9 +1,13 @@
 package io.jangada.node.internal.driver;
 
+import static java.util.Objects.requireNonNull;
+
+import io.jangada.node.ClusterVersion;
 import io.jangada.node.Readiness;
 import io.jangada.node.Readiness.Cause;
 import io.jangada.node.Readiness.Stage;
 import io.jangada.node.Stats;
+import io.jangada.node.VersionSupport;
 import io.jangada.node.internal.advice.Advice;
 import io.jangada.node.internal.advice.Wording;
 import io.jangada.node.internal.boot.BootGuard;
@@ -108,10 +112,25 @@ public record ReadinessRules(
                     Cause.BEHIND, "this member lags behind the leader: " + describeWait(status));
         }
         if (!startup.isOpen()) {
-            return Readiness.notReady(Cause.CATCHING_UP, describeWait(status));
+            return Readiness.notReady(
+                    Cause.CATCHING_UP, describeWait(status) + describeHold(status));
         }
 
         return Readiness.READY;
+    }
+
+    /**
+     * A leader of release 0.8.0 may hold the cluster at a version that this member cannot serve.
+     */
+    private String describeHold(Status status) {
+        VersionSupport leader = driver.versions().advertisedBy(requireNonNull(status.leader()));
+        int version = driver.versions().applied();
+        return leader == null
+                        || version >= ClusterVersion.MINIMUM
+                        || leader.highest() >= ClusterVersion.LATEST
+                ? ""
+                : "; if the cluster stays at version %d, transfer the leadership to an upgraded member, which raises it"
+                        .formatted(version);
     }
 
     private Wording wording() {

@@ -175,9 +175,9 @@ public final class HandshakeErrors {
         };
     }
 
-    /** Describes a member whose release is from before 0.7.0. */
+    /** Describes a member whose release is from before 0.8.0. */
     public static String beforeOldestPeer(ServerId member, String release) {
-        return ("member %s is too old: %s is older than 0.7.0; upgrade all members to 0.7.0 first,"
+        return ("member %s is too old: %s is older than 0.8.0; upgrade all members to 0.8.0 first,"
                         + " or stop them all and start them with the new release")
                 .formatted(member, release.isEmpty() ? "its release" : "its release " + release);
     }

@@ -10,8 +10,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Refuses a member that is too old or too new for the cluster. */
 final class VersionRules {
-    /** The highest cluster version of 0.7.0, the oldest release that may be a peer. */
-    private static final int OLDEST_PEER_VERSION = 3;
 
     private VersionRules() {}
 
@@ -24,7 +22,7 @@ final class VersionRules {
     static @Nullable String check(
             ServerId self, Receiver member, Wording wording, Hello hello, boolean verified) {
         VersionSupport theirs = hello.versions();
-        if (theirs.highest() < OLDEST_PEER_VERSION) {
+        if (theirs.highest() < ClusterVersion.MINIMUM) {
             return HandshakeErrors.beforeOldestPeer(hello.from(), theirs.release());
         }
         // Either side may still be replaying its log, and the version never falls.

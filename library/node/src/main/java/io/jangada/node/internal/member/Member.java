@@ -64,7 +64,6 @@ import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.internal.storage.WriteAheadLog;
 import io.jangada.node.internal.timing.PhaseListeners;
 import io.jangada.node.internal.wal.Lane;
-import io.jangada.node.internal.wire.Fragment;
 import io.jangada.node.internal.wire.ProposalId;
 import io.jangada.node.internal.wire.SessionCommand;
 import io.jangada.node.session.RequestId;
@@ -111,7 +110,7 @@ public final class Member<R> {
         public static final Wakes NONE = new Wakes(() -> {}, () -> {}, () -> {}, ignored -> {});
     }
 
-    /** A larger command is split if the cluster version allows it, even if it fits an entry. */
+    /** A larger command is split, even if it fits an entry. */
     private static final int UNSPLIT_BYTES_MAX = 4 << 20;
 
     /** At the default rate limit, this is enough to write and verify about 18 GiB. */
@@ -258,7 +257,7 @@ public final class Member<R> {
                         latencies,
                         List.of(queries.queue(), indexWaiters.queue(), applier.backups().queue()));
         this.metrics = new MemberMetrics(driver, context, queries);
-        this.startupGate = new StartupGate(driver.versions().settled());
+        this.startupGate = new StartupGate();
         this.readiness =
                 new ReadinessRules(driver, startupGate, guard, this::stats, context.inbox());
         this.catchUp =
@@ -376,9 +375,8 @@ public final class Member<R> {
             }
             pending.deadline = deadline;
             pending.fragmented =
-                    pending.command.size() > Math.min(UNSPLIT_BYTES_MAX, entryCommandBytesMax())
-                            && clusterVersion() >= Fragment.CLUSTER_VERSION;
-            if (isTooLarge(pending)) {
+                    pending.command.size() > Math.min(UNSPLIT_BYTES_MAX, entryCommandBytesMax());
+            if (pending.applicationBytes > config.commandBytesMax()) {
                 pending.fail(Reason.TOO_LARGE);
             } else if (diskFull && !mayUseReserve(pending)) {
                 pending.fail(Reason.NO_SPACE);
@@ -396,11 +394,6 @@ public final class Member<R> {
     /** The largest command that fits into one log entry. */
     private int entryCommandBytesMax() {
         return wal.payloadBytesMax() - ProposalId.BYTES;
-    }
-
-    private boolean isTooLarge(PendingProposal<R> pending) {
-        return pending.applicationBytes > config.commandBytesMax()
-                || (!pending.fragmented && pending.command.size() > entryCommandBytesMax());
     }
 
     /** Whether a proposal may use the room that the log has left on a full disk. */

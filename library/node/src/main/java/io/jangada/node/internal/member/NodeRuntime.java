@@ -414,6 +414,7 @@ public final class NodeRuntime<R> extends Node<R> {
                     "the highest supported cluster version must be at most %d, was %d"
                             .formatted(ClusterVersion.LATEST, versions.highest()));
         }
+        var _ = VersionSupport.of(versions.release(), versions.allowed()); // Checks the hold.
     }
 
     /** A directory that {@code Seed} has created has the cluster id of the application's choice. */
@@ -434,11 +435,6 @@ public final class NodeRuntime<R> extends Node<R> {
 
     @Override
     public CompletableFuture<ChangeOutcome> readmit(ServerId id) {
-        if (clusterVersion() == ClusterVersion.INITIAL) {
-            throw new IllegalStateException(
-                    "a re-admission needs cluster version 2; remove the member, and add it with a"
-                            + " new id and an empty directory");
-        }
         return switch (member.context.inbox().bootGuard().planReadmission(id)) {
             case ReadmissionPlan.Rejected(String reason) -> throw new IllegalStateException(reason);
             case ReadmissionPlan.Ready(var readmission) -> {

@@ -2,8 +2,6 @@ package io.jangada.node.internal.member;
 
 import io.jangada.node.CloseSessionOutcome;
 import io.jangada.node.OpenSessionOutcome;
-import io.jangada.node.ReadMode;
-import io.jangada.node.ReadOutcome;
 import io.jangada.node.Reason;
 import io.jangada.node.SessionOutcome;
 import io.jangada.node.internal.codec.PeerCodecs;
@@ -42,28 +40,7 @@ record SessionProposer<R>(Member<R> member, boolean hasCodec) {
                 .thenApply(SessionProposer::outcomeOf);
     }
 
-    /** A member that is still applying its log learns the cluster version from a read. */
     void proposeInOrder(RequestId first, List<Bytes> commands, OrderedListener<R> listener) {
-        if (supportsOrder() || (isVersionRaised() && member.hasCaughtUp())) {
-            submitInOrder(first, commands, listener);
-            return;
-        }
-        var unused =
-                member.read(ReadMode.READ_INDEX)
-                        .thenAccept(read -> {
-                            if (read instanceof ReadOutcome.Refused(var why)) {
-                                for (int i = 0; i < commands.size(); i++) {
-                                    listener.onOutcome(
-                                            i, new SessionOutcome.Failed<>(withoutEffect(why)));
-                                }
-                            } else {
-                                submitInOrder(first, commands, listener);
-                            }
-                        });
-    }
-
-    private void submitInOrder(RequestId first, List<Bytes> commands, OrderedListener<R> listener) {
-        boolean isOrdered = supportsOrder();
         List<PendingProposal<R>> batch = new ArrayList<>(commands.size());
         for (Bytes command : commands) {
             int position = batch.size();
@@ -73,7 +50,7 @@ record SessionProposer<R>(Member<R> member, boolean hasCodec) {
             var request = SessionCommand.Request.of(id, command, command);
             var pending =
                     new PendingProposal<R>(
-                            (isOrdered ? request.ordered() : request).encode(),
+                            request.ordered().encode(),
                             command.size(),
                             true,
                             PhaseListeners.take(),
@@ -85,15 +62,6 @@ record SessionProposer<R>(Member<R> member, boolean hasCodec) {
             batch.add(pending);
         }
         member.submit(batch);
-    }
-
-    private boolean supportsOrder() {
-        return member.clusterVersion() >= SessionCommand.ORDERED_CLUSTER_VERSION;
-    }
-
-    /** The failure of a command that was not proposed, because the read before it has failed. */
-    private static Reason withoutEffect(Reason why) {
-        return why == Reason.TIMED_OUT ? Reason.NO_LEADER : why;
     }
 
     CompletableFuture<CloseSessionOutcome> close(SessionId id) {
@@ -128,37 +96,13 @@ record SessionProposer<R>(Member<R> member, boolean hasCodec) {
         return reply;
     }
 
-    /**
-     * Returns whether a session command may be proposed now. Otherwise this class answers it, or
-     * submits it again later.
-     *
-     * <p>A member that has just started is at the initial cluster version until it has applied its
-     * log, so only a linearizable read can show that the cluster is too old for sessions.
-     */
+    /** Returns whether a session command may be proposed. Otherwise this class answers it. */
     boolean tryAdmit(PendingProposal<R> pending) {
-        if (hasCodec && !isVersionRaised()) {
-            var unused = member.read(ReadMode.READ_INDEX).thenAccept(read -> resume(pending, read));
-            return false;
-        }
         if (!hasCodec || wouldStopPeer()) {
             pending.answer(ProposalReply.rejected(SessionError.UNSUPPORTED));
             return false;
         }
         return true;
-    }
-
-    private void resume(PendingProposal<R> pending, ReadOutcome read) {
-        if (read instanceof ReadOutcome.Refused(var why)) {
-            pending.fail(withoutEffect(why));
-        } else if (isVersionRaised()) {
-            member.submit(List.of(pending));
-        } else {
-            pending.answer(ProposalReply.rejected(SessionError.UNSUPPORTED));
-        }
-    }
-
-    private boolean isVersionRaised() {
-        return member.clusterVersion() >= SessionCommand.CLUSTER_VERSION;
     }
 
     /** While sessions exist, a peer without a result codec stops whatever this member proposes. */

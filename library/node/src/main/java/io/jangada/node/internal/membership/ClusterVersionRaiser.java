@@ -12,7 +12,6 @@ import io.jangada.raft.ServerId;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 
 /**
  * Decides when the leader proposes a higher cluster version. Owned by the driver.
@@ -22,7 +21,9 @@ import java.util.function.Supplier;
  * old release. When all advertisements allow the version, the leader therefore starts an attempt,
  * and proposes only if every member answers a heartbeat that was sent during that attempt.
  *
- * <p>A new cluster does not wait for founders that do not run.
+ * <p>Two raises wait for no member that is down: that of old data to {@link
+ * ClusterVersion#MINIMUM}, which every peer supports, and the founding of a new or restored
+ * cluster.
  */
 public final class ClusterVersionRaiser {
     private final ServerId self;
@@ -30,13 +31,14 @@ public final class ClusterVersionRaiser {
     private final VersionTracker versions;
     private final long attemptNanos;
     private final Runnable startReadRound;
-    private final Supplier<Set<ServerId>> absentFounders;
+    private final Predicate<ServerId> hasMet;
 
     /** The members that have answered a heartbeat of the current attempt. */
     private final Set<ServerId> confirmed = new TreeSet<>();
 
     private boolean attempting;
     private long attemptStartNanos;
+    private long leaderSinceNanos;
 
     /** The last heartbeat that this member sent, and the last one before the current attempt. */
     private Message.Heartbeat lastSent = new Message.Heartbeat(0, 0, 0, 0);
@@ -49,7 +51,7 @@ public final class ClusterVersionRaiser {
     /**
      * @param attemptNanos how long an attempt lasts before its confirmations are discarded
      * @param startReadRound makes the core send heartbeats with a new round number
-     * @param absentFounders supplies the founders that a new cluster does not wait for
+     * @param hasMet whether this data directory has ever exchanged a hello with a peer
      */
     public ClusterVersionRaiser(
             ServerId self,
@@ -57,16 +59,17 @@ public final class ClusterVersionRaiser {
             VersionTracker versions,
             long attemptNanos,
             Runnable startReadRound,
-            Supplier<Set<ServerId>> absentFounders) {
+            Predicate<ServerId> hasMet) {
         this.self = self;
         this.state = state;
         this.versions = versions;
         this.attemptNanos = attemptNanos;
         this.startReadRound = startReadRound;
-        this.absentFounders = absentFounders;
+        this.hasMet = hasMet;
     }
 
-    public void onLeaderChanged() {
+    public void onLeaderChanged(long now) {
+        leaderSinceNanos = now;
         attempting = false;
         proposedVersion = 0;
     }
@@ -104,23 +107,57 @@ public final class ClusterVersionRaiser {
         if (!allowsHigherVersion()) {
             return;
         }
-        Set<ServerId> required = new TreeSet<>(members.all());
-        if (state.clusterVersion() == ClusterVersion.INITIAL) {
-            required.removeAll(absentFounders.get());
+        int current = Math.max(state.clusterVersion(), proposedVersion);
+        int version;
+        if (isFounding(members)) {
+            version = foundingVersion(now, members);
+        } else if (current < versions.minimum()) {
+            version = versions.minimum();
+        } else {
+            version = confirmedVersion(now, members, current);
         }
-        int version = versions.allowedByAll(required, 0);
-        if (version <= Math.max(state.clusterVersion(), proposedVersion)) {
-            attempting = false;
-            return;
-        }
-        if (!attempting || now - attemptStartNanos > attemptNanos) {
-            startAttempt(now);
-        }
-        if (confirmed.containsAll(required)
+        if (version > current
                 && propose.test(
                         EntryCodec.encode(new NodeCommand.RaiseVersion(version, members.all())))) {
             proposedVersion = version;
         }
+    }
+
+    /** A restored cluster begins at the version of its backup, so only a stranger marks it. */
+    private boolean isFounding(Members members) {
+        return state.isUnused()
+                && (state.clusterVersion() < versions.minimum()
+                        || unadvertised(members).stream().anyMatch(hasMet.negate()));
+    }
+
+    /** The highest version that the known founders allow; 0 while others may yet connect. */
+    private int foundingVersion(long now, Members members) {
+        Set<ServerId> unknown = unadvertised(members);
+        if (!unknown.isEmpty() && now - leaderSinceNanos < versions.foundingWaitNanos()) {
+            return 0;
+        }
+        // A founder that has run before may hold the version.
+        int assumed = unknown.stream().anyMatch(hasMet) ? 0 : Integer.MAX_VALUE;
+        return Math.max(versions.minimum(), versions.allowedByAll(members.all(), assumed));
+    }
+
+    private Set<ServerId> unadvertised(Members members) {
+        Set<ServerId> unknown = new TreeSet<>(members.all());
+        unknown.removeAll(versions.advertisers());
+        return unknown;
+    }
+
+    /** A version above {@code current} that all members have just confirmed, or 0. */
+    private int confirmedVersion(long now, Members members, int current) {
+        int version = versions.allowedByAll(members.all(), 0);
+        if (version <= current) {
+            attempting = false;
+            return 0;
+        }
+        if (!attempting || now - attemptStartNanos > attemptNanos) {
+            startAttempt(now);
+        }
+        return confirmed.containsAll(members.all()) ? version : 0;
     }
 
     boolean allowsHigherVersion() {

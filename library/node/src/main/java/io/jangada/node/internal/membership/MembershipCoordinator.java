@@ -1,6 +1,5 @@
 package io.jangada.node.internal.membership;
 
-import io.jangada.node.ClusterVersion;
 import io.jangada.node.Config;
 import io.jangada.node.internal.apply.NodeState;
 import io.jangada.node.internal.context.KnownLeader;
@@ -18,9 +17,7 @@ import io.jangada.raft.internal.Raft;
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 
 /**
  * Takes a membership change from its request through its checks to the protocol, and raises the
@@ -37,9 +34,7 @@ public final class MembershipCoordinator {
     private final ClusterVersionRaiser versionRaiser;
 
     public MembershipCoordinator(
-            MemberContext<?> member,
-            ProtocolRunner runner,
-            Supplier<Set<ServerId>> absentFounders) {
+            MemberContext<?> member, ProtocolRunner runner, VersionTracker versions) {
         Config config = member.config();
         NodeState state = member.applier().state();
         this.member = member;
@@ -52,7 +47,7 @@ public final class MembershipCoordinator {
                         (to, message) -> member.sender().send(to, message, List.of()));
         this.removedMembers = new RemovedMemberGuard(state, member.inbox()::publishRemoved);
         this.tracker = new MembershipTracker(member, removedMembers, changes::onCommitted);
-        this.versions = new VersionTracker(config, state);
+        this.versions = versions;
         this.versionRaiser =
                 new ClusterVersionRaiser(
                         config.self(),
@@ -60,7 +55,7 @@ public final class MembershipCoordinator {
                         versions,
                         member.electionTimeoutNanos(),
                         this::startReadRound,
-                        absentFounders);
+                        member.inbox().bootGuard()::hasMet);
     }
 
     public MembershipChanges changes() {
@@ -69,10 +64,6 @@ public final class MembershipCoordinator {
 
     public MembershipTracker tracker() {
         return tracker;
-    }
-
-    public VersionTracker versions() {
-        return versions;
     }
 
     public ClusterVersionRaiser versionRaiser() {
@@ -116,15 +107,13 @@ public final class MembershipCoordinator {
         if (!expected.equals(raft.members())) {
             return null; // The core refuses it.
         }
-        // Programs for version 1 may add a member first, and supply its address afterwards.
         return tracker.addsMemberWithoutAddress(expected, next)
-                        && member.applier().state().clusterVersion() > ClusterVersion.INITIAL
                 ? Refusal.BAD_CONFIGURATION
                 : removedMembers.check(expected, next, isCaughtUpLeader());
     }
 
     private void startReadRound() {
-        var unused = member.reads().offerWithoutApply();
+        var _ = member.reads().offerWithoutApply();
     }
 
     public void promote(Members next) {
@@ -143,16 +132,15 @@ public final class MembershipCoordinator {
 
     /** Whether a change, or the wait for the cluster version after a start, is in progress. */
     public boolean isBusy() {
-        return changes.isBusy() || !versions.settled().isDone();
+        return changes.isBusy() || !versions.isSettled();
     }
 
     public void onLeaderChanged() {
-        versionRaiser.onLeaderChanged();
+        versionRaiser.onLeaderChanged(member.clock().now());
         member.transport().leader(runner.leader().id());
     }
 
     public void stop() {
-        versions.endStartupWait();
         changes.failAll();
     }
 }

@@ -1,6 +1,5 @@
 package io.jangada.node.internal.membership;
 
-import io.jangada.node.ClusterVersion;
 import io.jangada.node.internal.apply.NodeState;
 import io.jangada.node.internal.apply.RemovedMembers;
 import io.jangada.raft.Members;
@@ -46,8 +45,7 @@ public final class RemovedMemberGuard {
     /** Called after each turn of the driver. */
     void update() {
         RemovedMembers applied = state.removedMembers();
-        if (isEnabled()
-                && !(applied.equals(publishedApplied) && observed.equals(publishedObserved))) {
+        if (!(applied.equals(publishedApplied) && observed.equals(publishedObserved))) {
             publishedApplied = applied;
             publishedObserved = observed;
             SortedSet<ServerId> ids = new TreeSet<>(applied.ids());
@@ -64,7 +62,7 @@ public final class RemovedMemberGuard {
     public @Nullable Refusal check(Members current, Members next, boolean caughtUp) {
         SortedSet<ServerId> added = new TreeSet<>(next.all());
         added.removeAll(current.all());
-        if (!isEnabled() || added.isEmpty()) {
+        if (added.isEmpty()) {
             return null;
         }
         Set<ServerId> recent = observed.after(current.all()).ids();
@@ -73,10 +71,5 @@ public final class RemovedMemberGuard {
             return Refusal.BAD_CONFIGURATION;
         }
         return caughtUp ? null : Refusal.CHANGE_UNDER_WAY;
-    }
-
-    /** The initial cluster version does not record removed ids. */
-    private boolean isEnabled() {
-        return Math.max(state.clusterVersion(), state.support().allowed()) > ClusterVersion.INITIAL;
     }
 }

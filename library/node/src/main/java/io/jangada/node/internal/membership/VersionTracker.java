@@ -13,13 +13,13 @@ import java.util.Collections;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Keeps the versions that peers have advertised, and tells a member that has just started whether
- * the cluster version is about to rise. The driver changes it, and any thread may read it.
+ * Keeps the versions that peers have advertised, and is the gate that holds proposals and reads
+ * back until the cluster version is fit to serve. Code behind the gate never runs below {@link
+ * ClusterVersion#MINIMUM}. The driver changes it, and any thread may read it.
  */
 public final class VersionTracker {
     /** Beyond this many advertisements, those of servers outside the configuration are dropped. */
@@ -31,7 +31,7 @@ public final class VersionTracker {
     private final NodeState state;
     private final long startupWaitNanos;
     private final SortedMap<ServerId, VersionSupport> advertised = new ConcurrentSkipListMap<>();
-    private final CompletableFuture<Void> settled = new CompletableFuture<>();
+    private volatile boolean settled;
     private boolean hadLeader;
     private long firstLeaderNanos;
 
@@ -41,7 +41,6 @@ public final class VersionTracker {
         this.startupWaitNanos =
                 Math.min(config.core().electionTimeoutMin(), STARTUP_WAIT_NANOS_MAX);
         advertised.put(self, state.support());
-        update(0, Members.NONE, false);
     }
 
     public void onAdvertised(ServerId peer, VersionSupport support, Members members) {
@@ -51,12 +50,6 @@ public final class VersionTracker {
         if (!peer.equals(self)) {
             advertised.put(peer, support);
         }
-    }
-
-    /** Whether this member or {@code peer} keeps the cluster at its initial version. */
-    public boolean isInitialVersionHeld(ServerId peer) {
-        return state.clusterVersion() == ClusterVersion.INITIAL
-                && allowedByAll(Set.of(peer), Integer.MAX_VALUE) == ClusterVersion.INITIAL;
     }
 
     /** The latest advertisement of each of {@code members} that has made one. */
@@ -90,31 +83,44 @@ public final class VersionTracker {
         return advertised.keySet();
     }
 
-    /** Called after each turn of the driver. */
+    /** {@link ClusterVersion#MINIMUM}, except in a simulated member that writes old data. */
+    int minimum() {
+        return Math.min(ClusterVersion.MINIMUM, state.support().allowed());
+    }
+
+    /** The cluster version that this member has applied. */
+    public int applied() {
+        return state.clusterVersion();
+    }
+
+    /** How long the first leader of a cluster waits for the advertisements of the founders. */
+    long foundingWaitNanos() {
+        return startupWaitNanos / 2;
+    }
+
+    /** Called in each turn of the driver, before it dispatches proposals and reads. */
     public void update(long now, Members members, boolean hasLeader) {
-        if (settled.isDone()) {
+        if (settled) {
             return;
         }
         if (hasLeader && !hadLeader) {
             hadLeader = true;
             firstLeaderNanos = now;
         }
-        if (allowedByAll(members.all(), Integer.MAX_VALUE) <= state.clusterVersion()
-                || (hadLeader && now - firstLeaderNanos >= startupWaitNanos)) {
-            endStartupWait();
-        }
-    }
-
-    public void endStartupWait() {
-        settled.complete(null);
+        int version = state.clusterVersion();
+        boolean waited = hadLeader && now - firstLeaderNanos >= startupWaitNanos;
+        settled =
+                version >= minimum()
+                        && (waited || allowedByAll(members.all(), Integer.MAX_VALUE) <= version);
     }
 
     /**
-     * Completes when the cluster version is as high as the members allow. A member may be down, so
-     * it also completes one election timeout, but at most two seconds, after the first leader is
-     * known.
+     * Whether this member may serve, which it then may for good: it has applied {@link
+     * ClusterVersion#MINIMUM}, and the version is as high as the members allow. A member may be
+     * down, so the wait for the latter ends one election timeout, but at most two seconds, after
+     * the first leader is known.
      */
-    public CompletableFuture<Void> settled() {
+    public boolean isSettled() {
         return settled;
     }
 }

@@ -27,6 +27,7 @@ import io.jangada.raft.internal.Input;
 import io.jangada.raft.internal.Raft;
 
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -37,6 +38,7 @@ public final class ProposalCoordinator<R> {
     private final MemberContext<R> member;
     private final ProtocolRunner runner;
     private final Consumer<DriverInbox.FrameReceived> receive;
+    private final BooleanSupplier versionSettled;
     private final KnownLeader leader;
     private final WriteAheadLog wal;
     private final Applier<R> applier;
@@ -53,10 +55,12 @@ public final class ProposalCoordinator<R> {
     public ProposalCoordinator(
             MemberContext<R> member,
             ProtocolRunner runner,
+            BooleanSupplier versionSettled,
             Consumer<DriverInbox.FrameReceived> receive) {
         Config config = member.config();
         this.member = member;
         this.runner = runner;
+        this.versionSettled = versionSettled;
         this.receive = receive;
         this.leader = runner.leader();
         this.wal = member.wal();
@@ -154,6 +158,7 @@ public final class ProposalCoordinator<R> {
 
     private boolean maySend() {
         return leader.id() != null
+                && versionSettled.getAsBoolean()
                 && !wal.full()
                 && leavesRoomForForwards()
                 && time.admitsCommands();

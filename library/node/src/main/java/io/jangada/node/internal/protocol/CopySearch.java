@@ -16,7 +16,6 @@ import io.jangada.raft.internal.RepairInput;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.Collections;
 import java.util.List;
 import java.util.SortedSet;
 
@@ -84,9 +83,7 @@ final class CopySearch {
         } else if (!timers.isRunning(RuleTimer.REPAIR_RETRY)) {
             timers.start(RuleTimer.REPAIR_RETRY, state.timeoutNanos / 2);
             for (ServerId peer : peers.connected()) {
-                if (!peers.incapable().contains(peer)) {
-                    state.send(peer, requestFor(next));
-                }
+                state.send(peer, requestFor(next));
             }
             askLeaderToResend(next);
         }
@@ -180,10 +177,7 @@ final class CopySearch {
     private void stopIfHopeless(RepairAttempt attempt, ProtocolInput.RepairPolled peers) {
         if (timers.checkLasted(
                 RuleTimer.REPAIR_HOPELESS, isHopeless(attempt, peers), giveUpNanos())) {
-            String advice =
-                    Collections.disjoint(others(), peers.incapable())
-                            ? "; put back an intact file, or restore the cluster from a backup"
-                            : "; start the member again, so that the leader resends the entry";
+            String advice = "; put back an intact file, or restore the cluster from a backup";
             state.emit(new ProtocolOutput.GiveUp(attempt.report(others()), advice));
         }
     }
@@ -196,9 +190,7 @@ final class CopySearch {
                 && !peers.snapshotPromised()
                 && (index <= raft.status().commitIndex()
                         || !attempt.isAbsentAtMajority(raft.members()))
-                && others().stream()
-                        .allMatch(peer ->
-                                peers.incapable().contains(peer) || attempt.cannotHelp(peer));
+                && others().stream().allMatch(attempt::cannotHelp);
     }
 
     /**

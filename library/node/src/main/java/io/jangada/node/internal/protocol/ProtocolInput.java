@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.SortedMap;
-import java.util.SortedSet;
 
 /** An event for {@link Protocol#step}. */
 public sealed interface ProtocolInput {
@@ -140,12 +139,9 @@ public sealed interface ProtocolInput {
      * Advances the search for copies.
      *
      * @param connected the servers that have connected since the start, members or not
-     * @param incapable those of them, and of the members, that take no repair messages
      * @param snapshotPromised whether a peer is preparing or sending a snapshot
      */
-    record RepairPolled(
-            List<ServerId> connected, SortedSet<ServerId> incapable, boolean snapshotPromised)
-            implements Repair {}
+    record RepairPolled(List<ServerId> connected, boolean snapshotPromised) implements Repair {}
 
     /**
      * Advances the replacement of a damaged state.

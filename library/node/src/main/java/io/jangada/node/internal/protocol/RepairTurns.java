@@ -8,7 +8,6 @@ import io.jangada.raft.Status;
 import org.jspecify.annotations.Nullable;
 
 import java.util.Objects;
-import java.util.Set;
 
 /**
  * Asks the leader for this member's turn to replace its state, and grants turns while this member
@@ -40,7 +39,7 @@ final class RepairTurns {
      * @param serving whether the member still serves. One that does not asks a new leader first,
      *     and so keeps its turn
      */
-    void request(boolean serving, Set<ServerId> incapable) {
+    void request(boolean serving) {
         Status status = state.raft.status();
         ServerId leader = status.leader();
         if (!Objects.equals(leader, asked)) {
@@ -54,7 +53,7 @@ final class RepairTurns {
         state.timers.start(RuleTimer.TURN_REQUEST, state.timeoutNanos / 2);
         if (leader.equals(status.self())) {
             granted = tryGrant(leader);
-        } else if (!incapable.contains(leader)) {
+        } else {
             unanswered = Math.min(UNANSWERED_MAX, unanswered + 1);
             state.send(leader, new TurnRequest());
         }

@@ -91,7 +91,7 @@ public final class StateReplacement {
         if (stage == Stage.INTACT || stage == Stage.PATCHING || stage == Stage.BACKING_OFF) {
             state.turns.release();
         } else {
-            state.turns.request(!stage.isOutOfService(), facts.peers().incapable());
+            state.turns.request(!stage.isOutOfService());
         }
         state.emit(plan(facts));
     }
@@ -110,7 +110,7 @@ public final class StateReplacement {
                 status.lastLogIndex() < (downloads ? ahead : probeIndex)
                         && !state.timers.isRunning(RuleTimer.EMPTY_ENTRY)
                         && status.leader() != null
-                        && !facts.peers().incapable().containsAll(facts.peers().connected());
+                        && !facts.peers().connected().isEmpty();
         if (needsEntry) {
             state.timers.start(RuleTimer.EMPTY_ENTRY, timeoutNanos / 2);
         }

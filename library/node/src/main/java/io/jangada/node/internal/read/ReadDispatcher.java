@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 
 /**
  * Obtains read indexes from the Raft core for this member's linearizable reads (Raft thesis §6.4).
@@ -28,13 +29,20 @@ public final class ReadDispatcher {
     private final PendingReads reads;
     private final MemberContext<?> member;
     private final ProtocolRunner runner;
+    private final BooleanSupplier versionSettled;
 
     private final LinkedHashMap<Long, PendingReads.ReadBatch> inFlight = new LinkedHashMap<>();
     private List<PendingReads.ReadBatch> rejected = new ArrayList<>();
+
+    /** The batches that wait for the cluster version. */
+    private final List<PendingReads.ReadBatch> held = new ArrayList<>();
+
     private long lastTicket;
     private boolean retryNow;
 
-    public ReadDispatcher(MemberContext<?> member, ProtocolRunner runner) {
+    public ReadDispatcher(
+            MemberContext<?> member, ProtocolRunner runner, BooleanSupplier versionSettled) {
+        this.versionSettled = versionSettled;
         this.member = member;
         this.runner = runner;
         this.reads = member.reads();
@@ -54,10 +62,23 @@ public final class ReadDispatcher {
             submit(batches);
         }
         if (!reads.isEmpty()) {
-            submit(reads.take(now + member.config().requestTimeout()));
+            held.addAll(reads.take(now + member.config().requestTimeout()));
             worked = true;
         }
-        return worked;
+        return submitHeld() || worked;
+    }
+
+    /** A round without apply serves no state, and the raise of the version needs it. */
+    private boolean submitHeld() {
+        if (held.isEmpty()) {
+            return false;
+        }
+        List<PendingReads.ReadBatch> due = new ArrayList<>(held.size());
+        held.removeIf(batch ->
+                (versionSettled.getAsBoolean() || batch.kind == PendingReads.Kind.WITHOUT_APPLY)
+                        && due.add(batch));
+        submit(due);
+        return !due.isEmpty();
     }
 
     /**
@@ -87,7 +108,8 @@ public final class ReadDispatcher {
     }
 
     private void expire(long now) {
-        for (Collection<PendingReads.ReadBatch> pending : List.of(inFlight.values(), rejected)) {
+        for (Collection<PendingReads.ReadBatch> pending :
+                List.of(inFlight.values(), rejected, held)) {
             pending.removeIf(batch -> {
                 boolean expired = batch.deadline <= now;
                 if (expired) {
@@ -133,6 +155,8 @@ public final class ReadDispatcher {
         fail(reads.take(Long.MAX_VALUE), why);
         List<PendingReads.ReadBatch> rest = new ArrayList<>(inFlight.values());
         rest.addAll(rejected);
+        rest.addAll(held);
+        held.clear();
         inFlight.clear();
         rejected.clear();
         fail(rest, why);

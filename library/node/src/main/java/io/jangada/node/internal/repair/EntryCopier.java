@@ -53,7 +53,7 @@ final class EntryCopier {
                 request.last(),
                 BATCH_BYTES,
                 (read, payloads) -> inbox.report(new DriverInbox.OwnCopyRead(read, payloads)));
-        peers.capable().forEach(peer -> peers.send(peer, request));
+        peers.connected().forEach(peer -> peers.send(peer, request));
     }
 
     void store(Entries entries, List<Payload> copies, String source) {

@@ -46,7 +46,7 @@ final class PatchRequester {
         if (changed || now - sentAtNanos >= timeoutNanos / 2) {
             sentAtNanos = now;
             Set<ServerId> others = peers.others();
-            List<ServerId> members = peers.capable().stream().filter(others::contains).toList();
+            List<ServerId> members = peers.connected().stream().filter(others::contains).toList();
             if (!members.isEmpty()) {
                 source = (source + (changed ? 0 : 1)) % members.size();
                 peers.send(members.get(source), new PatchRequest(wanted));

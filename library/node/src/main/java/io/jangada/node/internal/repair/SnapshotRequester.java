@@ -99,15 +99,15 @@ final class SnapshotRequester {
     }
 
     private @Nullable ServerId nextSource() {
-        List<ServerId> capable = peers.capable();
-        if (capable.isEmpty()) {
+        List<ServerId> connected = peers.connected();
+        if (connected.isEmpty()) {
             return null;
         }
         ServerId leader = protocol.core().status().leader();
         if (source == null) {
-            return leader != null && capable.contains(leader) ? leader : capable.getFirst();
+            return leader != null && connected.contains(leader) ? leader : connected.getFirst();
         }
-        return capable.get((capable.indexOf(source) + 1) % capable.size());
+        return connected.get((connected.indexOf(source) + 1) % connected.size());
     }
 
     void onResponse(ServerId from, long term, SnapshotResponse response) {

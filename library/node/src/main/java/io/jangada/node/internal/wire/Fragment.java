@@ -5,8 +5,6 @@ import io.jangada.raft.Bytes;
 /** One part of a command of {@code commandBytes} that is split over several log entries. */
 public record Fragment(ProposalId id, int commandBytes, int offset, Bytes part)
         implements EntryContent {
-    /** The lowest cluster version at which a member may propose fragments. */
-    public static final int CLUSTER_VERSION = 2;
 
     /** What a fragment adds to the size of its part in the log. */
     public static final int HEADER_BYTES = ProposalId.BYTES + 2 * Integer.BYTES;

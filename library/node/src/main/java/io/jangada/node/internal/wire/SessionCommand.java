@@ -21,9 +21,6 @@ public sealed interface SessionCommand {
     /** The lowest cluster version at which a member may propose these commands. */
     int CLUSTER_VERSION = 2;
 
-    /** The lowest cluster version at which a member may propose an ordered request. */
-    int ORDERED_CLUSTER_VERSION = 4;
-
     Bytes encode();
 
     record Open(int idleTimeoutMillis) implements SessionCommand {

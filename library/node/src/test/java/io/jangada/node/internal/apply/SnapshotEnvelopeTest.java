@@ -34,8 +34,7 @@ class SnapshotEnvelopeTest {
                     + "0000000000000002";
     private static final String BODY = "ff";
 
-    private final NodeState state =
-            new NodeState(VersionSupport.of("0.5.0", 2), SnapshotPolicy.DEFAULT);
+    private final NodeState state = new NodeState(VersionSupport.DEFAULT, SnapshotPolicy.DEFAULT);
     private final List<Bytes> bodies = new ArrayList<>();
 
     private static String envelope(String header) {

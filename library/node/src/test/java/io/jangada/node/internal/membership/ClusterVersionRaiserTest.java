@@ -2,6 +2,7 @@ package io.jangada.node.internal.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.node.ClusterVersion;
 import io.jangada.node.Config;
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.VersionSupport;
@@ -19,7 +20,6 @@ import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 
 /** Which heartbeat responses confirm the advertisements of a leader's two peers. */
 class ClusterVersionRaiserTest {
@@ -27,17 +27,18 @@ class ClusterVersionRaiserTest {
     private static final ServerId A = new ServerId(2);
     private static final ServerId B = new ServerId(3);
     private static final Members MEMBERS = Members.of(SELF, A, B);
-    private static final VersionSupport NEW = VersionSupport.of("0.5.0", 2);
+    private static final VersionSupport NEW = VersionSupport.DEFAULT;
     private static final long TERM = 4;
     private static final long ATTEMPT_NANOS = 100;
 
-    private Set<ServerId> absent = Set.of();
-    private final NodeState state = new NodeState(NEW, SnapshotPolicy.DEFAULT);
+    private static final long FOUNDING_WAIT_NANOS = 75_000_000;
+
+    private final NodeState state = NodeState.startingAt(4, MEMBERS);
     private final VersionTracker versions =
             new VersionTracker(Config.of(SELF, MEMBERS, Settings.of(30, 150)), state);
     private final ClusterVersionRaiser raiser =
             new ClusterVersionRaiser(
-                    SELF, state, versions, ATTEMPT_NANOS, this::startRound, () -> absent);
+                    SELF, state, versions, ATTEMPT_NANOS, this::startRound, _ -> true);
     private final List<Payload> proposed = new ArrayList<>();
     private long round = 7;
 
@@ -64,22 +65,41 @@ class ClusterVersionRaiserTest {
         answer(B, TERM, round, 2);
         answer(B, TERM, round, 3);
         assertThat(proposed)
-                .containsExactly(EntryCodec.encode(new NodeCommand.RaiseVersion(2, MEMBERS.all())));
+                .containsExactly(
+                        EntryCodec.encode(
+                                new NodeCommand.RaiseVersion(
+                                        ClusterVersion.LATEST, MEMBERS.all())));
     }
 
     @Test
-    void newClusterDoesNotWaitForAnAbsentFounder() {
-        absent = Set.of(B);
-        answer(A, TERM, round, 2);
-        assertThat(proposed)
-                .containsExactly(EntryCodec.encode(new NodeCommand.RaiseVersion(2, MEMBERS.all())));
+    void foundsAtTheLatestVersionAfterWaitingForAnUnknownFounder() {
+        assertThat(found(NEW, false, FOUNDING_WAIT_NANOS - 1)).isEmpty();
+        assertThat(found(NEW, false, FOUNDING_WAIT_NANOS))
+                .containsExactly(raise(ClusterVersion.LATEST));
     }
 
     @Test
-    void peerThatAllowsNoMoreHoldsTheInitialVersion() {
-        assertThat(versions.isInitialVersionHeld(A)).isFalse();
-        versions.onAdvertised(A, VersionSupport.DEFAULT, MEMBERS);
-        assertThat(versions.isInitialVersionHeld(A)).isTrue();
+    void foundsAtTheMinimumIfAFounderMayHoldTheVersion() {
+        assertThat(found(VersionSupport.of("", 4), false, FOUNDING_WAIT_NANOS))
+                .containsExactly(raise(4));
+        assertThat(found(new VersionSupport("0.8.0", 1, 4, 1), false, FOUNDING_WAIT_NANOS))
+                .containsExactly(raise(4));
+        assertThat(found(NEW, true, FOUNDING_WAIT_NANOS)).containsExactly(raise(4));
+    }
+
+    /** Returns what the first leader proposes if only A has advertised. */
+    private static List<Payload> found(VersionSupport ofA, boolean hasMetB, long now) {
+        var empty = new NodeState(NEW, SnapshotPolicy.DEFAULT);
+        var known = new VersionTracker(Config.of(SELF, MEMBERS, Settings.of(30, 150)), empty);
+        known.onAdvertised(A, ofA, MEMBERS);
+        List<Payload> raises = new ArrayList<>();
+        new ClusterVersionRaiser(SELF, empty, known, ATTEMPT_NANOS, () -> {}, _ -> hasMetB)
+                .raiseIfAllowed(now, MEMBERS, raises::add);
+        return raises;
+    }
+
+    private static Payload raise(int version) {
+        return EntryCodec.encode(new NodeCommand.RaiseVersion(version, MEMBERS.all()));
     }
 
     @Test

@@ -6,10 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.node.ChangeOutcome;
+import io.jangada.node.ClusterVersion;
 import io.jangada.node.Frame;
 import io.jangada.node.Outcome;
 import io.jangada.node.ReadMode;
 import io.jangada.node.ReadOutcome;
+import io.jangada.node.Reason;
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.VersionSupport;
 import io.jangada.node.internal.member.Member;
@@ -29,11 +31,16 @@ import org.junit.jupiter.api.Test;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Raising the cluster version, and the removed ids that version 2 keeps. */
+/** Raising the cluster version, and the removed ids. */
 class ClusterVersionTest {
-    private static final VersionSupport NEW = VersionSupport.of("0.5.0", 2);
-    private static final VersionSupport HELD = VersionSupport.of("0.5.0", 1);
-    private static final VersionSupport OLD = new VersionSupport("0.4.0", 1, 1, 1);
+    private static final int LATEST = ClusterVersion.LATEST;
+    private static final VersionSupport NEW = VersionSupport.of("0.9.0", LATEST);
+    private static final VersionSupport HELD = VersionSupport.of("0.9.0", 4);
+    private static final VersionSupport OLD = new VersionSupport("0.8.0", 1, 4, 4);
+
+    /** A plain node of release 0.8.0. */
+    private static final VersionSupport PLAIN = new VersionSupport("0.8.0", 1, 4, 1);
+
     private static final long SECOND = 1000 * MILLISECOND;
     private static final SnapshotPolicy FREQUENT =
             new SnapshotPolicy(1 << 20, 20, 3600 * SECOND, 0, 0, 64 << 20, 50 * MILLISECOND);
@@ -52,13 +59,13 @@ class ClusterVersionTest {
     }
 
     private void awaitRaise() {
-        cluster.until(
-                () -> cluster.all().stream().allMatch(one -> one.member.clusterVersion() == 2));
+        cluster.until(() ->
+                cluster.all().stream().allMatch(one -> one.member.clusterVersion() == LATEST));
     }
 
-    private void assertStaysAtInitialVersion() {
+    private void assertStaysAtFour() {
         cluster.run(2 * SECOND);
-        assertThat(cluster.all()).allMatch(one -> one.member.clusterVersion() == 1);
+        assertThat(cluster.all()).allMatch(one -> one.member.clusterVersion() == 4);
     }
 
     private <T> T await(CompletableFuture<T> future) {
@@ -99,30 +106,76 @@ class ClusterVersionTest {
             Member<Long> member = cluster.get(size).member;
             CompletableFuture<Integer> atRead =
                     member.read(ReadMode.READ_INDEX).thenApply(_ -> member.clusterVersion());
-            assertThat(await(atRead)).isEqualTo(2);
+            assertThat(await(atRead)).isEqualTo(LATEST);
             assertThat(member.hasCaughtUp()).isTrue();
             awaitRaise();
             assertThat(cluster.all())
-                    .allMatch(one -> one.counter.versions.equals(List.of(2)))
+                    .allMatch(one -> one.counter.versions.equals(List.of(LATEST)))
                     .allMatch(one -> one.counter.indexes.isEmpty());
         }
     }
 
     @Test
-    void memberThatNeverAdvertisesHoldsVersionButNotReads() {
+    void newClusterServesAtLatestVersionWithoutAnAbsentFounder() {
         cluster.partitioned.add(new ServerId(3));
         start(NEW, NEW);
+        VirtualMember first = cluster.get(1);
+        assertThat(await(first.add(1))).isInstanceOf(Outcome.Applied.class);
+        assertThat(first.counter.versions).containsExactly(LATEST);
+    }
+
+    @Test
+    void memberThatIsDownHoldsVersionButNotReads() {
+        start(NEW, NEW, HELD);
+        caughtUpLeader();
+        cluster.partitioned.add(new ServerId(3));
+        start(NEW, NEW, NEW);
         assertThat(await(cluster.leader().member.read(ReadMode.READ_INDEX)))
                 .isInstanceOf(ReadOutcome.Ready.class);
-        assertStaysAtInitialVersion();
+        assertThat(cluster.leader().member.clusterVersion()).isEqualTo(4);
+    }
+
+    @Test
+    void raisesOldDataBeforeItServesAndWithoutAMemberThatIsDown() {
+        start(PLAIN, PLAIN, PLAIN);
+        writeSnapshots();
+        assertThat(cluster.all()).allMatch(one -> one.member.clusterVersion() == 1);
+        cluster.partitioned.add(new ServerId(3));
+        start(NEW, NEW);
+        Member<Long> member = cluster.get(1).member;
+        var atRead = member.read(ReadMode.READ_INDEX).thenApply(_ -> member.clusterVersion());
+        var sum = cluster.get(1).add(1);
+        var atProposal = sum.thenApply(_ -> member.clusterVersion());
+        assertThat(await(atRead)).isEqualTo(4);
+        assertThat(await(atProposal)).isEqualTo(4);
+        assertThat(((Outcome.Applied<Long>) sum.join()).result()).isEqualTo(61);
+
+        cluster.partitioned.clear();
+        restart(3, NEW);
+        awaitRaise();
+    }
+
+    @Test
+    void upgradedFollowerOfAnOldClusterServesOnceItHasLed() {
+        start(PLAIN, PLAIN, PLAIN);
+        VirtualMember old = caughtUpLeader();
+        VirtualMember upgraded = restart(number(cluster.follower()), NEW);
+        assertThat(await(upgraded.add(1))).isEqualTo(new Outcome.Refused<>(Reason.NO_LEADER));
+        assertThat(await(upgraded.member.read(ReadMode.READ_INDEX)))
+                .isEqualTo(new ReadOutcome.Refused(Reason.TIMED_OUT));
+        assertThat(upgraded.member.readiness().reason()).contains("at version 1", "leadership");
+
+        await(old.member.transferLeadership(upgraded.id));
+        assertThat(await(upgraded.add(1))).isInstanceOf(Outcome.Applied.class);
+        assertStaysAtFour();
     }
 
     @Test
     void risesOnlyWhenLastMemberAllowsIt() {
         start(NEW, NEW, OLD);
-        assertStaysAtInitialVersion();
+        assertStaysAtFour();
         restart(3, HELD);
-        assertStaysAtInitialVersion();
+        assertStaysAtFour();
         assertThat(cluster.get(1).member.memberVersions().values()).containsExactly(NEW, NEW, HELD);
         restart(3, NEW);
         awaitRaise();
@@ -135,7 +188,7 @@ class ClusterVersionTest {
         VirtualMember learner = cluster.join(4);
         change(caughtUpLeader(), cluster.members().withLearner(learner.id));
         restart(3, NEW);
-        assertStaysAtInitialVersion();
+        assertStaysAtFour();
         restart(4, NEW);
         awaitRaise();
     }
@@ -143,12 +196,13 @@ class ClusterVersionTest {
     @Test
     void advertisementOfSilentMemberDoesNotCount() {
         start(NEW, NEW, HELD);
+        caughtUpLeader();
         cluster.partitioned.add(new ServerId(1));
         restart(3, NEW);
-        assertStaysAtInitialVersion();
+        assertStaysAtFour();
         restart(1, OLD);
         cluster.partitioned.clear();
-        assertStaysAtInitialVersion();
+        assertStaysAtFour();
         assertThat(cluster.all()).allMatch(one -> one.fatal.isEmpty());
     }
 
@@ -160,7 +214,7 @@ class ClusterVersionTest {
         cluster.all().forEach(one -> cluster.partitioned.add(one.id));
         start(HELD, HELD, HELD);
         awaitRaise();
-        assertThat(cluster.all()).allMatch(one -> one.counter.versions.equals(List.of(2)));
+        assertThat(cluster.all()).allMatch(one -> one.counter.versions.equals(List.of(LATEST)));
     }
 
     @Test
@@ -172,8 +226,7 @@ class ClusterVersionTest {
         cluster.until(() -> !old.fatal.isEmpty());
         assertThat(old.fatal.getFirst())
                 .startsWith("applying index")
-                .contains(
-                        "at cluster version 2, but release 0.4.0 supports only cluster version 1");
+                .contains("version 5, but release 0.8.0 supports cluster versions 1 to 4");
         assertThat(old.counter.indexes).isEmpty();
     }
 
@@ -186,21 +239,21 @@ class ClusterVersionTest {
         cluster.until(() -> !old.fatal.isEmpty());
         assertThat(old.fatal.getFirst())
                 .startsWith("loading the snapshot")
-                .contains(
-                        "at cluster version 2, but release 0.4.0 supports only cluster version 1");
+                .contains("version 5, but release 0.8.0 supports cluster versions 1 to 4");
     }
 
     @Test
     void leaderDropsForwardedRaise() {
         start(NEW, NEW, HELD);
         VirtualMember leader = caughtUpLeader();
-        Payload raise = EntryCodec.encode(new NodeCommand.RaiseVersion(2, cluster.members().all()));
+        Payload raise =
+                EntryCodec.encode(new NodeCommand.RaiseVersion(LATEST, cluster.members().all()));
         Message forward =
                 new Message.Forward(leader.member.status().currentTerm(), Sizes.of(raise.size()));
         leader.member
                 .receiver()
                 .receive(cluster.follower().id, List.of(new Frame(1, forward, List.of(raise))));
-        assertStaysAtInitialVersion();
+        assertStaysAtFour();
     }
 
     @Test
@@ -266,9 +319,11 @@ class ClusterVersionTest {
 
     @Test
     void rejectsInvalidSupport() {
-        assertThatThrownBy(() -> VersionSupport.of("0.5.0", 5))
-                .hasMessage("the allowed cluster version must be from 1 to 4, was 5");
-        assertThatThrownBy(() -> VersionSupport.of("two\nlines", 1))
+        assertThatThrownBy(() -> VersionSupport.of("0.9.0", 6))
+                .hasMessage("the allowed cluster version must be at most 5, was 6");
+        assertThatThrownBy(() -> VersionSupport.of("0.9.0", 3))
+                .hasMessageContainingAll("held below 4, was 3", "remove the hold under");
+        assertThatThrownBy(() -> VersionSupport.of("two\nlines", 4))
                 .hasMessageStartingWith("a release name must be");
     }
 }

@@ -7,13 +7,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.node.ClusterVersion;
 import io.jangada.node.Outcome;
 import io.jangada.node.Reason;
 import io.jangada.node.SnapshotPolicy;
-import io.jangada.node.VersionSupport;
 import io.jangada.node.internal.offline.StorageReader;
 import io.jangada.node.internal.storage.Inspection;
-import io.jangada.node.internal.wire.ProposalId;
 import io.jangada.node.support.VirtualCluster;
 import io.jangada.node.support.VirtualCluster.VirtualMember;
 import io.jangada.raft.Bytes;
@@ -25,7 +24,6 @@ import java.util.concurrent.CompletableFuture;
 
 /** Commands that need several log entries. The log of a test member takes 128 KiB in an entry. */
 final class LargeCommandTest {
-    private static final int ENTRY_BYTES = 128 << 10;
 
     private static final int LARGE_BYTES = 6 << 20;
 
@@ -33,15 +31,15 @@ final class LargeCommandTest {
 
     private VirtualCluster cluster = new VirtualCluster(1, 3);
 
-    /** Restarts the members so that they allow this cluster version, and waits for it. */
-    private void startAt(int version) {
+    /** Restarts the members with the limit, and waits for the cluster version. */
+    private void start() {
         cluster.inOrder = true;
         cluster.commandBytesMax = LARGE_BYTES;
-        cluster.all().forEach(one -> cluster.versions.put(one.id, VersionSupport.of("", version)));
         cluster.all().forEach(cluster::restart);
         VirtualMember _ = cluster.leader();
         cluster.until(() ->
-                cluster.all().stream().allMatch(one -> one.member.clusterVersion() == version));
+                cluster.all().stream()
+                        .allMatch(one -> one.member.clusterVersion() == ClusterVersion.LATEST));
         cluster.run(50 * MILLISECOND);
     }
 
@@ -75,18 +73,8 @@ final class LargeCommandTest {
     }
 
     @Test
-    void clusterVersionOneTakesOnlyWhatFitsIntoAnEntry() {
-        startAt(1);
-        int fits = ENTRY_BYTES - ProposalId.BYTES;
-        assertThat(add(cluster.leader(), 1, fits + 1))
-                .isCompletedWithValue(new Outcome.Refused<>(Reason.TOO_LARGE));
-        assertThat(resultOf(add(cluster.follower(), 2, fits))).isEqualTo(2);
-        assertSumEverywhere(2);
-    }
-
-    @Test
     void proposalsOfOneMemberKeepTheirOrderAndNoFragmentIsSentTwice() {
-        startAt(2);
+        start();
         VirtualMember follower = cluster.follower();
         assertThat(add(follower, 1, LARGE_BYTES + 1))
                 .isCompletedWithValue(new Outcome.Refused<>(Reason.TOO_LARGE));
@@ -102,7 +90,7 @@ final class LargeCommandTest {
 
     @Test
     void sendsOnlyAWindowAheadOfWhatItHasApplied() {
-        startAt(2);
+        start();
         VirtualMember follower = cluster.follower();
         follower.applying = false;
         var large = add(follower, 2, LARGE_BYTES);
@@ -115,7 +103,7 @@ final class LargeCommandTest {
 
     @Test
     void resendsOneFragmentAtEachTimeoutAndThenWidensTheWindow() {
-        startAt(2);
+        start();
         VirtualMember follower = cluster.follower();
         follower.applying = false;
         var large = add(follower, 2, LARGE_BYTES);
@@ -137,7 +125,7 @@ final class LargeCommandTest {
 
     @Test
     void resendsFromALostFragmentAndDropsDuplicates() {
-        startAt(2);
+        start();
         var large = add(cluster.follower(), 2, LARGE_BYTES);
         runIntoCommand(large);
         cluster.lostForwards = 1;
@@ -151,7 +139,7 @@ final class LargeCommandTest {
 
     @Test
     void continuesWithTheNextLeader() {
-        startAt(2);
+        start();
         VirtualMember leader = cluster.leader();
         var large = add(cluster.follower(), 2, LARGE_BYTES);
         runIntoCommand(large);
@@ -163,11 +151,11 @@ final class LargeCommandTest {
 
     @Test
     void commandOfACrashedProposerIsNeverApplied() {
-        startAt(2);
+        start();
         VirtualMember follower = cluster.follower();
         runIntoCommand(add(follower, 2, LARGE_BYTES));
         VirtualMember restarted = cluster.restart(follower);
-        cluster.until(() -> restarted.member.clusterVersion() == 2);
+        cluster.until(() -> restarted.member.clusterVersion() == ClusterVersion.LATEST);
         assertThat(resultOf(add(restarted, 1, LARGE_BYTES))).isEqualTo(1);
         assertSumEverywhere(1);
     }
@@ -180,7 +168,7 @@ final class LargeCommandTest {
                         1,
                         3,
                         new SnapshotPolicy(4 << 20, 1000, 3600 * second, 0, 0, 1 << 30, second));
-        startAt(2);
+        start();
         assertThat(resultOf(add(cluster.leader(), 2, LARGE_BYTES))).isEqualTo(2);
         assertSumEverywhere(2);
         cluster.commandBytesMax = 0;
@@ -199,7 +187,7 @@ final class LargeCommandTest {
                         1,
                         3,
                         new SnapshotPolicy(4 << 20, 1000, 3600 * second, 0, 0, 1 << 30, second));
-        startAt(2);
+        start();
         VirtualMember leader = cluster.leader();
         var large = add(leader, 2, LARGE_BYTES);
         assertThat(resultOf(large)).isEqualTo(2);

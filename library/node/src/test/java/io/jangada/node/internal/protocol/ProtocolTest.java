@@ -31,7 +31,6 @@ import io.jangada.raft.internal.RecoveredState;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
-import java.util.TreeSet;
 
 /** Steps a member. Every step is also made on a copy, which must behave alike. */
 class ProtocolTest {
@@ -120,7 +119,7 @@ class ProtocolTest {
     @Test
     void givesUpTenTimeoutsAfterEveryPeerReportsDamage() {
         List<ServerId> peers = List.of(LEADER, OTHER);
-        ProtocolInput poll = new ProtocolInput.RepairPolled(peers, new TreeSet<>(), false);
+        ProtocolInput poll = new ProtocolInput.RepairPolled(peers, false);
         step(0, new ProtocolInput.DamageFound(2, 2, "segment 1"));
         assertThat(step(0, poll))
                 .containsExactly(new ProtocolOutput.FindCopies(new EntryRequest(2, 2, 1)));
@@ -260,7 +259,7 @@ class ProtocolTest {
     }
 
     private Stage reviewState(long millis, Source source) {
-        var peers = new ProtocolInput.RepairPolled(List.of(OTHER), new TreeSet<>(), false);
+        var peers = new ProtocolInput.RepairPolled(List.of(OTHER), false);
         var review =
                 new ProtocolInput.StateReviewed(
                         true, false, false, false, 0, peers, source, 0, false);

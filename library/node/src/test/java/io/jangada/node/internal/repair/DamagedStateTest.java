@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.node.Outcome;
 import io.jangada.node.Readiness;
 import io.jangada.node.Reason;
-import io.jangada.node.VersionSupport;
 import io.jangada.node.support.DurableClusterTestBase;
 import io.jangada.node.support.VirtualCluster;
 import io.jangada.node.support.VirtualCluster.VirtualMember;
@@ -32,7 +31,6 @@ final class DamagedStateTest extends DurableClusterTestBase {
 
     private void start(int members) {
         world = VirtualCluster.durable(1, members, OFTEN);
-        world.all().forEach(one -> world.versions.put(one.id, VersionSupport.of("test", 2)));
         world.all().forEach(world::restart);
         add(30);
         world.all().forEach(one -> awaitSum(one, 30));

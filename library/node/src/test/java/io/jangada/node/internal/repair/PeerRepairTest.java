@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.node.ChangeOutcome;
 import io.jangada.node.Outcome;
 import io.jangada.node.SnapshotPolicy;
-import io.jangada.node.VersionSupport;
 import io.jangada.node.storage.ScrubPolicy;
 import io.jangada.node.support.DurableClusterTestBase;
 import io.jangada.node.support.VirtualCluster;
@@ -15,13 +14,10 @@ import io.jangada.raft.Members;
 import io.jangada.raft.Message;
 
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /** Tests that members repair each other's logs and states (R5, R6, R18). */
 final class PeerRepairTest extends DurableClusterTestBase {
@@ -31,9 +27,8 @@ final class PeerRepairTest extends DurableClusterTestBase {
     private static final long B = 7_002_002;
     private static final long C = 7_003_003;
 
-    private void startCluster(VirtualCluster cluster, int version) {
+    private void startCluster(VirtualCluster cluster) {
         world = cluster;
-        world.all().forEach(one -> world.versions.put(one.id, VersionSupport.of("test", version)));
         restartAll();
     }
 
@@ -75,7 +70,7 @@ final class PeerRepairTest extends DurableClusterTestBase {
 
     @Test
     void eachMemberIsDamagedInADifferentPlace() {
-        startCluster(new VirtualCluster(1, 3), 2);
+        startCluster(new VirtualCluster(1, 3));
         write(A, B, C);
         damage(world.get(1), A);
         damage(world.get(1), B);
@@ -93,29 +88,8 @@ final class PeerRepairTest extends DurableClusterTestBase {
     }
 
     @Test
-    void followerTakesEntriesFromTheLeaderAtVersionOne() {
-        startCluster(new VirtualCluster(1, 3), 1);
-        AtomicInteger repairMessages = new AtomicInteger();
-        world.lost =
-                message ->
-                        message instanceof Message.SnapshotChunk chunk
-                                && chunk.lastIncludedIndex() == 0
-                                && repairMessages.incrementAndGet() > 0;
-        write(A, B, C);
-        VirtualMember follower = world.follower();
-        damage(follower, A);
-        damage(follower, C);
-
-        VirtualMember again = world.restart(follower);
-
-        awaitSum(again, A + B + C);
-        assertThat(again.member.metrics().entriesRepaired()).isEqualTo(2);
-        assertThat(repairMessages).hasValue(0);
-    }
-
-    @Test
     void membersStopAndNameAnEntryThatIsDamagedEverywhere() {
-        startCluster(new VirtualCluster(1, 3), 2);
+        startCluster(new VirtualCluster(1, 3));
         write(A, B, C);
         long index = world.leader().counter.indexes.get(1);
         world.all().forEach(one -> damage(one, B));
@@ -134,7 +108,7 @@ final class PeerRepairTest extends DurableClusterTestBase {
 
     @Test
     void membersWaitForTheOneThatHasTheOnlyCopy() {
-        startCluster(new VirtualCluster(1, 3), 2);
+        startCluster(new VirtualCluster(1, 3));
         write(A, B);
         damage(world.get(1), A);
         damage(world.get(2), A);
@@ -150,7 +124,7 @@ final class PeerRepairTest extends DurableClusterTestBase {
 
     @Test
     void leaderDiscardsADamagedEntryThatNoOtherMemberHas() {
-        startCluster(new VirtualCluster(1, 3), 2);
+        startCluster(new VirtualCluster(1, 3));
         write(A);
         VirtualMember leader = world.leader();
         world.lost = message -> message instanceof Message.AppendEntries;
@@ -178,7 +152,7 @@ final class PeerRepairTest extends DurableClusterTestBase {
 
     @Test
     void scrubbingRepairsRunningMembers() {
-        startCluster(new VirtualCluster(1, 3), 2);
+        startCluster(new VirtualCluster(1, 3));
         write(A, B, C);
         evictCaches();
         damage(world.get(1), A);
@@ -199,7 +173,11 @@ final class PeerRepairTest extends DurableClusterTestBase {
 
     @Test
     void leaderThatCannotReadAnAppliedEntrySendsASnapshot() {
-        startCluster(new VirtualCluster(1, 3), 1);
+        startCluster(new VirtualCluster(1, 3));
+        world.lost =
+                message ->
+                        message instanceof Message.SnapshotChunk chunk
+                                && chunk.lastIncludedIndex() == 0; // No copy arrives.
         VirtualMember behind = world.follower();
         world.partitioned.add(behind.id);
         write(A, B);
@@ -216,7 +194,7 @@ final class PeerRepairTest extends DurableClusterTestBase {
 
     @Test
     void downloadsASnapshotInPlaceOfAnEntryThatThePeersHaveCompacted() {
-        startCluster(new VirtualCluster(1, 3), 2);
+        startCluster(new VirtualCluster(1, 3));
         world.snapshots = OFTEN;
         world.restart(world.get(1));
         world.restart(world.get(2));
@@ -234,10 +212,9 @@ final class PeerRepairTest extends DurableClusterTestBase {
         awaitSumEverywhere(A + B + 60);
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {1, 2})
-    void snapshotReplacesADamagedConfigurationThatThePeersHaveCompacted(int version) {
-        startCluster(new VirtualCluster(1, 3), version);
+    @Test
+    void snapshotReplacesADamagedConfigurationThatThePeersHaveCompacted() {
+        startCluster(new VirtualCluster(1, 3));
         world.snapshots = OFTEN;
         world.restart(world.get(1));
         world.restart(world.get(2));
@@ -260,7 +237,7 @@ final class PeerRepairTest extends DurableClusterTestBase {
 
     @Test
     void membersStopIfAConfigurationIsDamagedEverywhere() {
-        startCluster(new VirtualCluster(1, 3), 2);
+        startCluster(new VirtualCluster(1, 3));
         write(B);
         Members changed = world.members().withAddresses(Bytes.utf8(Long.toString(A)));
         var _ = world.await(world.leader().member.changeMembers(world.members(), changed));
@@ -280,8 +257,7 @@ final class PeerRepairTest extends DurableClusterTestBase {
                         1,
                         3,
                         new SnapshotPolicy(
-                                1 << 20, 20, 3_600_000 * MS, 1 << 20, 15, 64 << 20, 50 * MS)),
-                2);
+                                1 << 20, 20, 3_600_000 * MS, 1 << 20, 15, 64 << 20, 50 * MS)));
         add(200);
         VirtualMember intact = world.follower();
         awaitSum(intact, 200);

@@ -54,7 +54,7 @@ class SessionRestoreTest {
                 (reason, cause) -> {
                     throw new IllegalStateException(reason, cause);
                 },
-                VersionSupport.of("", 2));
+                VersionSupport.DEFAULT);
     }
 
     private static SessionId open(Node<Long> node) {

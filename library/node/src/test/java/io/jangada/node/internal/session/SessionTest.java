@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.node.CloseSessionOutcome;
+import io.jangada.node.ClusterVersion;
 import io.jangada.node.OpenSessionOutcome;
 import io.jangada.node.Reason;
 import io.jangada.node.SessionOutcome;
 import io.jangada.node.SnapshotPolicy;
-import io.jangada.node.VersionSupport;
 import io.jangada.node.internal.member.Member;
 import io.jangada.node.internal.offline.StorageReader;
 import io.jangada.node.internal.storage.Inspection;
@@ -44,15 +44,15 @@ final class SessionTest {
 
     private VirtualCluster cluster = new VirtualCluster(1, 3);
 
-    /** Restarts the members with a codec and this cluster version, and waits for the version. */
-    private void startAt(int version) {
+    /** Restarts the members with a codec, and waits for the cluster version. */
+    private void start() {
         cluster.inOrder = true;
         cluster.codec = ResultCodec.ofLong();
-        cluster.all().forEach(one -> cluster.versions.put(one.id, VersionSupport.of("", version)));
         cluster.all().forEach(cluster::restart);
         VirtualMember _ = cluster.leader();
         cluster.until(() ->
-                cluster.all().stream().allMatch(one -> one.member.clusterVersion() == version));
+                cluster.all().stream()
+                        .allMatch(one -> one.member.clusterVersion() == ClusterVersion.LATEST));
         cluster.run(50 * MILLISECOND);
     }
 
@@ -111,7 +111,7 @@ final class SessionTest {
 
     @Test
     void retryAtAnyMemberGetsTheFirstResponse() {
-        startAt(2);
+        start();
         List<String> executed = new ArrayList<>();
         cluster.get(1).member.observeSessions((index, id) -> executed.add(index + " " + id));
         SessionId session = open(MINUTE);
@@ -134,7 +134,7 @@ final class SessionTest {
 
     @Test
     void simultaneousAttemptsRunOnce() {
-        startAt(2);
+        start();
         SessionId session = open(MINUTE);
         var attempts = cluster.all().stream().map(at -> send(at, session, 1, 5)).toList();
         long index = session.index() + 1;
@@ -148,7 +148,7 @@ final class SessionTest {
 
     @Test
     void retryAfterAnUnknownOutcomeAndAFailoverRunsOnce() {
-        startAt(2);
+        start();
         SessionId session = open(MINUTE);
         VirtualMember old = cluster.leader();
         old.applying = false;
@@ -165,7 +165,7 @@ final class SessionTest {
 
     @Test
     void comparesTheIdentityInPlaceOfTheCommand() {
-        startAt(2);
+        start();
         RequestId id = new RequestId(open(MINUTE), 1, 1);
         Member<Long> member = cluster.leader().member;
         var first = await(member.propose(id, Bytes.utf8("5"), Bytes.utf8("a")));
@@ -178,7 +178,7 @@ final class SessionTest {
 
     @Test
     void closedSessionIsRefusedAndClosingAgainSucceeds() {
-        startAt(2);
+        start();
         SessionId session = open(MINUTE);
         add(cluster.leader(), session, 1, 5);
         for (VirtualMember each : cluster.all()) {
@@ -192,10 +192,10 @@ final class SessionTest {
 
     @Test
     void anotherClusterRefusesASessionWithTheSameIndex() {
-        startAt(2);
+        start();
         SessionId old = open(MINUTE);
         cluster = new VirtualCluster(2, 3);
-        startAt(2);
+        start();
         assertThat(open(MINUTE).index()).isEqualTo(old.index());
         assertThat(add(cluster.leader(), old, 1, 5)).isEqualTo(EXPIRED);
         await(cluster.leader().member.closeSession(old));
@@ -205,7 +205,7 @@ final class SessionTest {
     @Test
     void sessionsSurviveADownloadedSnapshotAndARestart() {
         cluster = new VirtualCluster(1, 3, FREQUENT_SNAPSHOTS);
-        startAt(2);
+        start();
         SessionId closed = open(MINUTE);
         VirtualMember away = cluster.follower();
         cluster.until(() -> away.member.sessionStats().sessions() == 1);
@@ -228,7 +228,7 @@ final class SessionTest {
 
     @Test
     void restartedMemberAcceptsARetryBeforeItKnowsTheClusterVersion() {
-        startAt(2);
+        start();
         SessionId session = open(MINUTE);
         SessionOutcome<Long> first = add(cluster.leader(), session, 1, 5);
         VirtualMember restarted = cluster.restart(cluster.follower());
@@ -250,7 +250,7 @@ final class SessionTest {
                         3,
                         new SnapshotPolicy(512 << 10, 99, 3600 * SECOND, 0, 0, 1 << 30, SECOND));
         cluster.commandBytesMax = bytes;
-        startAt(2);
+        start();
         RequestId id = new RequestId(open(MINUTE), 1, 1);
         Bytes command = Bytes.utf8("0".repeat(bytes - 1) + 5);
         var first = await(cluster.follower().member.propose(id, command));
@@ -267,7 +267,7 @@ final class SessionTest {
     void storageReaderSkipsTheTableAndTheSessionHeaders() throws IOException {
         cluster = new VirtualCluster(1, 3, FREQUENT_SNAPSHOTS);
         cluster.commandBytesMax = 1 << 20;
-        startAt(2);
+        start();
         VirtualMember leader = cluster.leader();
         add(leader, open(MINUTE), 1, 5);
         while (leader.member.status().lastApplied() % 8 != 0) {
@@ -292,14 +292,8 @@ final class SessionTest {
     }
 
     @Test
-    void clusterVersionOneRejectsSessionsAndLogsNothing() {
-        startAt(1);
-        assertUnsupportedAt(cluster.follower());
-    }
-
-    @Test
     void memberWithoutCodecRejectsSessionsAndLogsNothing() {
-        startAt(2);
+        start();
         cluster.codec = null;
         VirtualMember plain = cluster.restart(cluster.follower());
         cluster.until(() -> plain.member.clusterVersion() == 2);
@@ -320,7 +314,7 @@ final class SessionTest {
 
     @Test
     void memberWithoutCodecStopsAtASessionInTheLog() {
-        startAt(2);
+        start();
         cluster.codec = null;
         VirtualMember plain = cluster.restart(cluster.follower());
         SessionId session = open(MINUTE);
@@ -342,7 +336,7 @@ final class SessionTest {
     @Test
     void memberWithoutCodecStopsAtASessionInASnapshot() {
         cluster = new VirtualCluster(1, 3, FREQUENT_SNAPSHOTS);
-        startAt(2);
+        start();
         open(MINUTE);
         fillLog();
         cluster.codec = null;
@@ -356,7 +350,7 @@ final class SessionTest {
 
     @Test
     void stoppedMemberFailsPendingAndNewCalls() {
-        startAt(2);
+        start();
         SessionId session = open(MINUTE);
         VirtualMember leader = cluster.leader();
         leader.counter.poison = 13;
@@ -386,7 +380,7 @@ final class SessionTest {
 
     @Test
     void idleSessionExpiresWithOneEntryAndThenTheLogRests() {
-        startAt(2);
+        start();
         SessionId session = open(Duration.ofSeconds(2));
         cluster.run(1990 * MILLISECOND);
         assertThat(sessionsAtLeader()).isEqualTo(1);
@@ -399,7 +393,7 @@ final class SessionTest {
 
     @Test
     void requestsAndRetriesKeepASessionOpen() {
-        startAt(2);
+        start();
         SessionId session = open(Duration.ofSeconds(1));
         SessionOutcome<Long> first = add(cluster.follower(), session, 1, 5);
         for (int i = 0; i < 3; i++) {
@@ -411,7 +405,7 @@ final class SessionTest {
 
     @Test
     void expiryThatARequestOvertookHasNoEffect() {
-        startAt(2);
+        start();
         cluster.loseProgress = true; // Otherwise the stalled leader hands over.
         SessionId session = open(Duration.ofSeconds(1));
         VirtualMember leader = cluster.leader();
@@ -429,7 +423,7 @@ final class SessionTest {
 
     @Test
     void everyLeadershipStartsTheTimeoutAgain() {
-        startAt(2);
+        start();
         open(Duration.ofSeconds(2));
         VirtualMember first = cluster.leader();
         for (VirtualMember next : List.of(cluster.follower(), first)) {
@@ -445,7 +439,7 @@ final class SessionTest {
 
     @Test
     void timeWithAFullDiskIsNotIdleTime() {
-        startAt(2);
+        start();
         SessionId session = open(Duration.ofSeconds(8));
         SessionOutcome<Long> first = add(cluster.leader(), session, 1, 5);
         cluster.all().forEach(each -> each.disk.full = true);

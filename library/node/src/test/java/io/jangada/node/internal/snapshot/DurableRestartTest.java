@@ -32,7 +32,6 @@ import io.jangada.node.support.VirtualCluster;
 import io.jangada.node.support.VirtualCluster.VirtualMember;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Members;
-import io.jangada.raft.ServerId;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -179,7 +178,6 @@ class DurableRestartTest extends DurableClusterTestBase {
     private VirtualMember soleMemberWithSessions() {
         world = VirtualCluster.durable(1, 1, OFTEN);
         world.codec = ResultCodec.ofLong();
-        world.versions.put(new ServerId(1), VersionSupport.of("", 2));
         return world.restart(world.get(1));
     }
 

@@ -6,7 +6,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.jangada.node.OpenSessionOutcome;
 import io.jangada.node.Outcome;
-import io.jangada.node.VersionSupport;
 import io.jangada.node.session.RequestId;
 import io.jangada.node.session.RequestTracker;
 import io.jangada.node.session.ResultCodec;
@@ -40,7 +39,6 @@ class DurableResultsTest extends DurableClusterTestBase {
     void releasesTheResultOfASessionRequestOnTheOtherMembers() {
         world.codec = ResultCodec.ofLong();
         for (VirtualMember one : List.copyOf(world.all())) {
-            world.versions.put(one.id, VersionSupport.of("", 2));
             world.restart(one);
         }
         VirtualMember leader = world.leader();

@@ -121,10 +121,9 @@ final class BootGuardTest {
         List<Runnable> writes = new ArrayList<>();
         member.setWriteExecutor(writes::add);
         disk.labels.clear();
-        member.founding().onVersionHeld();
         member.onEntriesLost();
         assertThat(disk.labels).isEmpty();
-        assertThat(writes).hasSize(2);
+        assertThat(writes).hasSize(1);
 
         writes.forEach(Runnable::run);
         assertThat(boot(disk).isRefused()).isTrue();

@@ -65,7 +65,6 @@ class FoundingGuardTest {
         guard.onAccepted(B);
         assertThat(guard.allows(POLL)).isTrue();
         assertThat(guard.describe()).isNull();
-        assertThat(guard.absentFounders()).isEmpty();
     }
 
     @Test
@@ -75,7 +74,6 @@ class FoundingGuardTest {
         assertThat(guard.allows(POLL)).isFalse();
         guard.onUnreachable(B, now - WAIT);
         assertThat(guard.allows(POLL)).isTrue();
-        assertThat(guard.absentFounders()).containsExactly(B);
     }
 
     @Test
@@ -137,56 +135,6 @@ class FoundingGuardTest {
         assertThat(guard.describe()).contains("expects a member at this address");
     }
 
-    private void acceptHello(ServerId peer, boolean emptyLog) throws IOException {
-        BootGuard caller = open(new MemoryDisk(), peer);
-        caller.updateStatus(emptyLog, false);
-        var _ = boots.judge(peer, caller.claim(), 0, true);
-    }
-
-    @Test
-    void clusterStaysNewAcrossARestart() throws IOException {
-        acceptHello(A, true);
-        restart();
-        acceptHello(A, false);
-        start(FOUNDERS, false);
-        assertThat(guard.isNewCluster()).isTrue();
-        assertThat(guard.allows(HEARTBEAT)).isTrue();
-        guard.onUnreachable(B, 0);
-        assertThat(guard.absentFounders()).isEmpty();
-        giveUpB();
-        assertThat(guard.absentFounders()).containsExactly(B);
-    }
-
-    @Test
-    void clusterIsNotNewToALateFounder() throws IOException {
-        acceptHello(A, true);
-        acceptHello(B, false);
-        acceptHello(A, true);
-        assertThat(guard.isNewCluster()).isFalse();
-    }
-
-    @Test
-    void clusterIsNotNewToAnUpgradedMember() throws IOException {
-        start(FOUNDERS, false);
-        acceptHello(A, true);
-        assertThat(guard.isNewCluster()).isFalse();
-    }
-
-    @Test
-    void holdEndsANewClusterForGood() throws IOException {
-        acceptHello(A, true);
-        guard.onVersionHeld();
-        start(FOUNDERS, false);
-        assertThat(guard.isNewCluster()).isFalse();
-    }
-
-    @Test
-    void holdBeforeTheFirstHelloCounts() throws IOException {
-        guard.onVersionHeld();
-        acceptHello(A, true);
-        assertThat(guard.isNewCluster()).isFalse();
-    }
-
     @Test
     void objectionAfterTheWaitStillCounts() {
         giveUpB();
@@ -242,7 +190,6 @@ class FoundingGuardTest {
         start(FOUNDERS, false);
         guard.onKnownWithOtherDirectory(B);
         assertThat(guard.allows(HEARTBEAT)).isTrue();
-        assertThat(guard.absentFounders()).isEmpty();
 
         start(Members.NONE, true);
         guard.onOtherCluster(B, true);

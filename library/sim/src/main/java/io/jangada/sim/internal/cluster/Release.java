@@ -3,16 +3,19 @@ package io.jangada.sim.internal.cluster;
 import io.jangada.node.ClusterVersion;
 import io.jangada.node.VersionSupport;
 
-/** What a host runs. An upgrade leads to an imagined release with one more cluster version. */
+/** What a host runs. An upgrade leads from the last release to this one. */
 public enum Release {
+    /** The last release with a hold at the initial version, which writes old data. */
+    PREVIOUS_PLAIN(ClusterVersion.LATEST - 1, ClusterVersion.INITIAL),
+
+    /** The last release, which does not support the latest version. */
+    PREVIOUS(ClusterVersion.LATEST - 1, ClusterVersion.LATEST - 1),
+
+    /** This release, which holds the cluster at the version of the last one. */
+    CURRENT_HELD(ClusterVersion.LATEST, ClusterVersion.LATEST - 1),
+
     /** This release. */
-    CURRENT(ClusterVersion.LATEST, ClusterVersion.LATEST),
-    /** This release, which holds the cluster at the initial version. */
-    CURRENT_HELD(ClusterVersion.LATEST, ClusterVersion.INITIAL),
-    /** The next release, which holds the cluster at the initial version. */
-    NEXT_HELD(ClusterVersion.LATEST + 1, ClusterVersion.INITIAL),
-    /** The next release, which raises the version beyond what this one supports. */
-    NEXT(ClusterVersion.LATEST + 1, ClusterVersion.LATEST + 1);
+    CURRENT(ClusterVersion.LATEST, ClusterVersion.LATEST);
 
     private final int highest;
     private final int allowed;

@@ -18,6 +18,7 @@ import io.jangada.sim.internal.cluster.Release;
 import io.jangada.sim.internal.cluster.SimHost;
 import io.jangada.sim.internal.cluster.SimWorld;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -61,7 +62,7 @@ final class ClusterVersionCheck implements Extension {
         this.committed = world.founders();
         this.running = new Release[world.hosts().size()];
         this.allowedUntil = new long[running.length];
-        Arrays.fill(running, Release.CURRENT_HELD);
+        Arrays.fill(running, Release.PREVIOUS);
         Arrays.fill(allowedUntil, Long.MIN_VALUE);
     }
 
@@ -77,7 +78,7 @@ final class ClusterVersionCheck implements Extension {
 
     @Override
     public void onCrash(SimHost<?> host) {
-        if (running[host.number] == Release.NEXT) {
+        if (running[host.number] == Release.CURRENT) {
             allowedUntil[host.number] = world.now();
         }
     }
@@ -85,7 +86,8 @@ final class ClusterVersionCheck implements Extension {
     @Override
     public void onStep(SimHost<?> host, CoreStep step) {
         Raft raft = step.raft();
-        if (step.proposedCommand() instanceof NodeCommand.RaiseVersion) {
+        if (step.proposedCommand() instanceof NodeCommand.RaiseVersion raise
+                && raise.clusterVersion() == ClusterVersion.LATEST) {
             long index = raft.status().lastLogIndex();
             proposedRaises.add(new EntryId(index, raft.term(index)));
             raft.members().all().forEach(member -> checkAllows(host, member));
@@ -96,17 +98,16 @@ final class ClusterVersionCheck implements Extension {
         }
     }
 
-    private static boolean isNodeCommand(Payload payload) {
-        return EntryCodec.decode(payload) instanceof NodeCommand;
+    private static boolean needsLatest(Payload payload) {
+        return EntryCodec.decode(payload) instanceof NodeCommand command
+                && command.clusterVersion() == ClusterVersion.LATEST;
     }
 
     private void checkAllows(SimHost<?> leader, ServerId member) {
         SimHost<?> host = world.host(member);
         long attemptStart = world.now() - ELECTION_TIMEOUTS_PER_ATTEMPT * world.electionTimeout();
-        boolean allows = host.isUp() && running[host.number] == Release.NEXT;
-        boolean absent =
-                leader.bootGuard != null
-                        && leader.bootGuard.founding().absentFounders().contains(member);
+        boolean allows = host.isUp() && running[host.number] == Release.CURRENT;
+        boolean absent = leader.bootGuard != null && !leader.bootGuard.hasMet(member);
         if (!allows && !absent && allowedUntil[host.number] < attemptStart) {
             report("V1", "%s proposed a raise that %s does not allow", leader.id, member);
         }
@@ -137,44 +138,28 @@ final class ClusterVersionCheck implements Extension {
         if (isRaiseProposed() || frame.payloads().isEmpty()) {
             return;
         }
-        PeerMessage message = PeerCodec.decode(frame);
-        if (message instanceof PeerMessage.Progress
-                || message instanceof PeerMessage.Quiesce
-                || message instanceof PeerMessage.Wake) {
-            return;
-        }
-        if (message instanceof PeerMessage.Repair) {
-            // The sender may not have had the hello of a peer that has gone back to the old
-            // release.
-            if (!hasAllowedLatest(from.number) || !hasAllowedLatest((int) to.value() - 1)) {
-                report(
-                        "V2",
-                        "%s sent %s a repair message, which one of them never allowed",
-                        from.id,
-                        to);
-            }
-            return;
-        }
         boolean newFormat =
-                message instanceof PeerMessage.ChunkResponse(var chunk, var payloads)
-                        ? chunk.offset() == 0 && snapshotFormat(payloads.getFirst()) != 1
-                        : frame.payloads().stream().anyMatch(ClusterVersionCheck::isNodeCommand);
+                switch (PeerCodec.decode(frame)) {
+                    case PeerMessage.ChunkResponse(var chunk, var payloads) ->
+                            chunk.offset() == 0 && isLatest(payloads.getFirst());
+                    case PeerMessage.Core core ->
+                            core.payloads().stream().anyMatch(ClusterVersionCheck::needsLatest);
+                    default -> false;
+                };
         if (newFormat) {
             report("V2", "%s sent a new format before any raise, in %s", from.id, frame.message());
         }
     }
 
-    private boolean hasAllowedLatest(int host) {
-        return running[host] == Release.NEXT || allowedUntil[host] != Long.MIN_VALUE;
-    }
-
-    private static int snapshotFormat(Payload chunk) {
-        return chunk.bytes().buffer().slice().get(SNAPSHOT_FORMAT_OFFSET);
+    private static boolean isLatest(Payload firstChunk) {
+        ByteBuffer header = firstChunk.bytes().buffer().slice();
+        return header.get(SNAPSHOT_FORMAT_OFFSET) != 1
+                && header.getInt(SNAPSHOT_FORMAT_OFFSET + 1) == ClusterVersion.LATEST;
     }
 
     void onHelloAccepted(SimHost<?> from, SimHost<?> to) {
         Member<?> callee = to.member();
-        if (running[from.number] == Release.CURRENT_HELD
+        if (running[from.number] == Release.PREVIOUS
                 && callee != null
                 && callee.status().lastApplied() >= raisedAt) {
             report("V2", "%s accepted the old release of %s after the raise", to.id, from.id);
@@ -189,15 +174,15 @@ final class ClusterVersionCheck implements Extension {
             return;
         }
         long applied = member.status().lastApplied();
-        if (applied >= raisedAt && running[host.number] == Release.CURRENT_HELD) {
+        if (applied >= raisedAt && running[host.number] == Release.PREVIOUS) {
             report(
                     "V2",
                     "the old release of %s applied entry %s, past the raise",
                     host.id,
                     applied);
-        } else if (applied >= raisedAt && member.clusterVersion() == ClusterVersion.INITIAL) {
-            report("V3", "%s is at the initial version after entry %s", host.id, applied);
-        } else if (raisedAt == Long.MAX_VALUE && member.clusterVersion() > ClusterVersion.INITIAL) {
+        } else if (applied >= raisedAt && member.clusterVersion() < ClusterVersion.LATEST) {
+            report("V3", "%s is below the latest version after entry %s", host.id, applied);
+        } else if (raisedAt == Long.MAX_VALUE && member.clusterVersion() == ClusterVersion.LATEST) {
             report("V3", "%s is at version %s without a raise", host.id, member.clusterVersion());
         }
         removedAt.forEach((removed, index) -> {

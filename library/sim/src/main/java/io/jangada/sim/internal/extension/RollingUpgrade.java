@@ -42,9 +42,9 @@ public final class RollingUpgrade implements Extension {
         this.check = new ClusterVersionCheck(world);
         world.add(check);
 
-        world.hosts().forEach(host -> host.release = stalled ? Release.NEXT : Release.CURRENT_HELD);
+        world.hosts().forEach(host -> host.release = stalled ? Release.CURRENT : Release.PREVIOUS);
         if (stalled) {
-            world.hosts().get(choice.below(world.setup().voters())).release = Release.CURRENT_HELD;
+            world.hosts().get(choice.below(world.setup().voters())).release = Release.PREVIOUS;
         }
     }
 
@@ -77,22 +77,24 @@ public final class RollingUpgrade implements Extension {
                 steps.add(
                         restart(
                                 host,
-                                last || choice.happens(0.5) ? Release.NEXT_HELD : Release.NEXT));
+                                last || choice.happens(0.5)
+                                        ? Release.CURRENT_HELD
+                                        : Release.CURRENT));
                 if (choice.happens(0.6)) {
-                    steps.add(restart(host, Release.CURRENT_HELD));
+                    steps.add(restart(host, Release.PREVIOUS));
                 }
             }
             if (last && !upgraded.isEmpty() && choice.happens(0.5)) {
                 steps.add(
                         new Step(
                                 upgraded.getFirst(),
-                                Release.CURRENT_HELD,
+                                Release.PREVIOUS,
                                 10 * world.electionTimeout(),
                                 true));
-                steps.add(restart(host, Release.NEXT));
-                steps.add(restart(upgraded.getFirst(), Release.NEXT));
+                steps.add(restart(host, Release.CURRENT));
+                steps.add(restart(upgraded.getFirst(), Release.CURRENT));
             } else {
-                steps.add(restart(host, Release.NEXT));
+                steps.add(restart(host, Release.CURRENT));
             }
             upgraded.add(host);
         }
@@ -104,10 +106,10 @@ public final class RollingUpgrade implements Extension {
     }
 
     private void execute(Step step) {
-        if (step.release() != Release.NEXT && check.isRaiseProposed()) {
+        if (step.release() != Release.CURRENT && check.isRaiseProposed()) {
             return;
         }
-        if (step.release() == Release.CURRENT_HELD) {
+        if (step.release() == Release.PREVIOUS) {
             world.count("member went back to the old release");
         }
         install(step);
@@ -115,7 +117,7 @@ public final class RollingUpgrade implements Extension {
 
     private void goBackTooLate(SimHost<?> host) {
         if (check.isRaiseProposed()) {
-            install(restart(host, Release.CURRENT_HELD));
+            install(restart(host, Release.PREVIOUS));
         }
     }
 
@@ -143,12 +145,12 @@ public final class RollingUpgrade implements Extension {
     @Override
     public boolean acceptStop(SimHost<?> host, String reason) {
         boolean tooOld =
-                host.release == Release.CURRENT_HELD
+                host.release == Release.PREVIOUS
                         && check.isRaiseProposed()
                         && reason.contains("too old");
         if (tooOld) {
             world.count("old release stopped at the raised version");
-            host.release = Release.NEXT;
+            host.release = Release.CURRENT;
         }
         return tooOld;
     }

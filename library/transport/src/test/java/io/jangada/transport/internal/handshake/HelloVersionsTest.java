@@ -26,7 +26,7 @@ import java.util.concurrent.TimeUnit;
 
 /** The cluster versions in the handshake between member 1, the caller, and member 2. */
 class HelloVersionsTest {
-    private static final VersionSupport NEW = VersionSupport.of("0.7.0", 2);
+    private static final VersionSupport NEW = VersionSupport.of("0.9.0", 5);
 
     private final TestTransport caller;
     private final TestTransport callee;
@@ -43,7 +43,7 @@ class HelloVersionsTest {
     }
 
     @BeforeEach
-    void allowVersion2() {
+    void allowTheLatestVersion() {
         caller.versions = NEW;
         callee.versions = NEW;
     }
@@ -74,7 +74,7 @@ class HelloVersionsTest {
 
     @Test
     void advertisesOverSockets() throws InterruptedException {
-        caller.versions = VersionSupport.of("0.7.1", 1);
+        caller.versions = VersionSupport.of("0.9.1", 4);
         caller.start();
         callee.start();
         assertThat(callee.advertised.poll(20, TimeUnit.SECONDS)).isEqualTo(caller.versions);
@@ -92,15 +92,18 @@ class HelloVersionsTest {
     @Test
     void tellsAnOlderReleaseThanThePreviousOneWhichToGoThrough() throws IOException {
         String advice =
-                " is older than 0.7.0; upgrade all members to 0.7.0 first, or stop them all and"
+                " is older than 0.8.0; upgrade all members to 0.8.0 first, or stop them all and"
                         + " start them with the new release";
         assertThat(TestTransport.refusalOf(verify(helloOfRelease040())))
                 .isEqualTo("member 1 is too old: its release" + advice);
 
         String reason =
                 TestTransport.refusalOf(
-                        verify(hello().setRelease("0.6.0").setHighestClusterVersion(2)));
-        assertThat(reason).isEqualTo("member 1 is too old: its release 0.6.0" + advice);
+                        verify(
+                                hello().setRelease("0.7.0")
+                                        .setHighestClusterVersion(3)
+                                        .setAllowedClusterVersion(2)));
+        assertThat(reason).isEqualTo("member 1 is too old: its release 0.7.0" + advice);
         assertThat(HandshakeErrors.forRefuser(reason, ServerWording.INSTANCE)).startsWith(reason);
         assertThat(callee.unsupported).isEmpty();
         assertThat(callee.incarnations).isEmpty();
@@ -108,8 +111,8 @@ class HelloVersionsTest {
 
     @Test
     void acceptsHeldMemberAfterClusterVersionHasRisen() throws IOException {
-        caller.versions = VersionSupport.of("0.7.0", 1);
-        callee.clusterVersion = 2;
+        caller.versions = new VersionSupport("0.8.0", 1, 4, 1);
+        callee.clusterVersion = 4;
         assertThat(verify(hello())).isInstanceOf(HelloExchange.Accepted.class);
     }
 
@@ -128,14 +131,14 @@ class HelloVersionsTest {
 
     @Test
     void stopsWhenMemberHasAppliedUnsupportedVersion() throws IOException {
-        caller.versions = new VersionSupport("0.9.0", 2, 5, 5);
-        caller.clusterVersion = 5;
+        caller.versions = new VersionSupport("1.0.0", 2, 6, 6);
+        caller.clusterVersion = 6;
         assertThat(verify(hello().setFrom(9).addPeerUrls("http://127.0.0.1:1")))
                 .isInstanceOf(HelloExchange.Refused.class);
         assertThat(callee.unsupported).as("after the hello of an unknown server").isEmpty();
         String reason =
-                "member 2 is too old: the cluster is at version 5, but release 0.7.0 supports"
-                        + " cluster versions 1 to 4; start it with a newer release";
+                "member 2 is too old: the cluster is at version 6, but release 0.9.0 supports"
+                        + " cluster versions 1 to 5; start it with a newer release";
         assertThat(TestTransport.refusalOf(verify(hello()))).isEqualTo(reason);
         assertThat(callee.unsupported).containsExactly(reason);
     }
@@ -146,10 +149,10 @@ class HelloVersionsTest {
                 List.of(
                         hello().setRelease("0.7.0\nERROR"),
                         hello().setRelease("x".repeat(65)),
-                        hello().setAllowedClusterVersion(5),
+                        hello().setAllowedClusterVersion(6),
                         hello().setLowestClusterVersion(0),
                         hello().setHighestClusterVersion(-1),
-                        hello().setClusterVersion(5))) {
+                        hello().setClusterVersion(6))) {
             assertThat(TestTransport.refusalOf(verify(hello)))
                     .isEqualTo(
                             "the hello has an invalid release name or invalid cluster"

@@ -41,7 +41,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
@@ -567,7 +566,7 @@ public final class ModelDriver {
 
     private void pollRepair() {
         if (protocol.isRepairing()) {
-            step(new ProtocolInput.RepairPolled(peers(), new TreeSet<>(), false));
+            step(new ProtocolInput.RepairPolled(peers(), false));
         }
     }
 

@@ -100,7 +100,7 @@ public record ModelHandshake(int self, int incarnation, FoundingRules rules, int
     }
 
     private FoundingRules accept(ServerId peer, BootClaim claim) {
-        FoundingRules next = rules.with(rules.stored().afterAccepting(peer, claim, false));
+        FoundingRules next = rules.with(rules.stored().afterAccepting(peer, claim));
         return claim.emptyLog() ? next : next.onCalledWithData(peer, isAcceptedBy(peer.value()));
     }
 

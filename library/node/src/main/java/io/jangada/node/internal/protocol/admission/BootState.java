@@ -33,8 +33,6 @@ import java.util.TreeSet;
  * @param peers the last accepted boot of each peer, the longest unchanged first
  * @param partners the peers that have shared a log with this member
  * @param objections the peers that object to this directory while it is empty
- * @param newCluster whether each peer that this founder met before its first entry began with an
- *     empty log, and no member has held the initial cluster version
  * @param divergence set once a leader has lacked committed entries of this directory
  */
 public record BootState(
@@ -46,7 +44,6 @@ public record BootState(
         SequencedMap<ServerId, PeerBoot> peers,
         SortedSet<ServerId> partners,
         SortedMap<ServerId, Objection> objections,
-        boolean newCluster,
         @Nullable Divergence divergence) {
     /** As many as a configuration can have. Only removed members are ever evicted in practice. */
     static final int PEERS_MAX = 64;
@@ -75,7 +72,6 @@ public record BootState(
                 new LinkedHashMap<>(),
                 new TreeSet<>(),
                 new TreeMap<>(),
-                false,
                 null);
     }
 
@@ -111,12 +107,10 @@ public record BootState(
         return asReadmitted(ruling.readmission().number(), ruling.catchUp()).withNextBoot(bootId);
     }
 
-    public BootState afterAccepting(ServerId peer, BootClaim claim, boolean stillNewCluster) {
+    public BootState afterAccepting(ServerId peer, BootClaim claim) {
         PeerBoot boot =
                 new PeerBoot(claim.readmission(), claim.incarnation(), claim.history().latest());
-        return boot.equals(peers.get(peer)) && stillNewCluster == newCluster
-                ? this
-                : withPeer(peer, boot).withNewCluster(stillNewCluster);
+        return boot.equals(peers.get(peer)) ? this : withPeer(peer, boot);
     }
 
     /** Whether this directory has neither a log nor a re-admission. */
@@ -165,16 +159,7 @@ public record BootState(
 
     private BootState withOwn(BootHistory boots, long number, LogPosition at, boolean refuse) {
         return new BootState(
-                clusterId,
-                boots,
-                number,
-                at,
-                refuse,
-                peers,
-                partners,
-                objections,
-                newCluster,
-                divergence);
+                clusterId, boots, number, at, refuse, peers, partners, objections, divergence);
     }
 
     BootState withNextBoot(long id) {
@@ -186,9 +171,7 @@ public record BootState(
     }
 
     BootState asReadmitted(long number, LogPosition position) {
-        return withOwn(history, number, position, false)
-                .withObjections(new TreeMap<>())
-                .withNewCluster(false);
+        return withOwn(history, number, position, false).withObjections(new TreeMap<>());
     }
 
     BootState withPeer(ServerId peer, PeerBoot boot) {
@@ -229,7 +212,6 @@ public record BootState(
                 all,
                 shared,
                 objections,
-                newCluster,
                 divergence);
     }
 
@@ -242,21 +224,6 @@ public record BootState(
                 refused,
                 peers,
                 partners,
-                next,
-                newCluster,
-                divergence);
-    }
-
-    public BootState withNewCluster(boolean next) {
-        return new BootState(
-                clusterId,
-                history,
-                readmission,
-                catchUp,
-                refused,
-                peers,
-                partners,
-                objections,
                 next,
                 divergence);
     }
@@ -271,7 +238,6 @@ public record BootState(
                 peers,
                 partners,
                 objections,
-                newCluster,
                 found);
     }
 
@@ -295,7 +261,7 @@ public record BootState(
         peers.keySet().forEach(peer -> out.put((byte) (partners.contains(peer) ? 1 : 0)));
         out.put((byte) objections.size());
         objections.forEach((peer, objection) -> out.putLong(peer.value()).put(objection.code()));
-        out.put((byte) (newCluster ? 1 : 0));
+        out.put((byte) 0); // Unused.
         if (divergence != null) {
             out.putLong(divergence.firstIndex()).putLong(divergence.committed().index());
             out.putLong(divergence.committed().term());
@@ -332,7 +298,9 @@ public record BootState(
                 objections.put(new ServerId(in.getLong()), Objection.ofCode(in.get()));
             }
         }
-        boolean newCluster = in.hasRemaining() && in.get() != 0;
+        if (in.hasRemaining()) {
+            in.get(); // Unused.
+        }
         Divergence divergence =
                 in.hasRemaining()
                         ? new Divergence(in.getLong(), new LogPosition(in.getLong(), in.getLong()))
@@ -346,7 +314,6 @@ public record BootState(
                 peers,
                 partners,
                 objections,
-                newCluster,
                 divergence);
     }
 }

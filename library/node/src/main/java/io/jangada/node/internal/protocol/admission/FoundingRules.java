@@ -24,7 +24,7 @@ public record FoundingRules(
     /** Starts to ask the other voters of the first configuration, if this member is one of them. */
     public FoundingRules begin(
             ServerId self, Members initial, Collection<ServerId> peers, long now, long waitNanos) {
-        boolean asks = (isBlank() || stored.newCluster()) && initial.isVoter(self);
+        boolean asks = isBlank() && initial.isVoter(self);
         List<ServerId> others =
                 peers.stream()
                         .filter(id -> asks && initial.isVoter(id) && !id.equals(self))
