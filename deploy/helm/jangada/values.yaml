@@ -22,7 +22,7 @@ clusterDomain: cluster.local
 # With "new", the pods found a cluster once, at the installation. With "existing" they never do. Changing it restarts no pod.
 initialClusterState: new
 
-# Holds the cluster version at this number (--max-cluster-version), so that an upgrade can be rolled back.
+# Holds the cluster version at 4 or 5 (--max-cluster-version), so that an upgrade can be rolled back.
 # With null, the version rises once all members run the new release.
 maxClusterVersion: null
 

@@ -39,8 +39,8 @@
 {{- fail "a standby starts empty and copies its source; remove either standby.endpoints or the values of restore" -}}
 {{- end -}}
 
-{{- if and $standby.endpoints .Values.maxClusterVersion (lt (int .Values.maxClusterVersion) 3) -}}
-{{- fail "standby.endpoints needs cluster version 3; remove maxClusterVersion" -}}
+{{- if and .Values.maxClusterVersion (lt (int .Values.maxClusterVersion) 4) -}}
+{{- fail "maxClusterVersion must be at least 4; remove the hold under 0.8.0 first, or omit the value and upgrade with all members stopped" -}}
 {{- end -}}
 
 {{- range $standby.endpoints -}}

@@ -8,7 +8,7 @@ import java.util.Locale;
 
 /** The choice of a backup's file format. */
 public enum BackupFormat {
-    /** {@link #ETCD}, or {@link #JANGADA} at cluster version 1. */
+    /** {@link #ETCD}, or {@link #JANGADA} if etcd's format cannot hold the store. */
     AUTO,
 
     /** etcd's snapshot file, which etcd and Jangada both restore. */
@@ -17,8 +17,6 @@ public enum BackupFormat {
     /** Jangada's own format, which is smaller. */
     JANGADA;
 
-    /** The cluster version from which {@link #AUTO} means {@link #ETCD}. */
-    private static final int ETCD_CLUSTER_VERSION = 2;
 
     /** The spellings of all formats. */
     public static List<String> names() {
@@ -29,14 +27,6 @@ public enum BackupFormat {
     public static @Nullable BackupFormat named(String name) {
         int at = names().indexOf(name);
         return at < 0 ? null : values()[at];
-    }
-
-    /** Returns the format that this choice means at a cluster version; never {@link #AUTO}. */
-    public BackupFormat at(int clusterVersion) {
-        if (this != AUTO) {
-            return this;
-        }
-        return clusterVersion >= ETCD_CLUSTER_VERSION ? ETCD : JANGADA;
     }
 
     /** The spelling in flags and metadata. */

@@ -42,7 +42,7 @@ import java.util.zip.CRC32C;
  * @param snapshotBytes the size of the store's snapshot
  * @param index the last entry of that cluster's log that the snapshot covers
  * @param version the storage version, in etcd's numbering
- * @param clusterVersion the version of that cluster, below which no restored one can start
+ * @param clusterVersion the lowest cluster version that can read the store
  */
 public record StoreBackupHeader(
         long clusterId,
@@ -58,10 +58,10 @@ public record StoreBackupHeader(
     public static final int HEADER_BYTES = 512;
     static final int END_BYTES = 16;
 
-    /** The format of a backup of cluster version 1, and the only one that 0.4.0 reads. */
+    /** The format that cluster version 1 had. It is only read. */
     static final int FORMAT = 1;
 
-    /** The format of a backup of any later cluster version. */
+    /** The format that is written. */
     static final int FORMAT_WITH_CLUSTER_VERSION = 2;
 
     private static final long END_MAGIC = 0x6a616e6761646145L;
@@ -82,13 +82,12 @@ public record StoreBackupHeader(
     @Override
     public ByteBuffer encode() {
         ByteBuffer to = ByteBuffer.allocate(HEADER_BYTES);
-        boolean initial = clusterVersion == ClusterVersion.INITIAL;
-        to.putLong(MAGIC).putInt(initial ? FORMAT : FORMAT_WITH_CLUSTER_VERSION);
+        to.putLong(MAGIC).putInt(FORMAT_WITH_CLUSTER_VERSION);
         to.putInt(BackupWriter.CHUNK_BYTES);
         to.putLong(clusterId).putLong(revision).putLong(compactRevision);
         to.putLong(keys).putLong(snapshotBytes).putLong(index);
         to.put(VERSION_OFFSET, version.getBytes(StandardCharsets.US_ASCII));
-        to.putInt(CLUSTER_VERSION_OFFSET, initial ? 0 : clusterVersion);
+        to.putInt(CLUSTER_VERSION_OFFSET,  clusterVersion);
         to.putInt(CRC_OFFSET, crc(to.slice(0, CRC_OFFSET)));
         return to.clear();
     }

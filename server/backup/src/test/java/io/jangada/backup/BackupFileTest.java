@@ -273,23 +273,15 @@ class BackupFileTest {
                         + " that wrote it");
     }
 
-    /** 0.4.0 reads format 1 only, and names any other format in its refusal. */
     @Test
-    void formatFollowsTheClusterVersion() throws Exception {
-        byte[] initial = small();
-        assertThat(ByteBuffer.wrap(initial).getInt(8)).isOne();
-        assertThat(Arrays.copyOfRange(initial, 96, 508)).containsOnly(0);
-        assertThat(read(initial).header().clusterVersion()).isOne();
-
-        clusterVersion = 2;
-        byte[] raised = written(header(1), database.snapshot());
+void headerHasTheClusterVersion() throws Exception { clusterVersion = 2; byte[] raised = small();
         assertThat(ByteBuffer.wrap(raised).getInt(8)).isEqualTo(2);
         assertThat(read(raised).header().clusterVersion()).isEqualTo(2);
 
-        clusterVersion = 5;
+        clusterVersion = 6;
         assertInvalid(
                 written(header(1), database.snapshot()),
-                " at 96: cluster version 5 is not supported, only 1 to 4; use the version of"
+                " at 96: cluster version 6 is not supported, only 1 to 5; use the version of"
                         + " Jangada that wrote it");
     }
 

@@ -10,7 +10,7 @@ package io.jangada.client;
  * @param maxClusterVersion the highest cluster version that the member's release and its {@code
  *     --max-cluster-version} allow; 0 if not reported
  * @param historyId the unsigned ID of the history that the store belongs to, which changes at each
- *     restore and forced recovery; 0 before cluster version 4
+ *     restore and forced recovery; 0 while the store has none
  */
 public record VersionedStatus(
         MemberStatus status,

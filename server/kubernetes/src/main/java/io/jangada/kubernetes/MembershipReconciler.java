@@ -28,8 +28,6 @@ public final class MembershipReconciler implements Agent {
     private static final System.Logger LOG = System.getLogger(MembershipReconciler.class.getName());
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    /** From this cluster version on, the replicated state holds the removed member IDs. */
-    private static final int REMOVED_IDS_VERSION = 2;
 
     private final StatefulSetConfig set;
     private final StatefulSetApi api;
@@ -115,7 +113,7 @@ public final class MembershipReconciler implements Agent {
             ServerId former = state.formerMember(pod);
             if (former != null && member.isRemoved(former)) {
                 api.update(current -> current.withConfirmedRemoval(pod, former));
-            } else if (former != null && member.clusterVersion() >= REMOVED_IDS_VERSION) {
+            } else if (former != null ) {
                 refused.add(pod);
                 continue;
             }

@@ -15,8 +15,7 @@ import java.util.stream.Stream;
 
 /**
  * What the pods tell each other through their ConfigMap, which outlives their volumes. Immutable.
- * Release 0.6.0 knows only the keys {@code founded} and {@code join.POD}, and drops the others when
- * it writes.
+ * Release 0.6.0 has left only the keys {@code founded} and {@code join.POD}.
  *
  * @param entries the data of the ConfigMap; numbers are hexadecimal, and a malformed one counts as
  *     absent

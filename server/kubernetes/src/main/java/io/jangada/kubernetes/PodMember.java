@@ -23,7 +23,6 @@ public interface PodMember {
 
     List<FollowerStatus> followers();
 
-    int clusterVersion();
 
     boolean isRemoved(ServerId id);
 

@@ -84,7 +84,7 @@ final class RaftCommandTest {
     void changesMembersAndLeader() throws IOException {
         try (var first = member(1).member(1, a).start();
                 var second = member(20).join(a).listen(b).start()) {
-            Await.until(() -> first.status().clusterVersion() == 4 && first.status().isReady());
+            Await.until(() -> first.status().clusterVersion() == 5 && first.status().isReady());
             assertThat(atA(0, "status"))
                     .contains("cluster test\n", "leader 1\n", "state ready\n", "stalledStage -\n");
             assertThat(atA(0, "groups -w json")).startsWith("[{\"group\":\"\",\"member\":\"1\"");
@@ -133,7 +133,7 @@ final class RaftCommandTest {
     @Test
     void readmitsWipedMember() throws IOException {
         try (var first = member(1).member(1, a).start()) {
-            Await.until(() -> first.status().clusterVersion() == 4 && first.status().isReady());
+            Await.until(() -> first.status().clusterVersion() == 5 && first.status().isReady());
             try (var second = member(2).join(a).listen(b).start()) {
                 atA(0, "members add 2 " + b + " --learner");
                 second.propose(Bytes.utf8("before")).join().orElseThrow();

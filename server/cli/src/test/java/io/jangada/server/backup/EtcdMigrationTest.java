@@ -198,10 +198,10 @@ final class EtcdMigrationTest {
                         "Restored %d keys at revision %d to "
                                 .formatted(ranges.getLast().size(), last))
                 .contains("History: from revision " + compacted + "; leases: 1; users: 0;");
-        // With this flag the version would stay at 1, had the restore not started it at 4.
-        try (TestMember member = TestMember.start(restored(), TestMember.HELD_AT_VERSION_1);
+        // With this flag the version would stay at 4, had the restore not started it at 5.
+        try (TestMember member = TestMember.start(restored(), "--max-cluster-version=4");
                 Client client = member.client().build()) {
-            assertThat(member.replica().clusterVersion()).isEqualTo(4);
+            assertThat(member.replica().clusterVersion()).isEqualTo(5);
             assertThat(events(client, compacted, last)).isEqualTo(events);
             assertThat(ranges(client, compacted, last)).isEqualTo(ranges);
             assertThatThrownBy(() -> ranges(client, compacted - 1, compacted))

@@ -16,7 +16,6 @@ public interface CheckHost {
     /** Whether the member has applied everything that was committed before it started. */
     boolean hasCaughtUp();
 
-    int clusterVersion();
 
     long compactRevision();
 
@@ -42,7 +41,7 @@ public interface CheckHost {
     default void checked(CheckResult result) {}
 
     /**
-     * Reports that the member serves although the check at its start has not confirmed its store.
+     * Reports that the member serves although too few voters have reported a hash for the check at its start.
      */
-    default void startCheckSkipped(String reason) {}
+    default void startCheckSkipped() {}
 }

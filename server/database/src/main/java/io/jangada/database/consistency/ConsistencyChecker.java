@@ -29,8 +29,6 @@ import java.util.function.Supplier;
  * other thread calls {@link #doWork} after them and when the time that it returned has passed.
  */
 public final class ConsistencyChecker implements AutoCloseable {
-    /** The cluster version from which the log may hold the commands of a check. */
-    public static final int CLUSTER_VERSION = 2;
 
     /** The number of checks for which late hashes still count. */
     static final int ROUNDS_MAX = 8;
@@ -364,21 +362,17 @@ public final class ConsistencyChecker implements AutoCloseable {
     }
 
     private void requestIfDue(CheckHost host, Members members, long nowNanos) {
-        boolean supported = host.clusterVersion() >= CLUSTER_VERSION;
         boolean hasPeers = members.all().size() > 1;
         if (trust == StoreTrust.UNCHECKED
-                && (!hasPeers || !supported || requestCount >= START_REQUESTS_MAX)) {
+                && (!hasPeers ||  requestCount >= START_REQUESTS_MAX)) {
             trust = StoreTrust.TRUSTED;
             if (hasPeers) {
-                host.startCheckSkipped(
-                        supported
-                                ? "too few voters have reported a hash in time"
-                                : "the cluster version is below " + CLUSTER_VERSION);
+                host.startCheckSkipped();
             }
         }
         boolean urgent = trust != StoreTrust.TRUSTED && trust != StoreTrust.OUTVOTED;
         boolean periodic = hasPeers && host.isLeader() && isPeriodicCheckDue(host, nowNanos);
-        if (supported && (urgent || periodic)) {
+        if (urgent || periodic) {
             requestCount++;
             lastCheckNanos = nowNanos;
             if (urgent) {

@@ -25,8 +25,6 @@ import java.util.Objects;
  * <p>Each method returns the step that its owner must take next. Used by one thread at a time.
  */
 public final class LockProtocol {
-    /** Below this version, a member may grant a key that its call has not claimed. */
-    public static final int CLUSTER_VERSION = 4;
 
     /** What the owner does next. */
     public sealed interface Step {}
@@ -87,7 +85,6 @@ public final class LockProtocol {
     private final Key key;
     private final long lease;
     private final @Nullable Value value;
-    private final boolean allCallsClaim;
 
     private Phase phase = Phase.CREATING;
     private boolean ended;
@@ -108,15 +105,13 @@ public final class LockProtocol {
     /**
      * @param queue all keys of the lock or election
      * @param value the value of a campaign; null for a lock, which keeps an existing key's value
-     * @param clusterVersion the cluster version at the start of the call
      */
     public LockProtocol(
-            KeyRange queue, Key key, long lease, @Nullable Value value, int clusterVersion) {
+            KeyRange queue, Key key, long lease, @Nullable Value value) {
         this.queue = queue;
         this.key = key;
         this.lease = lease;
         this.value = value;
-        this.allCallsClaim = clusterVersion >= CLUSTER_VERSION;
     }
 
     /** Creates the key. An existing one is only read, so a late first write disturbs no retry. */
@@ -255,13 +250,7 @@ public final class LockProtocol {
         Compare unclaimed =
                 Compare.of(own, Compare.Target.MOD, Compare.Relation.EQUAL, claimRevision);
         Txn delete = new Txn(List.of(unclaimed), List.of(DeleteRange.of(own)), List.of());
-        if (allCallsClaim) {
-            return finish(new Withdraw(delete));
-        }
-        Compare oldest =
-                Compare.of(
-                        queue, Compare.Target.CREATE, Compare.Relation.GREATER, createRevision - 1);
-        return finish(new Withdraw(new Txn(List.of(oldest), List.of(), List.of(delete))));
+        return finish(new Withdraw(delete));
     }
 
     private Step finish(Step last) {

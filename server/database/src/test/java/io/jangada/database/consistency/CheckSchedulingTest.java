@@ -48,19 +48,6 @@ class CheckSchedulingTest {
     }
 
     @Test
-    void nothingIsProposedWhileAnOlderMemberMayBeInTheCluster() {
-        CheckedMember member = member(MINUTE, Duration.ZERO, true);
-        member.clusterVersion = ConsistencyChecker.CLUSTER_VERSION - 1;
-        member.leader = true;
-
-        member.advance(MINUTE);
-
-        assertThat(member.proposals).isEmpty();
-        assertThat(member.checker.trust()).isEqualTo(StoreTrust.TRUSTED);
-        assertThat(member.skippedStartChecks).containsExactly("the cluster version is below 2");
-    }
-
-    @Test
     void startCheckIsRequestedAfterCatchingUpAndEndsWithAMajority() {
         CheckedMember member = member(Duration.ZERO, Duration.ZERO, true);
         member.caughtUp = false;
@@ -75,7 +62,7 @@ class CheckSchedulingTest {
         member.receive(own.checkIndex(), own.hash(), 2);
 
         assertThat(member.checker.trust()).isEqualTo(StoreTrust.TRUSTED);
-        assertThat(member.skippedStartChecks).isEmpty();
+        assertThat(member.skippedStartChecks).isZero();
     }
 
     @Test
@@ -89,7 +76,7 @@ class CheckSchedulingTest {
         member.advance(TIMEOUT);
 
         assertThat(member.checker.trust()).isEqualTo(StoreTrust.TRUSTED);
-        assertThat(member.skippedStartChecks).hasSize(1);
+        assertThat(member.skippedStartChecks).isOne();
     }
 
     @Test

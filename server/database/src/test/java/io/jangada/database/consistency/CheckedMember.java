@@ -21,14 +21,13 @@ final class CheckedMember implements CheckHost {
     final Database database = new Database();
     final List<CheckCommand> proposals = new ArrayList<>();
     final List<CheckResult> rebuilds = new ArrayList<>();
-    final List<String> skippedStartChecks = new ArrayList<>();
+    int skippedStartChecks;
     final ConsistencyChecker checker;
 
     Members members = Members.of(SELF, new ServerId(2), new ServerId(3));
     boolean leader;
     boolean caughtUp = true;
     boolean canRebuild = true;
-    int clusterVersion = ConsistencyChecker.CLUSTER_VERSION;
     long savedAlarm;
     long lastIndex;
 
@@ -106,11 +105,6 @@ final class CheckedMember implements CheckHost {
     }
 
     @Override
-    public int clusterVersion() {
-        return clusterVersion;
-    }
-
-    @Override
     public long compactRevision() {
         return database.store().compactRevision();
     }
@@ -131,7 +125,6 @@ final class CheckedMember implements CheckHost {
     }
 
     @Override
-    public void startCheckSkipped(String reason) {
-        skippedStartChecks.add(reason);
+    public void startCheckSkipped() { skippedStartChecks++;
     }
 }

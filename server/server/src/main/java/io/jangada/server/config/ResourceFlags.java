@@ -24,6 +24,9 @@ record ResourceFlags(Flags flags, List<String> warnings) {
     /** The copies of one request, which are most in JSON, must fit beside the queues and caches. */
     private static final int HEAP_BYTES_PER_REQUEST_BYTE = 20;
 
+/** Even the smallest heap serves requests of this size. */
+private static final int REQUEST_BYTES_OF_ANY_HEAP = 4_000_000;
+
     /**
      * Lowers a limit that the heap cannot serve, because one request could then stop the member.
      */
@@ -31,7 +34,7 @@ record ResourceFlags(Flags flags, List<String> warnings) {
         long wanted = flags.get(ServerFlags.MAX_REQUEST_BYTES, warnings);
         long fits =
                 Math.max(
-                        Replica.UNSPLIT_COMMAND_BYTES_MAX, heapBytes / HEAP_BYTES_PER_REQUEST_BYTE);
+                        REQUEST_BYTES_OF_ANY_HEAP, heapBytes / HEAP_BYTES_PER_REQUEST_BYTE);
         if (wanted > fits) {
             long neededMiB = Math.ceilDiv(wanted * HEAP_BYTES_PER_REQUEST_BYTE, 1 << 20);
             warnings.add(

@@ -24,14 +24,11 @@ import java.util.stream.Collectors;
 
 /**
  * Publishes this member's name, priority, client URLs and quota through the log, and logs why the
- * quota in effect differs from a member's flag. It checks again after commands are applied, because
- * the quota to publish depends on the cluster version.
+ * quota in effect differs from a member's flag. It checks again after commands are applied, which may publish another member's quota.
  */
 final class AttributePublisher implements NodeListener {
     private static final System.Logger LOG = System.getLogger(AttributePublisher.class.getName());
 
-    /** The cluster version from which the attributes contain the quota. */
-    private static final int QUOTA_VERSION = 2;
 
     private static final Duration CHECK_DELAY = Duration.ofMillis(250);
 
@@ -57,11 +54,10 @@ final class AttributePublisher implements NodeListener {
 
     /** Publishes the attributes unless they are current. Completes with whether they are. */
     CompletableFuture<Boolean> publish() {
-        long quotaBytes = replica.clusterVersion() < QUOTA_VERSION ? 0 : config.quotaBytes();
         int priority = config.leaderPriority();
         PublishAttributes own =
                 new PublishAttributes(
-                        replica.self(), priority, config.name(), clientUrls, quotaBytes);
+                        replica.self(), priority, config.name(), clientUrls, config.quotaBytes());
         if (replica.memberView().hasPublished(own)) {
             return CompletableFuture.completedFuture(true);
         }
@@ -87,8 +83,7 @@ final class AttributePublisher implements NodeListener {
     }
 
     private void check() {
-        // Only the quota can change, and a lower version does not publish it.
-        if (replica.clusterVersion() >= QUOTA_VERSION && publication.isDone()) {
+        if ( publication.isDone()) {
             publication = publish();
             if (publication.getNow(false)) {
                 logDifference();

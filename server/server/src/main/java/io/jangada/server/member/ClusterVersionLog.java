@@ -95,7 +95,7 @@ final class ClusterVersionLog implements Agent {
         return holders;
     }
 
-    /** An older release may allow less than it supports without any flag, as 0.7.0 does. */
+    /** An older release holds the version without any flag. */
     static String cause(VersionSupport holder) {
         return holder.highest() < ClusterVersion.LATEST
                 ? "runs release " + holder.release()

@@ -106,11 +106,6 @@ final class ConsistencyCheckRunner implements CheckHost, Agent, AutoCloseable {
     }
 
     @Override
-    public int clusterVersion() {
-        return replica.clusterVersion();
-    }
-
-    @Override
     public long compactRevision() {
         return replica.store().compactRevision();
     }
@@ -180,8 +175,8 @@ final class ConsistencyCheckRunner implements CheckHost, Agent, AutoCloseable {
     }
 
     @Override
-    public void startCheckSkipped(String reason) {
-        LOG.log(Level.WARNING, "serving without the initial consistency check: " + reason);
+    public void startCheckSkipped() {
+        LOG.log(Level.WARNING, "serving without the initial consistency check: too few voters have reported a hash in time");
     }
 
     /** Ends the checks. A turn that is still running may then fail without stopping the member. */

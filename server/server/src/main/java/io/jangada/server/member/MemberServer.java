@@ -134,7 +134,7 @@ public final class MemberServer implements AutoCloseable {
                 new ScrubPolicy(config.scrubInterval(), ScrubPolicy.DEFAULT.bytesPerSecond()));
         MemberView memberView =
                 new MemberView(node::members, attributes, lifecycle.record().addresses());
-        peerEndpoints.readClusterFrom(memberView, node::clusterVersion);
+        peerEndpoints.readClusterFrom(memberView);
         replica =
                 state.attach(
                         config,

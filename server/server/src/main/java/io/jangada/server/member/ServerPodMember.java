@@ -38,11 +38,6 @@ record ServerPodMember(NodeRuntime<?> node, MemberView view, PodDirectory direct
     }
 
     @Override
-    public int clusterVersion() {
-        return node.clusterVersion();
-    }
-
-    @Override
     public boolean isRemoved(ServerId id) {
         return node.isRemoved(id);
     }

@@ -117,7 +117,7 @@ public record HealthEndpoints(Replica replica, MemberMetrics metrics, RouteHandl
         exchange.respond(
                 HttpResponseStatus.OK,
                 HttpExchange.JSON,
-                ReportedVersions.json(replica.clusterVersion()));
+                ReportedVersions.JSON);
     }
 
     private void scrape(HttpExchange exchange) {

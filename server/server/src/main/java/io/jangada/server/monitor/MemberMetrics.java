@@ -107,7 +107,7 @@ public record MemberMetrics(
                 "Which version is running. 1 for 'cluster_version' label with current cluster"
                         + " version",
                 "cluster_version",
-                ReportedVersions.cluster(replica.clusterVersion()));
+                ReportedVersions.CLUSTER);
         out.counter(
                 "etcd_server_leader_changes_seen_total",
                 "The number of leader changes seen.",

@@ -44,7 +44,6 @@ public final class PeerEndpoints {
     private volatile BrowserGuard guard = BrowserGuard.DEFAULT;
     private final MemoryAccount memory;
     private volatile @Nullable MemberView members;
-    private volatile IntSupplier clusterVersion = () -> ClusterVersion.INITIAL;
 
     public PeerEndpoints(long clusterId, MemoryAccount memory) {
         this.clusterId = clusterId;
@@ -57,8 +56,7 @@ public final class PeerEndpoints {
     }
 
     /** Connects the cluster's state, which exists only after the port is open. */
-    public void readClusterFrom(MemberView view, IntSupplier version) {
-        clusterVersion = version;
+    public void readClusterFrom(MemberView view) {
         members = view;
     }
 
@@ -93,7 +91,7 @@ public final class PeerEndpoints {
                 ? response(
                         HttpResponseStatus.OK,
                         JSON,
-                        ReportedVersions.json(clusterVersion.getAsInt()))
+                        ReportedVersions.JSON)
                 : listMembers();
     }
 

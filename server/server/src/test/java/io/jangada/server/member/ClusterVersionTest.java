@@ -30,7 +30,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /** {@code --max-cluster-version}, and how a member reports the cluster version. */
 final class ClusterVersionTest {
-    private static final String HOLD = TestMember.HELD_AT_VERSION_1;
+    private static final String HOLD = "--max-cluster-version=4";
     private static final String ID = " \\([0-9a-f]+\\) ";
 
     @TempDir private Path folder;
@@ -52,15 +52,15 @@ final class ClusterVersionTest {
         try (TestMember member =
                 TestMember.launch(folder, FreePorts.free(1), 0, "--election-timeout=2000")) {
             member.awaitReady();
-            assertVersions(member, 4, 4);
-            awaitLine("the cluster version is 4");
+            assertVersions(member, 5, 5);
+            awaitLine("the cluster version is 5");
         }
     }
 
     @Test
     void blamesAnOlderReleaseAndNotAFlagThatItMayLack() {
-        assertThat(ClusterVersionLog.cause(new VersionSupport("0.7.0", 1, 3, 2)))
-                .isEqualTo("runs release 0.7.0");
+        assertThat(ClusterVersionLog.cause(new VersionSupport("0.8.0", 1, 4, 4)))
+                .isEqualTo("runs release 0.8.0");
     }
 
     @Test
@@ -71,15 +71,15 @@ final class ClusterVersionTest {
                 free.awaitReady();
                 holding.awaitReady();
                 awaitLine(
-                        "the cluster version stays at 1: m1" + ID + "has --max-cluster-version 1");
-                assertVersions(free, 1, 4);
-                assertVersions(holding, 1, 1);
+                        "the cluster version stays at 4: m1" + ID + "has --max-cluster-version 4");
+                assertVersions(free, 4, 5);
+                assertVersions(holding, 4, 4);
             }
             try (TestMember released = TestMember.launch(folder, ports, 1)) {
                 released.awaitReady();
-                awaitLine("the cluster version rose from 1 to 4; no member can go back .*");
-                MetricsScrape.await(free, "jangada_cluster_version", version -> version == 4);
-                MetricsScrape.await(released, "jangada_cluster_version", version -> version == 4);
+                awaitLine("the cluster version rose from 4 to 5; no member can go back .*");
+                MetricsScrape.await(free, "jangada_cluster_version", version -> version == 5);
+                MetricsScrape.await(released, "jangada_cluster_version", version -> version == 5);
             }
         }
     }
@@ -91,9 +91,9 @@ final class ClusterVersionTest {
                 TestMember second = TestMember.launch(folder, ports, 1)) {
             first.awaitReady();
             second.awaitReady();
-            awaitLine("the cluster version (is 4|rose from 1 to 4.*)");
+            awaitLine("the cluster version (is 5|rose from 4 to 5.*)");
             first.awaitReady();
-            assertVersions(first, 4, 4);
+            assertVersions(first, 5, 5);
         }
     }
 
@@ -102,13 +102,13 @@ final class ClusterVersionTest {
         List<Integer> ports = FreePorts.free(1);
         try (TestMember member = TestMember.launch(folder, ports, 0)) {
             member.awaitReady();
-            MetricsScrape.await(member, "jangada_cluster_version", version -> version == 4);
+            MetricsScrape.await(member, "jangada_cluster_version", version -> version == 5);
         }
         try (TestMember member = TestMember.launch(folder, ports, 0, HOLD)) {
             member.awaitReady();
             awaitLine(
-                    "--max-cluster-version 1 has no effect: the cluster version is already 4, .*");
-            assertVersions(member, 4, 1);
+                    "--max-cluster-version 4 has no effect: the cluster version is already 5, .*");
+            assertVersions(member, 5, 4);
         }
     }
 
@@ -116,25 +116,33 @@ final class ClusterVersionTest {
     void limitCanComeFromTheEnvironmentOrTheConfigurationFile() throws Exception {
         Path file = folder.resolve("config.yml");
         Files.writeString(
-                file, "data-dir: " + folder.resolve("data") + "\nmax-cluster-version: 3\n");
+                file, "data-dir: " + folder.resolve("data") + "\nmax-cluster-version: 4\n");
 
-        assertThat(maxClusterVersion(Map.of())).isEqualTo(4);
-        assertThat(maxClusterVersion(Map.of("ETCD_MAX_CLUSTER_VERSION", "3"))).isEqualTo(3);
-        assertThat(maxClusterVersion(Map.of(), "--config-file=" + file)).isEqualTo(3);
+        assertThat(maxClusterVersion(Map.of())).isEqualTo(5);
+        assertThat(maxClusterVersion(Map.of("ETCD_MAX_CLUSTER_VERSION", "4"))).isEqualTo(4);
+        assertThat(maxClusterVersion(Map.of(), "--config-file=" + file)).isEqualTo(4);
     }
 
     @Test
     void rejectsAVersionThatThisReleaseDoesNotHave() {
-        for (String version : List.of("1", "5")) {
+        for (String version : List.of("0", "6")) {
             assertThatThrownBy(
                             () -> maxClusterVersion(Map.of(), "--max-cluster-version=" + version))
-                    .hasMessage("--max-cluster-version must be between 2 and 4, was " + version);
+                    .hasMessage("--max-cluster-version must be between 4 and 5, was " + version);
         }
         assertThatThrownBy(() -> maxClusterVersion(Map.of(), "--max-cluster-version=0.4.0"))
                 .hasMessageContainingAll("--max-cluster-version", "0.4.0");
     }
 
-    private int maxClusterVersion(Map<String, String> environment, String... flags)
+    @Test
+void holdOfAnOlderReleaseIsRefusedWithTheStepToTake() {
+for (String version : List.of("1", "2", "3")) {
+assertThatThrownBy(() -> maxClusterVersion(Map.of(), "--max-cluster-version=" + version))
+.hasMessageContainingAll("at least 4, was " + version, "remove the hold under 0.8.0 first");
+}
+}
+
+private int maxClusterVersion(Map<String, String> environment, String... flags)
             throws StartupException {
         List<String> arguments = TestMember.arguments(folder.resolve("data"), 1, flags);
         return ConfigLoader.load(Flags.read(arguments, environment)).maxClusterVersion();
@@ -153,13 +161,11 @@ final class ClusterVersionTest {
                                     max,
                                     status.historyId()));
         }
-        // A member of 0.7.0 reports etcd 3.6, and keeps the cluster below version 4.
-        String etcd = cluster < 4 ? "3.6" : "3.7";
         assertThat(member.body("/version"))
-                .contains("\"etcdserver\":\"3.7.0\"", "\"etcdcluster\":\"" + etcd + ".0\"");
+                .contains("\"etcdserver\":\"3.7.0\"", "\"etcdcluster\":\"3.7.0\"");
         assertThat(member.body("/metrics").lines())
                 .contains(
-                        "etcd_cluster_version{cluster_version=\"" + etcd + "\"} 1",
+                        "etcd_cluster_version{cluster_version=\"3.7\"} 1",
                         "jangada_cluster_version " + cluster,
                         "jangada_max_cluster_version " + max);
     }

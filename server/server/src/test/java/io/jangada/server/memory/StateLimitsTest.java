@@ -31,7 +31,6 @@ final class StateLimitsTest {
     static void start(@TempDir Path directory) throws Exception {
 
         member = TestMember.start(BUDGET, directory);
-        MetricsScrape.await(member, "jangada_cluster_version", version -> version >= 2);
     }
 
     @AfterAll

@@ -51,8 +51,12 @@ final class EtcdControl implements SourceControl {
     private StatusResponse status() throws StatusException {
         StatusResponse status =
                 channel.call(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
-        versions = StatusVersions.of(status);
-        return status;
+        StatusVersions reported = StatusVersions.of(status);
+if (!reported.release().isEmpty() && reported.clusterVersion() < ForkRequest.CLUSTER_VERSION) {
+throw StandbyException.failed("the source is at cluster version %d, and must be at %d or later; upgrade it, and remove --max-cluster-version there".formatted(reported.clusterVersion(), ForkRequest.CLUSTER_VERSION));
+}
+versions = reported;
+return status;
     }
 
     private StatusVersions versions() throws StatusException {
@@ -62,10 +66,6 @@ final class EtcdControl implements SourceControl {
 
     private boolean isEtcd() throws StatusException {
         return versions().release().isEmpty();
-    }
-
-    private boolean hasFenceCall() throws StatusException {
-        return versions().clusterVersion() >= ForkRequest.CLUSTER_VERSION;
     }
 
     @Override
@@ -80,23 +80,13 @@ final class EtcdControl implements SourceControl {
     }
 
     private Role role() throws StatusException {
-        try {
-            return switch (channel.call(
-                            StandbyGrpc.getStatusMethod(),
-                            StandbyStatusRequest.getDefaultInstance())
-                    .getState()) {
-                case "none" -> Role.PRIMARY;
-                case "promoted" -> Role.PROMOTED;
-                case "fenced" -> Role.FENCED;
-                default -> Role.STANDBY;
-            };
-        } catch (StatusException failure) {
-            if (failure.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
-                return Role.PRIMARY;
-            }
-            throw failure;
-        }
-    }
+        return switch (channel.call(StandbyGrpc.getStatusMethod(), StandbyStatusRequest.getDefaultInstance()).getState()) {
+case "none" -> Role.PRIMARY;
+case "promoted" -> Role.PROMOTED;
+case "fenced" -> Role.FENCED;
+default -> Role.STANDBY;
+};
+}
 
     @Override
     public CompletableFuture<List<String>> clientUrls() {
@@ -134,7 +124,7 @@ final class EtcdControl implements SourceControl {
                         .sorted()
                         .toList();
             }
-            long id = hasFenceCall() ? fence(StandbyFenceRequest.Action.GET, 0, "") : 0;
+            long id = fence(StandbyFenceRequest.Action.GET, 0, "");
             return id == 0 ? List.of() : List.of(id);
         });
     }
@@ -145,12 +135,8 @@ final class EtcdControl implements SourceControl {
             if (isEtcd()) {
                 List<AlarmMember> _ = alarm(AlarmRequest.AlarmAction.ACTIVATE, id);
                 requireRefusesWrites();
-            } else if (hasFenceCall()) {
-                long _ = fence(StandbyFenceRequest.Action.RAISE, id, successor);
             } else {
-                throw StandbyException.refused(
-                        "the source cannot be fenced below cluster version 4; upgrade it first, or"
-                                + " stop it and use --force");
+                long _ = fence(StandbyFenceRequest.Action.RAISE, id, successor);
             }
         });
     }
@@ -211,10 +197,9 @@ final class EtcdControl implements SourceControl {
     @Override
     public CompletableFuture<Void> checkReaches(String endpoints, long clusterId) {
         return run(() -> {
-            if (!hasFenceCall()) {
-                throw StandbyException.refused(
-                        "the source cannot follow below cluster version 4; upgrade it first");
-            }
+            if (isEtcd()) {
+throw StandbyException.refused("the source is etcd, which cannot follow");
+}
             callJangada(
                     StandbyGrpc.getProbeMethod(),
                     StandbyProbeRequest.newBuilder()

@@ -22,33 +22,14 @@ final class CopyTransfer {
     private final SessionLink link;
     private final SourceMonitor monitor;
     private final @Nullable CopyCheck check;
-    private final @Nullable StoreSnapshotReader versionCheck;
     private long sentBytes;
 
     CopyTransfer(SessionLink link, SourceMonitor monitor) {
         this.link = link;
         this.monitor = monitor;
         this.check = link.state().hasCopy() ? new CopyCheck(link::store) : null;
-        this.versionCheck =
-                link.context.host().clusterVersion() < ForkRequest.CLUSTER_VERSION
-                        ? new StoreSnapshotReader(new WithoutHistories())
-                        : null;
     }
 
-    /** Refuses a snapshot that a member of 0.7.0 could not read, while the others could. */
-    private static final class WithoutHistories implements StoreSnapshotReader.Sink {
-        @Override
-        public void header(StoreSnapshotHeader header) {
-            if (header.histories().current() != null) {
-                throw StandbyException.failed(
-                        "the source has cluster version 4; upgrade all members of the standby, and"
-                                + " remove --max-cluster-version");
-            }
-        }
-
-        @Override
-        public void version(KeyValue version) {}
-    }
 
     CompletableFuture<Void> run() {
         LOG.log(Level.INFO, "the standby copies a snapshot of " + link.state().sourceName());
@@ -70,9 +51,6 @@ final class CopyTransfer {
     private CompletableFuture<Boolean> sendPiece(Bytes piece) {
         if (check != null) {
             check.take(piece);
-        }
-        if (versionCheck != null) {
-            versionCheck.take(piece);
         }
         sentBytes += piece.size();
         return link.stage(true, piece, 0).thenApply(_ -> !piece.isEmpty());

@@ -102,7 +102,6 @@ public final class Demotion {
             CompletableFuture<?> _ =
                     Scope.done()
                             .thenCompose(_ -> {
-                                context.requireVersion4();
                                 // It has no users yet, so any caller could have its password sent
                                 // anywhere.
                                 if (isNewStandby()) {

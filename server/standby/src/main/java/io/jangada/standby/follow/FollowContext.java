@@ -32,16 +32,4 @@ public record FollowContext(
         String assigned = machine.state().route().assigned();
         return assigned.isEmpty() ? source.configured() : assigned;
     }
-
-    boolean hasVersion4() {
-        return host.clusterVersion() >= ForkRequest.CLUSTER_VERSION;
-    }
-
-    void requireVersion4() {
-        if (!hasVersion4()) {
-            throw StandbyException.refused(
-                    "this needs cluster version 4; upgrade all members, and remove"
-                            + " --max-cluster-version");
-        }
-    }
 }

@@ -38,7 +38,6 @@ final class HistoryAdoption {
         return !missing.isEmpty()
                         && missing.getFirst().forkRevision() <= link.store().revision()
                         && link.state().hasCopy()
-                        && link.context.hasVersion4()
                 ? missing.getFirst()
                 : null;
     }

@@ -156,19 +156,10 @@ public final class SourceFollower implements Agent, AutoCloseable {
             runAlone(own -> own.propose(new StandbyCommand.Stop(reason.reason())));
         } else if (endpoints.isEmpty()) {
             report(StandbyException.failed("the leader " + FollowContext.NO_SOURCE));
-        } else if (context.host().clusterVersion() >= StandbyMachine.CLUSTER_VERSION) {
+        } else {
             link = new SessionLink(context, loop);
             session = new FollowSession(link, retries.approach());
             session.start(this::mark);
-        } else {
-            progress =
-                    new Progress(
-                            SourceMark.NONE,
-                            StandbyException.failed(
-                                    "following needs cluster version 3; start every member with"
-                                            + " --follow"),
-                            -1,
-                            "");
         }
     }
 
@@ -305,7 +296,6 @@ public final class SourceFollower implements Agent, AutoCloseable {
     }
 
     private Promoter requirePromoter() {
-        context.requireVersion4();
         if (promoter == null) {
             throw StandbyException.failed("this member is not the leader");
         }

@@ -9,8 +9,7 @@ import java.util.List;
 
 /**
  * What a standby and its source propose. Each entry also carries a session's fencing token, which
- * the commands from {@link BeginAttempt} on ignore. Those after {@link Promote} need cluster
- * version 4.
+ * the commands from {@link BeginAttempt} on ignore.
  */
 public sealed interface StandbyCommand {
     /**

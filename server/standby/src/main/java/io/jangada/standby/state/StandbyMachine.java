@@ -24,8 +24,6 @@ import java.util.List;
  * thread may call the other methods.
  */
 public final class StandbyMachine {
-    /** The cluster version from which members know the standby's commands. */
-    public static final int CLUSTER_VERSION = 3;
 
     /** A member that has to load a copy again catches up with the pieces that still arrive. */
     private static final int PIECES_LOADED_PER_PIECE = 3;
@@ -93,7 +91,7 @@ public final class StandbyMachine {
                     : Refusal.NOT_KEEPER;
         }
         if (isStandby()) {
-            // A session stores the result, and 0.7.0 lacks the more exact one.
+            // A session stores the result, so the log of a standby of 0.7.0 must replay alike.
             return state().needsVersion4() ? Refusal.READ_ONLY : Refusal.PERMISSION_DENIED;
         }
         return database.apply(index, command, budget);

@@ -44,9 +44,6 @@ abstract class ExactlyOnceCases {
 
     @Test
     void everyWriteTakesEffectOnceThroughLeaderKill() throws Exception {
-        for (String endpoint : CLUSTER.endpoints()) {
-            Await.until("cluster version 2", () -> clusterVersion(endpoint) >= 2);
-        }
         var earlierLeases = CLUSTER.client().leases().ids();
         Client.Builder builder =
                 Client.builder().endpoints(CLUSTER.endpoints()).timeout(Await.TIMEOUT);
@@ -85,12 +82,6 @@ abstract class ExactlyOnceCases {
             CLUSTER.start(leader);
             CLUSTER.awaitServing(leader);
         }
-    }
-
-    private static long clusterVersion(String endpoint) {
-        VersionedStatus status =
-                CLUSTER.client().withTimeout(Await.TIMEOUT).versionedStatus(endpoint);
-        return status.clusterVersion();
     }
 
     /** Passes 0, 1, 2 and so on to {@code write} until the test stops, and returns the count. */

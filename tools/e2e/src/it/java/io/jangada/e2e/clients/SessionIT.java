@@ -108,7 +108,6 @@ final class SessionIT {
     void retriesGetTheFirstAnswerAfterALeaderKillAndASnapshot() {
         int leader = CLUSTER.awaitLeader();
         int[] survivors = EndToEndCluster.others(leader);
-        Await.sparingly("cluster version 2", () -> metric(leader, "jangada_cluster_version") >= 2);
         String session = at(leader, channel -> open(channel, 3600));
         var _ = at(leader, channel -> kv(attempt(channel, session, 1)).put(put("a", "old")));
         var _ =

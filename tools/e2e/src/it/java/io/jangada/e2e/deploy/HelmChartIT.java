@@ -125,13 +125,13 @@ final class HelmChartIT {
         helmOk(
                 kubelet,
                 "install",
-                "tls.secretName=members,tls.clientSecretName=root,maxClusterVersion=2",
+                "tls.secretName=members,tls.clientSecretName=root,maxClusterVersion=4",
                 "backup.enabled=true,backup.keep=2");
         List<JsonObject> pods = kubelet.awaitPods(MEMBERS, 3);
         kubelet.publishServices();
         JsonObject first = pods.getFirst();
         Container shell = kubelet.container(first);
-        assertThat(shell.command()).contains("--max-cluster-version=2");
+        assertThat(shell.command()).contains("--max-cluster-version=4");
         TestProcess survivor = containers.start(shell);
         survivor.awaitLine("these have not: jangada-1, jangada-2");
 

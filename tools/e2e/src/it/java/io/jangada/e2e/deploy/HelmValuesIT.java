@@ -51,7 +51,8 @@ final class HelmValuesIT {
                     replicaCount=5                       | replicaCount
                     resources.limits.memory=null         | memory
                     resources.limits.memory=2048m        | memory
-                    maxClusterVersion=1                  | maxClusterVersion
+                    maxClusterVersion=3                  | remove the hold under 0.8.0 first
+                    maxClusterVersion=6                  | maxClusterVersion
                     backup.keep=0                        | keep
                     continuousBackup.to=/tmp             | continuousBackup/to
                     continuousBackup.to=/backups         | set continuousBackup.existingClaim
@@ -67,7 +68,6 @@ final class HelmValuesIT {
                     standby.endpoints[0]=http://u:p@a:1  | standby/endpoints/0
                     standby.endpoints[0]=http://a:1,standby.caSecretName=a | use https
                     standby.endpoints[0]=http://a:1,restore.enabled=true   | a standby starts empty
-                    standby.endpoints[0]=http://a:1,maxClusterVersion=2    | needs cluster version 3
                     tls.clientSecretName=root            | set tls.secretName too
                     tls.secretName=a,backup.enabled=true | set tls.clientSecretName
                     """)

@@ -55,10 +55,6 @@ final class LargeRequestIT {
 
     @Test
     void largeWritesThroughAFollowerSurviveRestartsAndReachALaggingMember() throws Exception {
-        for (int member = 0; member < EndToEndCluster.MEMBERS; member++) {
-            int i = member;
-            Await.sparingly("cluster version 2", () -> metric(i, "jangada_cluster_version") >= 2);
-        }
         CLUSTER.kill(DEFAULT_LIMIT);
         int leader = CLUSTER.awaitLeader(0, 1);
         int follower = 1 - leader;

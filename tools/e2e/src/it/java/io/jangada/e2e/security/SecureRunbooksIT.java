@@ -117,8 +117,7 @@ final class SecureRunbooksIT {
             Await.sparingly(
                     "the cluster version rises",
                     () ->
-                            a.call(client -> client.versionedStatus(a.clientUrl())).clusterVersion()
-                                    > 1);
+                            a.call(client -> client.versionedStatus(a.clientUrl())).clusterVersion() == 5);
         });
     }
 

@@ -201,8 +201,7 @@ final class SimPodBackup implements BackupSource {
     @Override
     public Snapshot takeSnapshot() throws IOException {
         awaitCommitted();
-        if (member.clusterVersion() > ClusterVersion.INITIAL
-                && await(member.snapshot())
+        if ( await(member.snapshot())
                         instanceof ImageOutcome.Taken(long index, StoreImage store)) {
             return new HeldSnapshot(clusterId(), index, store, () -> {});
         }

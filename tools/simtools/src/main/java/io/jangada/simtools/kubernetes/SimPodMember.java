@@ -157,7 +157,7 @@ final class SimPodMember implements PodMember {
     }
 
     void write(String text) {
-        var unused =
+        var _ =
                 member.propose(BackupLoad.put(text, ""))
                         .thenAccept(outcome -> {
                             if (outcome instanceof Outcome.Applied) {
@@ -167,7 +167,7 @@ final class SimPodMember implements PodMember {
     }
 
     void proposeRandom() {
-        var unused = member.propose(BackupLoad.draw(release.choice, database.store().revision()));
+        var _ = member.propose(BackupLoad.draw(release.choice, database.store().revision()));
     }
 
     boolean reaches(SimPodMember peer) {
@@ -206,11 +206,6 @@ final class SimPodMember implements PodMember {
     @Override
     public List<FollowerStatus> followers() {
         return member.followers();
-    }
-
-    @Override
-    public int clusterVersion() {
-        return member.clusterVersion();
     }
 
     @Override

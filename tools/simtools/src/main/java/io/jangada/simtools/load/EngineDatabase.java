@@ -41,7 +41,6 @@ public record EngineDatabase(DurableDatabase database, Checker checker, Choice c
 
         default void onRestoreEnded() {}
 
-        default void onClusterVersionRaised(int version) {}
 
         /** Called when the store was replaced between two batches of commands. */
         default void onStoreReplaced() {}
@@ -141,7 +140,6 @@ public record EngineDatabase(DurableDatabase database, Checker checker, Choice c
     @Override
     public void clusterVersionRaised(int version) {
         database.clusterVersionRaised(version);
-        checker.onClusterVersionRaised(version);
     }
 
     @Override

@@ -39,7 +39,6 @@ final class Contender {
         this.lease = lease;
         this.onDone = onDone;
         key = Key.of("lock/" + Long.toHexString(lease));
-        isExcused = load.isUpgrading;
     }
 
     void start() {

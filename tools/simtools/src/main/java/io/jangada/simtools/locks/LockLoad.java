@@ -42,11 +42,8 @@ public final class LockLoad implements Workload<Result>, HealingGoal {
     private static final long RETRY_NANOS = Duration.ofMillis(200).toNanos();
     private static final int CLIENTS = 3;
 
-    /** One of this many consecutive seeds has members of release 0.7.0. */
-    private static final int SEEDS_PER_UPGRADE = 5;
 
     final Choice choice;
-    final boolean isUpgrading;
     boolean isStopped;
 
     private final List<Contender> contenders = new ArrayList<>();
@@ -58,7 +55,6 @@ public final class LockLoad implements Workload<Result>, HealingGoal {
 
     private LockLoad(long seed) {
         choice = KeyedRandom.of(seed, "locks", 0);
-        isUpgrading = seed % SEEDS_PER_UPGRADE == 0;
     }
 
     /** Returns the run of this seed, not yet started. */

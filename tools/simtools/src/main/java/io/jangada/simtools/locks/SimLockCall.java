@@ -27,8 +27,6 @@ final class SimLockCall {
     private final Contender contender;
     private final LockProtocol protocol;
 
-    /** Whether the member grants an existing key without a claim, as release 0.7.0 does. */
-    private final boolean isOldRelease;
 
     private @Nullable LockProcess process;
     private boolean isEnded;
@@ -41,10 +39,8 @@ final class SimLockCall {
         this.load = load;
         this.contender = contender;
         this.member = member;
-        isOldRelease = load.isUpgrading && member % 2 == 0;
-        int version = LockProtocol.CLUSTER_VERSION - (load.isUpgrading ? 1 : 0);
         Value value = load.choice.happens(0.5) ? Value.of("candidate") : null;
-        protocol = new LockProtocol(LockLoad.QUEUE, contender.key, contender.lease, value, version);
+        protocol = new LockProtocol(LockLoad.QUEUE, contender.key, contender.lease, value);
     }
 
     void start() {
@@ -61,14 +57,7 @@ final class SimLockCall {
 
     private void take(LockProtocol.Step step) {
         switch (step) {
-            case LockProtocol.Write write -> {
-                boolean creates = !write.txn().failure().isEmpty();
-                if (creates || !isOldRelease) {
-                    onMember(() -> write(write, creates));
-                } else {
-                    onMember(this::scan);
-                }
-            }
+            case LockProtocol.Write write -> onMember(() -> write(write));
             case LockProtocol.Scan() -> onMember(this::scan);
             case LockProtocol.Wait ignored ->
                     load.cluster().after(POLL_NANOS, () -> take(protocol.onChanged(false)));
@@ -80,7 +69,8 @@ final class SimLockCall {
         }
     }
 
-    private void write(LockProtocol.Write write, boolean creates) {
+    private void write(LockProtocol.Write write) {
+boolean creates = !write.txn().failure().isEmpty();
         LockProcess proposer = Objects.requireNonNull(process);
         PendingClaims.Claim claim = proposer.claims.track(write);
         int restores = proposer.restores();
@@ -126,11 +116,6 @@ final class SimLockCall {
         var position = protocol.scan(Objects.requireNonNull(process).database.store());
         mayShareGrant &= position.predecessor() == null;
         load.afterPause(() -> {
-            KeyValue own = position.own();
-            if (isOldRelease && !isEnded && own != null && position.predecessor() == null) {
-                grant(own.createRevision());
-                return;
-            }
             if (isEnded && mayShareGrant) {
                 contender.excuse();
             }

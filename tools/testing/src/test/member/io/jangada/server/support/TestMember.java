@@ -60,11 +60,6 @@ public final class TestMember implements AutoCloseable {
     private final ServerConfig config;
     private final MemberServer member;
 
-    /**
-     * Keeps the cluster at version 1, as a peer of the previous release can. The server has no such
-     * flag.
-     */
-    public static final String HELD_AT_VERSION_1 = "--held-at-version-1";
 
     private final AtomicLong skippedNanos;
     private final InetSocketAddress address;
@@ -97,11 +92,6 @@ public final class TestMember implements AutoCloseable {
             throws StartupException, IOException {
         TestMember started = begin(budget, arguments(directory, FreePorts.free(), flags));
         started.member.awaitReady();
-        Replica replica = started.replica();
-        boolean isAlone = replica.memberView().members().all().size() == 1;
-        if (replica.clusterVersion() >= 2 || (isAlone && replica.maxClusterVersion() >= 2)) {
-            started.awaitLatestClusterVersion();
-        }
         return started;
     }
 
@@ -154,13 +144,11 @@ public final class TestMember implements AutoCloseable {
     }
 
     /**
-     * On a busy machine, a new cluster raises its version only after it is ready. The member then
-     * publishes its quota in a log entry, and this waits for both. The first checkpoint may still
-     * follow.
+     * Waits until the cluster is at the highest version that this member allows, and the member has published its quota. The first checkpoint may still follow.
      */
     public void awaitLatestClusterVersion() {
         long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
-        while (replica().clusterVersion() < 2 || !hasPublishedQuota()) {
+        while (replica().clusterVersion() < replica().maxClusterVersion() || !hasPublishedQuota()) {
             assertThat(System.nanoTime()).as("the time to raise the version").isLessThan(end);
             LockSupport.parkNanos(1_000_000);
         }
@@ -227,10 +215,7 @@ public final class TestMember implements AutoCloseable {
 
     private static TestMember begin(MemoryBudget budget, List<String> arguments)
             throws StartupException {
-        List<String> flags =
-                arguments.stream().filter(flag -> !flag.equals(HELD_AT_VERSION_1)).toList();
-        ServerConfig loaded = ConfigLoader.load(Flags.read(flags, Map.of()));
-        ServerConfig config = flags.equals(arguments) ? loaded : heldAtVersion1(loaded);
+        ServerConfig config = ConfigLoader.load(Flags.read(arguments, Map.of()));
         AtomicLong skippedNanos = new AtomicLong();
         Stop stop =
                 (reason, cause) -> {
@@ -238,25 +223,6 @@ public final class TestMember implements AutoCloseable {
                 };
         MemberServer member = MemberServer.start(config, budget, environment(skippedNanos), stop);
         return new TestMember(config, member, skippedNanos);
-    }
-
-    private static ServerConfig heldAtVersion1(ServerConfig config) {
-        try {
-            List<Object> values = new ArrayList<>();
-            List<Class<?>> types = new ArrayList<>();
-            for (RecordComponent each : ServerConfig.class.getRecordComponents()) {
-                values.add(
-                        each.getName().equals("maxClusterVersion")
-                                ? (Object) 1
-                                : each.getAccessor().invoke(config));
-                types.add(each.getType());
-            }
-            return ServerConfig.class
-                    .getConstructor(types.toArray(Class<?>[]::new))
-                    .newInstance(values.toArray());
-        } catch (ReflectiveOperationException failure) {
-            throw new LinkageError("cannot copy the configuration", failure);
-        }
     }
 
     /** The system's environment, with log segments that are quick to create and to recover. */

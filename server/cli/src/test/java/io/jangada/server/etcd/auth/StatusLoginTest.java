@@ -1,5 +1,6 @@
 package io.jangada.server.etcd.auth;
 
+import org.junit.jupiter.params.provider.ValueSource;
 import static io.jangada.server.etcd.ClientCommandsTest.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -120,24 +121,20 @@ final class StatusLoginTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "true, " + TestMember.HELD_AT_VERSION_1,
-        "true, --log-level=info",
-        "false, " + TestMember.HELD_AT_VERSION_1
-    })
-    void memberRestartedWithoutQuorumKnowsWhetherALoginIsNeeded(boolean enabled, String flag)
+    @ValueSource(booleans = {true, false})
+    void memberRestartedWithoutQuorumKnowsWhetherALoginIsNeeded(boolean enabled)
             throws Exception {
         List<Integer> ports = List.of(FreePorts.free(), FreePorts.free());
         String timeout = "--election-timeout=500";
-        try (TestMember first = TestMember.launch(folder, ports, 0, flag, timeout);
-                TestMember second = TestMember.launch(folder, ports, 1, flag, timeout)) {
+        try (TestMember first = TestMember.launch(folder, ports, 0, timeout);
+                TestMember second = TestMember.launch(folder, ports, 1, timeout)) {
             first.awaitReady();
             second.awaitReady();
             if (enabled) {
                 first.enableAuth();
             }
         }
-        try (TestMember first = TestMember.launch(folder, ports, 0, flag, timeout)) {
+        try (TestMember first = TestMember.launch(folder, ports, 0, timeout)) {
             assertThat(first.http("POST", STATUS).body())
                     .contains(enabled ? "user name is empty" : "raftIndex");
             CommandResult status =

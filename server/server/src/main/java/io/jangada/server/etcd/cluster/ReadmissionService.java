@@ -43,15 +43,7 @@ public record ReadmissionService(RequestExecutor executor, ClusterService cluste
     }
 
     private ReadmissionPlan plan(ServerId id) {
-        Replica replica = executor.replica();
-        if (replica.clusterVersion() == ClusterVersion.INITIAL) {
-            return new ReadmissionPlan.Rejected(
-                    ("that needs cluster version 2, and the cluster is at version 1; remove the"
-                                    + " member (member remove %s) and add it again with an empty"
-                                    + " data directory")
-                            .formatted(id));
-        }
-        if (id.equals(replica.self())) {
+        if (id.equals(executor.replica().self())) {
             return new ReadmissionPlan.Rejected(
                     "member %s is not refused: it has served this call itself".formatted(id));
         }

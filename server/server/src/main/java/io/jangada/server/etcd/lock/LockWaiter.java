@@ -158,8 +158,7 @@ final class LockWaiter implements WatchDispatcher.WatchingCall {
         lease = id;
         ByteString end = ByteString.copyFromUtf8("/" + Long.toHexString(id));
         key = Key.copyOf(name.concat(end).asReadOnlyByteBuffer());
-        int version = executor.replica().clusterVersion();
-        protocol = new LockProtocol(keysUnder(name), key, lease, value, version);
+        protocol = new LockProtocol(keysUnder(name), key, lease, value);
         take(protocol.start());
     }
 

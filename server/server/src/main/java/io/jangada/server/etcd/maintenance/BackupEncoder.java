@@ -21,12 +21,11 @@ import java.util.function.Supplier;
 /**
  * Encodes snapshots of one member's store as backup files.
  *
- * @param clusterVersion the version that the member has applied
  * @param reportsNoSpace whether the member reports the NOSPACE alarm. The store's own flag outlasts
  *     a restart with a larger quota, until the next write.
  */
 public record BackupEncoder(
-        long clusterId, long memberId, IntSupplier clusterVersion, BooleanSupplier reportsNoSpace) {
+        long clusterId, long memberId,  BooleanSupplier reportsNoSpace) {
 
     /**
      * A backup that can be read any number of times while its snapshot is open.
@@ -39,7 +38,6 @@ public record BackupEncoder(
         return new BackupEncoder(
                 replica.clusterId(),
                 replica.self().value(),
-                replica::clusterVersion,
                 replica::isFull);
     }
 
@@ -52,25 +50,14 @@ public record BackupEncoder(
      */
     public EncodedBackup encode(
             BackupFormat choice, long index, StoreImage snapshot, Runnable onProgress) {
-        // Read after the snapshot was taken, so it is no lower than the snapshot's format needs.
-        // Later versions add only histories to a store.
-        int version =
-                snapshot.histories().current() != null
-                        ? ForkRequest.CLUSTER_VERSION
-                        : Math.min(clusterVersion.getAsInt(), Database.WRITE_ORDER_CLUSTER_VERSION);
-        BackupFormat format = choice.at(version);
-        if (format == BackupFormat.ETCD && !EtcdSnapshotWriter.canHold(snapshot.auth())) {
-            if (choice == BackupFormat.ETCD) {
-                throw EtcdError.SNAPSHOT_NAME_TOO_LONG.exception();
-            }
-            format = BackupFormat.JANGADA;
-        }
-        return new EncodedBackup(
-                format,
-                format == BackupFormat.ETCD
-                        ? etcd(snapshot, onProgress)
-                        : jangada(index, snapshot, version, onProgress));
-    }
+        if (choice != BackupFormat.JANGADA && EtcdSnapshotWriter.canHold(snapshot.auth())) {
+return new EncodedBackup(BackupFormat.ETCD, etcd(snapshot, onProgress));
+}
+if (choice == BackupFormat.ETCD) {
+throw EtcdError.SNAPSHOT_NAME_TOO_LONG.exception();
+}
+return new EncodedBackup(BackupFormat.JANGADA, jangada(index, snapshot, onProgress));
+}
 
     private Supplier<BackupStream> etcd(StoreImage snapshot, Runnable onProgress) {
         boolean alarm = snapshot.contents().isFull() && reportsNoSpace.getAsBoolean();
@@ -81,15 +68,16 @@ public record BackupEncoder(
     }
 
     private Supplier<BackupStream> jangada(
-            long index, StoreImage snapshot, int version, Runnable onProgress) {
+            long index, StoreImage snapshot, Runnable onProgress) {
         StoreImage measured = snapshot.reopenForMeasuring();
         long bytes = 0;
         for (Bytes piece = measured.next(); piece != null; piece = measured.next()) {
             bytes += piece.size();
             onProgress.run();
         }
-        StoreBackupHeader header =
-                new StoreBackupHeader(
+        // The lowest version that reads the store, so that the last release can restore it too.
+int version = snapshot.histories().current() != null ? ForkRequest.CLUSTER_VERSION : Database.WRITE_ORDER_CLUSTER_VERSION;
+StoreBackupHeader header = new StoreBackupHeader(
                         clusterId,
                         snapshot.revision(),
                         snapshot.compactRevision(),

@@ -47,7 +47,6 @@ final class Proposal extends ProposalQueue.Write implements ProposalCompletion<R
     // The state at the start, which explains a failure.
     private final long startNanos = System.nanoTime();
     private final Status before;
-    private final boolean limitHeld;
 
     /** Why this attempt has asked its session to record {@link Refusal#NO_SPACE}. */
     private io.grpc.@Nullable Status shortage;
@@ -70,7 +69,6 @@ final class Proposal extends ProposalQueue.Write implements ProposalCompletion<R
         this.call = call;
         this.listener = listener;
         this.before = replica.publishedStatus();
-        this.limitHeld = replica.isRequestLimitHeld();
     }
 
     CallContext call() {
@@ -293,9 +291,6 @@ final class Proposal extends ProposalQueue.Write implements ProposalCompletion<R
     }
 
     private EtcdError errorFor(Reason reason) {
-        if (reason == Reason.TOO_LARGE && limitHeld) {
-            return EtcdError.TOO_LARGE_FOR_CLUSTER_VERSION;
-        }
         return reason == Reason.TIMED_OUT
                 ? replica.timeoutClassifier().classify(startNanos, before, replica.status())
                 : EtcdError.of(reason);

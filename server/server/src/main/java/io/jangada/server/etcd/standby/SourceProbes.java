@@ -35,7 +35,6 @@ public record SourceProbes(Replica replica, PeerRpc peers) {
      * @param clusterId that of the standby which must be there; 0 for any cluster
      */
     CompletableFuture<Void> requireAllReach(String endpoints, long clusterId) {
-        // Only a member with cluster version 4 passes its own check, so the others know the call.
         return check(endpoints, clusterId)
                 .thenCompose(_ ->
                         CompletableFuture.allOf(

@@ -72,20 +72,13 @@ public record StandbyLeaderCalls(Replica replica, PeerRpc peers) {
 
     private CompletableFuture<StandbyStatusResponse> askLeader(Bytes request, Duration timeout) {
         ServerId leader = replica.leader();
-        if (leader == null || leader.equals(replica.self()) || !needsLeader(request)) {
+        boolean needsLeader = !request.equals(STATUS) || replica.standby().hasSource();
+if (leader == null || leader.equals(replica.self()) || !needsLeader) {
             return serve(request);
         }
         CompletableFuture<@Nullable Bytes> response = new CompletableFuture<>();
         peers.call(leader, request, timeout, response::complete);
         return response.thenApply(StandbyLeaderCalls::decode);
-    }
-
-    /** Below the cluster version that a request needs, the leader may be of an older release. */
-    private boolean needsLeader(Bytes request) {
-        return request.equals(STATUS)
-                ? replica.standby().hasSource()
-                        && replica.clusterVersion() >= StandbyMachine.CLUSTER_VERSION
-                : replica.clusterVersion() >= ForkRequest.CLUSTER_VERSION;
     }
 
     private CompletableFuture<StandbyStatusResponse> serve(Bytes request) {

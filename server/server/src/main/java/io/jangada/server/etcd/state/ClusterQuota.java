@@ -9,8 +9,7 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * The storage quota in effect: the lowest that a current member has published. Members publish from
- * cluster version 2 on; until then each uses its own. A proposal carries the quota, so members that
+ * The storage quota in effect: the lowest that a current member has published. Until a member has published, it also heeds its own. A proposal carries the quota, so members that
  * disagree for a moment still apply it alike. Thread-safe.
  */
 public final class ClusterQuota {

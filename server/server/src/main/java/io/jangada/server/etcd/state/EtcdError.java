@@ -26,12 +26,6 @@ public enum EtcdError {
     INVALID_SORT_OPTION(Status.Code.INVALID_ARGUMENT, "invalid sort option"),
     INVALID_COMPARE(Status.Code.INVALID_ARGUMENT, "invalid compare in txn request"),
     TOO_LARGE(Status.Code.INVALID_ARGUMENT, "request is too large"),
-    TOO_LARGE_FOR_CLUSTER_VERSION(
-            Status.Code.INVALID_ARGUMENT,
-            "request is too large for cluster version 1, which allows "
-                    + Replica.UNSPLIT_COMMAND_BYTES_MAX
-                    + " bytes; it needs cluster version 2: upgrade all members, and remove"
-                    + " --max-cluster-version"),
     LEASE_NOT_FOUND(Status.Code.NOT_FOUND, "requested lease not found"),
     LEASE_EXISTS(Status.Code.FAILED_PRECONDITION, "lease already exists"),
     LEASE_TTL_TOO_LARGE(Status.Code.OUT_OF_RANGE, "too large lease TTL"),

@@ -6,8 +6,7 @@ import io.jangada.raft.Bytes;
 /**
  * The log entry that takes the place of a session's request which failed the quota or permission
  * check before the log. If an earlier attempt was applied, the node answers with that attempt's
- * result. Otherwise the refusal becomes the request's outcome. Only sessions use the entry, so it
- * belongs to cluster version 2.
+ * result. Otherwise the refusal becomes the request's outcome. Only sessions use the entry.
  */
 public final class RejectedRequest {
     /** The first of the entry's two bytes; see {@link PublishAttributes} for other tags. */

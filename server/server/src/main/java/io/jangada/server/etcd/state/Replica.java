@@ -43,11 +43,6 @@ import java.util.function.Supplier;
  * reads. Thread-safe. Callbacks run on the node's threads, so they must be short.
  */
 public final class Replica implements TimerHost {
-    /** The largest command at cluster version 1, where the node cannot split one over entries. */
-    public static final int UNSPLIT_COMMAND_BYTES_MAX = 4_000_000;
-
-    /** The cluster version from which the node splits large commands. */
-    public static final int SPLIT_COMMANDS_VERSION = 2;
 
     private final NodeRuntime<Result> node;
     private final Supplier<Store> store;
@@ -155,14 +150,7 @@ public final class Replica implements TimerHost {
     }
 
     public boolean isTooLarge(Bytes command) {
-        return command.size() > settings.commandBytesMax()
-                || (command.size() > UNSPLIT_COMMAND_BYTES_MAX && isRequestLimitHeld());
-    }
-
-    /** Whether the cluster version keeps the size of requests below the configured limit. */
-    public boolean isRequestLimitHeld() {
-        return settings.commandBytesMax() > UNSPLIT_COMMAND_BYTES_MAX
-                && node.clusterVersion() < SPLIT_COMMANDS_VERSION;
+        return command.size() > settings.commandBytesMax();
     }
 
     /**
@@ -209,13 +197,7 @@ public final class Replica implements TimerHost {
 
     /** Says why a standby uploads no continuous backup yet; null for any other cluster. */
     public @Nullable String backupObstacle() {
-        if (!isStandby()) {
-            return null;
-        }
-        if (clusterVersion() < ForkRequest.CLUSTER_VERSION) {
-            return "a standby needs cluster version 4 for it, and has " + clusterVersion();
-        }
-        return standby().isEmpty() ? "this standby has no copy of its source yet" : null;
+        return isStandby() && standby.isEmpty() ? "this standby has no copy of its source yet" : null;
     }
 
     public HistoryAlarms historyAlarms() {

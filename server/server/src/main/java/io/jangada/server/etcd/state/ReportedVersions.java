@@ -15,19 +15,11 @@ public final class ReportedVersions {
     /** The format of backups, which etcd 3.6 restores. */
     public static final String STORAGE = EtcdSchema.REPORTED_VERSION;
 
-    /** Below this cluster version, a member may run a release that reports etcd 3.6. */
-    private static final int ETCD_3_7_CLUSTER_VERSION = 4;
+    /** The major and minor etcd version that every member reports at least. */
+public static final String CLUSTER = "3.7";
 
-    private ReportedVersions() {}
+/** The body of {@code /version}. */
+public static final String JSON = "{\"etcdserver\":\"%s\",\"etcdcluster\":\"%s.0\",\"storage\":\"%s\"}".formatted(SERVER, CLUSTER, STORAGE);
 
-    /** Returns the major and minor etcd version that every member reports at least. */
-    public static String cluster(int clusterVersion) {
-        return clusterVersion < ETCD_3_7_CLUSTER_VERSION ? "3.6" : "3.7";
-    }
-
-    /** Returns the body of {@code /version}. */
-    public static String json(int clusterVersion) {
-        return "{\"etcdserver\":\"%s\",\"etcdcluster\":\"%s.0\",\"storage\":\"%s\"}"
-                .formatted(SERVER, cluster(clusterVersion), STORAGE);
-    }
+private ReportedVersions() {}
 }

@@ -43,16 +43,4 @@ final class ReadmissionServiceTest {
                     .hasMessageContaining("user name is empty");
         }
     }
-
-    @Test
-    void namesTheReplacementBelowClusterVersionTwo() throws Exception {
-        try (TestMember member = TestMember.start(directory, TestMember.HELD_AT_VERSION_1);
-                Client client = member.client().build()) {
-            long learner = addLearner(client);
-
-            assertThatThrownBy(() -> client.readmitMember(learner))
-                    .hasMessageContaining("needs cluster version 2")
-                    .hasMessageContaining("member remove %x", learner);
-        }
-    }
 }

@@ -22,7 +22,7 @@ import java.nio.file.Path;
 import java.util.Base64;
 import java.util.Random;
 
-/** Requests above the 4,000,000 bytes of cluster version 1, on a single member. */
+/** Requests that take more than one log entry, on a single member. */
 @Tag("long")
 final class LargeRequestTest {
     private static final String LIMIT = "--max-request-bytes=6000000";
@@ -68,23 +68,7 @@ final class LargeRequestTest {
     }
 
     @Test
-    void clusterVersionOneKeepsTheOldLimitAndSaysWhy() throws Exception {
-        try (TestMember member =
-                TestMember.start(folder, LIMIT, PATIENT, TestMember.HELD_AT_VERSION_1)) {
-            put(member, 3_999_900);
-            TestMember.assertRejected(
-                    () -> put(member, 4_000_000),
-                    Status.Code.INVALID_ARGUMENT,
-                    "etcdserver: request is too large for cluster version 1, which allows 4000000"
-                            + " bytes; it needs cluster version 2: upgrade all members, and remove"
-                            + " --max-cluster-version");
-            assertThat(putJson(member, 5_000_000)).contains("too large for cluster version 1");
-            assertStored(member, 3_999_900);
-        }
-    }
-
-    @Test
-    void clusterVersionTwoHonoursTheFlagInGrpcAndJson() throws Exception {
+    void honoursTheFlagInGrpcAndJson() throws Exception {
         try (TestMember member = TestMember.start(folder, LIMIT, PATIENT)) {
             put(member, 5_999_900);
             assertStored(member, 5_999_900);

@@ -115,7 +115,7 @@ class BackupSenderTest {
                 new BackupDiskLimit(database::store, freeBytes::get, smallStoreBytes);
         return new BackupSender(
                 snapshots,
-                new BackupEncoder(7, 1, () -> ClusterVersion.LATEST, () -> false),
+                new BackupEncoder(7, 1, () -> false),
                 new BackupSender.BackupLimits(
                         () -> backupsMax, stallCheckInterval, 2, batchChunks, disk),
                 LOG);
@@ -397,7 +397,7 @@ class BackupSenderTest {
     @ParameterizedTest
     @EnumSource(names = {"ETCD", "JANGADA"})
     void measuringCanBeGivenUp(BackupFormat format) {
-        BackupEncoder encoder = new BackupEncoder(7, 1, () -> ClusterVersion.LATEST, () -> false);
+        BackupEncoder encoder = new BackupEncoder(7, 1, () -> false);
         try (StoreImage snapshot = database.snapshot()) {
             assertThatThrownBy(() ->
                             encoder.encode(

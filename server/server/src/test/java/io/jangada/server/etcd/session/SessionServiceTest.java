@@ -522,18 +522,4 @@ final class SessionServiceTest {
             member.stop();
         }
     }
-
-    @Test
-    void clusterVersionOneRefusesSessions() throws Exception {
-        launch(TestMember.HELD_AT_VERSION_1);
-        var _ = kv(channel).put(put("a", "1"));
-        Rejection tooOld =
-                Rejection.ofAttempt(
-                        "FAILED_PRECONDITION: jangada: sessions need cluster version 2: upgrade all"
-                                + " members, and remove --max-cluster-version");
-        assertThat(Rejection.of(() -> open(channel, 0))).isEqualTo(tooOld);
-        assertThat(Rejection.of(() -> kv(attempt(channel, UNKNOWN_SESSION, 1)).put(put("a", "2"))))
-                .isEqualTo(tooOld);
-        assertThat(version(channel, "a")).isEqualTo(1);
-    }
 }

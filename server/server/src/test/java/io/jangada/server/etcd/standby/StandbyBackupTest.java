@@ -178,7 +178,6 @@ final class StandbyBackupTest {
     void savesNothingBeforeTheFirstCopy() throws Exception {
         try (var silent = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"));
                 TestMember standby = follow("127.0.0.1:" + silent.getLocalPort())) {
-            Await.until("cluster version 4", () -> standby.replica().clusterVersion() >= 4);
 
             TestMember.assertRejected(
                     () -> backUpNow(standby),

@@ -19,7 +19,7 @@ function row({ id, cause, forkRevision, firstRevision, timeMillis }, index) {
 
 /** @param {import('../api/types.js').ClusterState} state */
 export function historiesTable({ histories }) {
-  if (histories.length === 0) return placeholder('This store has no history yet. It gets one at cluster version 4, or with a copy of a source that has one.');
+  if (histories.length === 0) return placeholder('This store has no history yet. A standby gets one with a copy of a source that has one.');
   return html`<div class="scroll histories" tabindex="0" role="group" aria-label="Table of histories"><table>
     <thead><tr><th>History</th><th>Origin</th><th>Began</th><th class="numeric">At revision</th><th class="numeric">Jumped to</th></tr></thead>
     <tbody>${histories.toReversed().map(row)}</tbody>

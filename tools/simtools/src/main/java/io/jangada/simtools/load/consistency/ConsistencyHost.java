@@ -97,7 +97,7 @@ final class ConsistencyHost implements CheckHost {
         if (hasCaughtUp()) {
             thread.wake();
         } else {
-            var unused =
+            var _ =
                     process.member()
                             .read(ReadMode.READ_INDEX)
                             .thenRun(
@@ -203,27 +203,19 @@ final class ConsistencyHost implements CheckHost {
     }
 
     @Override
-    public int clusterVersion() {
-        return process.member().clusterVersion();
-    }
-
-    @Override
     public long compactRevision() {
         return database.store().compactRevision();
     }
 
     @Override
     public void propose(Bytes command) {
-        if (!load.allowsChecks()) {
-            reporter.violation("K5", id() + " proposed a consistency check at cluster version 1");
-        }
         if (hashing) {
             // The verdict on this hash may still wait for the reports of slower members.
             process.world().find(CatchUpRaces.class).ifPresent(races -> races.provokeRestore(id()));
         }
         hashing = false; // The checker proposes nothing during a hash, and a report at its end.
         if (!load.hasEnded()) {
-            var unused = process.member().propose(command);
+            var _ = process.member().propose(command);
         }
     }
 
@@ -291,7 +283,7 @@ final class ConsistencyHost implements CheckHost {
     }
 
     @Override
-    public void startCheckSkipped(String reason) {
+    public void startCheckSkipped() {
         reporter.count(ConsistencyCase.START_CHECK_SKIPPED);
         alarmCheck.excuseStartCheck();
     }

@@ -47,7 +47,6 @@ public final class ConsistencyLoad extends ClientLoad {
     /** The state machines of the members that are up. */
     final Map<ServerId, DivergingReplica> running = new TreeMap<>();
 
-    private boolean allowsChecks;
     private boolean ended;
 
     private ConsistencyLoad(long seed, Setup setup) {
@@ -115,14 +114,11 @@ public final class ConsistencyLoad extends ClientLoad {
     }
 
     private void disarm(Cluster<Result> cluster) {
-        if (allowsChecks) {
-            cluster.propose(
+        cluster.propose(
                     choice.below(cluster.members()),
                     ConsistencyChecker.disarmCommand(
                             choice.happens(0.5) ? 0 : 1 + choice.below(cluster.members())),
-                    answer -> {});
-        }
-    }
+                    answer -> {}); }
 
     /** Runs {@code action} at random intervals of up to {@code nanos} during the fault phase. */
     private void repeat(Cluster<Result> cluster, long nanos, Runnable action) {
@@ -140,15 +136,6 @@ public final class ConsistencyLoad extends ClientLoad {
     @Override
     public boolean isIdle() {
         return isStopped();
-    }
-
-    void onClusterVersionRaised(int version) {
-        allowsChecks |= version > ClusterVersion.INITIAL;
-    }
-
-    /** Whether any member has applied the entry that raises the cluster version to 2. */
-    boolean allowsChecks() {
-        return allowsChecks;
     }
 
     /**

@@ -93,9 +93,4 @@ final class DivergingReplica implements EngineDatabase.Checker {
     public void onRestoreEnded() {
         host().onRestored();
     }
-
-    @Override
-    public void onClusterVersionRaised(int version) {
-        load.onClusterVersionRaised(version);
-    }
 }

@@ -18,8 +18,7 @@ import java.util.function.Supplier;
 /**
  * One watch on one member, checked against the model (I19): every event of the span arrives once,
  * in revision order and in whole revisions, and nothing that a compaction has discarded arrives.
- * The order of events within one revision is not checked here, because it may differ between
- * members at cluster version 1. From version 2 on it is part of their snapshots, which must be
+ * The order of events within one revision is not checked here, because it is part of the members' snapshots, which must be
  * equal (I13).
  */
 final class CheckedWatch implements Watcher.Listener {
