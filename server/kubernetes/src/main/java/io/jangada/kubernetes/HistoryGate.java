@@ -44,7 +44,7 @@ final class HistoryGate {
                 return forceOnceAlone();
             }
             reservedPolls = 0;
-            // Members of release 0.6.0 serve without recording a history.
+            // The ConfigMap may have lost the history while the members served.
             return forcesNow || (state.history() == null && hasOtherClusterQuorum(data))
                     ? otherHistory(data)
                     : record(data);

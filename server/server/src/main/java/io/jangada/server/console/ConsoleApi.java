@@ -54,7 +54,7 @@ public final class ConsoleApi {
 
     /** The console's own calls, each with its equivalent in the API. */
     static final Map<String, MethodDescriptor<?, ?>> OWN_CALLS =
-            Map.of("state", MaintenanceGrpc.getStatusMethod(), "keys", KVGrpc.getRangeMethod());
+            Map.of("state", MaintenanceGrpc.getStatusMethod());
 
     private ConsoleApi() {}
 
@@ -81,9 +81,6 @@ public final class ConsoleApi {
                     Objects.requireNonNull(gateway.methodAt("/v3/" + call), call));
         }
         if (gatewayEnabled) {
-            KeyPager pager = new KeyPager(services.executor());
-            methods.put(
-                    ConsoleRoutes.API_PATH + "keys", services.guard(ownCall("keys", pager::read)));
             GRPC_CALLS.forEach((call, method) ->
                     methods.put(ConsoleRoutes.API_PATH + call, find(services, method)));
         }

@@ -274,7 +274,7 @@ final class AuditedMemberTest {
             awaitLine("'kind':'read','user':'root'", "'key':'r'", "'revision':1", "'ok'");
             RawCalls.json(
                     member,
-                    "/console/api/keys",
+                    "/console/api/kv/range",
                     "{\"key\":\"%s\",\"range_end\":\"%s\"}".formatted(base64("p"), base64("q")),
                     "jangada-console",
                     "1",

@@ -133,7 +133,7 @@ final class ConsoleTest {
         try (TestMember member = TestMember.start(directory, "--enable-grpc-gateway=false")) {
             assertThat(call(member, "state", "").statusCode()).isEqualTo(200);
             for (String path :
-                    List.of("keys", "kv/range", "kv/txn", "maintenance/snapshot", "top")) {
+                    List.of("keys/list", "kv/range", "kv/txn", "maintenance/snapshot", "top")) {
                 assertThat(call(member, path, "").statusCode()).as(path).isEqualTo(404);
             }
         }
@@ -249,31 +249,6 @@ final class ConsoleTest {
     }
 
     @Test
-    void listsKeysInPagesAndFolders() throws Exception {
-        try (TestMember member = TestMember.start(directory)) {
-            for (int i = 100; i < 160; i++) {
-                put(member, "a/dir/" + i);
-            }
-            put(member, "a/dir0");
-            put(member, "b");
-
-            JsonObject folders = json(call(member, "keys", range("a/", "a0", "folders_after")));
-            assertThat(keys(folders)).containsExactly("a/dir/", "a/dir0");
-            assertThat(folders.has("next")).isFalse();
-
-            JsonObject first = json(call(member, "keys", range("a/", "a0", "ignored")));
-            assertThat(keys(first)).hasSize(50);
-            String next = decode(first.get("next"));
-            assertThat(keys(json(call(member, "keys", range(next, "a0", "ignored")))))
-                    .hasSize(11)
-                    .startsWith("a/dir/150");
-            for (String malformed : List.of("{}", "{\"key\":\"!\",\"range_end\":1}", "[")) {
-                assertThat(call(member, "keys", malformed).statusCode()).isEqualTo(400);
-            }
-        }
-    }
-
-    @Test
     void checksPermissionsLikeApi() throws Exception {
         try (TestMember member = TestMember.start(directory, "--bcrypt-cost=4")) {
             put(member, "a/1");
@@ -285,15 +260,11 @@ final class ConsoleTest {
             JsonObject login = api(member, "auth/authenticate", "{'name':'u','password':'p'}");
             String[] token = {"authorization", login.get("token").getAsString()};
 
-            assertThat(keys(json(call(member, "keys", range("a/", "a0", "x"), token))))
-                    .containsExactly("a/1");
-            assertThat(call(member, "keys", range("a/", "a0", "x")).body())
+            assertThat(json(call(member, "kv/range", range("a/", "a0", "x"), token)).getAsJsonArray("kvs")).hasSize(1);
+            assertThat(call(member, "kv/range", range("a/", "a0", "x")).body())
                     .contains("user name is empty");
             for (String path :
-                    List.of(
-                            "keys",
-                            "kv/range",
-                            "kv/compaction",
+                    List.of("kv/range", "kv/compaction",
                             "cluster/member/promote",
                             "cluster/member/remove",
                             "cluster/member/readmit",
@@ -318,7 +289,7 @@ final class ConsoleTest {
                 TestMember.start(
                         directory, certificates.secureSingleMemberFlags(FreePorts.free()))) {
             useCertificate(certificates, "root");
-            for (String path : List.of("state", "keys", "kv/range", "maintenance/snapshot")) {
+            for (String path : List.of("state", "kv/range", "maintenance/snapshot")) {
                 assertThat(call(member, path, range("a", "b", "x")).body())
                         .as(path)
                         .contains("permission denied");
@@ -341,7 +312,7 @@ final class ConsoleTest {
 
             useCertificate(certificates, "app");
             assertThat(call(member, "state", "").body()).contains("permission denied");
-            assertThat(call(member, "keys", range("a", "b", "x")).body())
+            assertThat(call(member, "kv/range", range("a", "b", "x")).body())
                     .contains("permission denied");
         }
     }
@@ -365,19 +336,8 @@ final class ConsoleTest {
                 .formatted(encode(key), encode(end), field);
     }
 
-    private static List<String> keys(JsonObject page) {
-        List<String> keys = new ArrayList<>();
-        page.getAsJsonArray("entries")
-                .forEach(entry -> keys.add(decode(entry.getAsJsonObject().get("key"))));
-        return keys;
-    }
-
     private static String encode(String text) {
         return Base64.getEncoder().encodeToString(text.getBytes(UTF_8));
-    }
-
-    private static String decode(JsonElement base64) {
-        return new String(Base64.getDecoder().decode(base64.getAsString()), UTF_8);
     }
 
     private static JsonObject json(HttpResponse<String> response) {
