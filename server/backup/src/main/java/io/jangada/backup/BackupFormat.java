@@ -17,7 +17,6 @@ public enum BackupFormat {
     /** Jangada's own format, which is smaller. */
     JANGADA;
 
-
     /** The spellings of all formats. */
     public static List<String> names() {
         return Arrays.stream(values()).map(BackupFormat::toString).toList();

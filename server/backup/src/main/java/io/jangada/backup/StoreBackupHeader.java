@@ -87,7 +87,7 @@ public record StoreBackupHeader(
         to.putLong(clusterId).putLong(revision).putLong(compactRevision);
         to.putLong(keys).putLong(snapshotBytes).putLong(index);
         to.put(VERSION_OFFSET, version.getBytes(StandardCharsets.US_ASCII));
-        to.putInt(CLUSTER_VERSION_OFFSET,  clusterVersion);
+        to.putInt(CLUSTER_VERSION_OFFSET, clusterVersion);
         to.putInt(CRC_OFFSET, crc(to.slice(0, CRC_OFFSET)));
         return to.clear();
     }

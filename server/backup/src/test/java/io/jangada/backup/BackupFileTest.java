@@ -274,7 +274,9 @@ class BackupFileTest {
     }
 
     @Test
-void headerHasTheClusterVersion() throws Exception { clusterVersion = 2; byte[] raised = small();
+    void headerHasTheClusterVersion() throws Exception {
+        clusterVersion = 2;
+        byte[] raised = small();
         assertThat(ByteBuffer.wrap(raised).getInt(8)).isEqualTo(2);
         assertThat(read(raised).header().clusterVersion()).isEqualTo(2);
 

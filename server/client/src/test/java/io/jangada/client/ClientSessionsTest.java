@@ -296,7 +296,7 @@ final class ClientSessionsTest {
             StreamObserver<?> open = opening.join();
             CompletableFuture<Result.Put> second = client.async().put(PUT);
             context.cancel(null);
-            open.onError(Failure.CLUSTER_VERSION.status().asException());
+            open.onError(Status.FAILED_PRECONDITION.asException());
             second.join();
             assertThatThrownBy(first::join).hasCauseInstanceOf(CallException.class);
         }
@@ -314,8 +314,8 @@ final class ClientSessionsTest {
     }
 
     @Test
-    void writesWithoutSessionUntilClusterVersionRises() throws Exception {
-        cluster.openReplies.add(error(Failure.CLUSTER_VERSION.status()));
+    void writesWithoutSessionWhileOpeningIsRefused() throws Exception {
+        cluster.openReplies.add(error(Status.FAILED_PRECONDITION));
         cluster.putReplies.add(LEADER_CHANGED);
         try (Client client = client()) {
             assertThat(unknownOutcomeOfPut(client)).hasMessage("etcdserver: leader changed");

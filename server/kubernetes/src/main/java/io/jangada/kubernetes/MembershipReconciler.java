@@ -28,7 +28,6 @@ public final class MembershipReconciler implements Agent {
     private static final System.Logger LOG = System.getLogger(MembershipReconciler.class.getName());
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-
     private final StatefulSetConfig set;
     private final StatefulSetApi api;
     private final PodMember member;
@@ -113,7 +112,7 @@ public final class MembershipReconciler implements Agent {
             ServerId former = state.formerMember(pod);
             if (former != null && member.isRemoved(former)) {
                 api.update(current -> current.withConfirmedRemoval(pod, former));
-            } else if (former != null ) {
+            } else if (former != null) {
                 refused.add(pod);
                 continue;
             }

@@ -23,7 +23,6 @@ public interface PodMember {
 
     List<FollowerStatus> followers();
 
-
     boolean isRemoved(ServerId id);
 
     CompletableFuture<ChangeOutcome> changeMembers(Members expected, Members next);

@@ -74,9 +74,6 @@ public final class SessionMetadata {
          */
         EXPIRED(Status.Code.FAILED_PRECONDITION, "session expired or not found"),
 
-        /** The cluster is at version 1. The call had no effect. */
-        CLUSTER_VERSION(Status.Code.FAILED_PRECONDITION, "sessions need cluster version 2"),
-
         /** The sequence number is beyond the session's window. This attempt had no effect. */
         WINDOW_EXCEEDED(Status.Code.RESOURCE_EXHAUSTED, "too many incomplete requests in session"),
 

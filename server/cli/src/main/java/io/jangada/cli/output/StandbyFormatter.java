@@ -107,7 +107,8 @@ public final class StandbyFormatter {
         return outcome
                 + line("keep all writers off the old source " + status.getSource())
                 + line(
-                        (isForced ? "it is not fenced"
+                        (isForced
+                                        ? "it is not fenced"
                                         : status.getProblem().isEmpty()
                                                 ? "it is fenced"
                                                 : "its fence has not held")

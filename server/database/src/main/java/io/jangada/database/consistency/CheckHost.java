@@ -16,7 +16,6 @@ public interface CheckHost {
     /** Whether the member has applied everything that was committed before it started. */
     boolean hasCaughtUp();
 
-
     long compactRevision();
 
     /** Proposes a command, without waiting. The proposal may be lost. */
@@ -41,7 +40,8 @@ public interface CheckHost {
     default void checked(CheckResult result) {}
 
     /**
-     * Reports that the member serves although too few voters have reported a hash for the check at its start.
+     * Reports that the member serves although too few voters have reported a hash for the check at
+     * its start.
      */
     default void startCheckSkipped() {}
 }

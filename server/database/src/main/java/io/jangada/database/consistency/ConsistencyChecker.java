@@ -363,8 +363,7 @@ public final class ConsistencyChecker implements AutoCloseable {
 
     private void requestIfDue(CheckHost host, Members members, long nowNanos) {
         boolean hasPeers = members.all().size() > 1;
-        if (trust == StoreTrust.UNCHECKED
-                && (!hasPeers ||  requestCount >= START_REQUESTS_MAX)) {
+        if (trust == StoreTrust.UNCHECKED && (!hasPeers || requestCount >= START_REQUESTS_MAX)) {
             trust = StoreTrust.TRUSTED;
             if (hasPeers) {
                 host.startCheckSkipped();

@@ -106,8 +106,7 @@ public final class LockProtocol {
      * @param queue all keys of the lock or election
      * @param value the value of a campaign; null for a lock, which keeps an existing key's value
      */
-    public LockProtocol(
-            KeyRange queue, Key key, long lease, @Nullable Value value) {
+    public LockProtocol(KeyRange queue, Key key, long lease, @Nullable Value value) {
         this.queue = queue;
         this.key = key;
         this.lease = lease;

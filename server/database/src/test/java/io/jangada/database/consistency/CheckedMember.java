@@ -125,6 +125,7 @@ final class CheckedMember implements CheckHost {
     }
 
     @Override
-    public void startCheckSkipped() { skippedStartChecks++;
+    public void startCheckSkipped() {
+        skippedStartChecks++;
     }
 }

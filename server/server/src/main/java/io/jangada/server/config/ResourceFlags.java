@@ -6,7 +6,6 @@ import io.jangada.database.internal.timer.AutoCompaction;
 import io.jangada.frontend.memory.MemoryBudget;
 import io.jangada.node.Seed;
 import io.jangada.server.etcd.state.ClusterQuota;
-import io.jangada.server.etcd.state.Replica;
 
 import org.jspecify.annotations.Nullable;
 
@@ -24,17 +23,15 @@ record ResourceFlags(Flags flags, List<String> warnings) {
     /** The copies of one request, which are most in JSON, must fit beside the queues and caches. */
     private static final int HEAP_BYTES_PER_REQUEST_BYTE = 20;
 
-/** Even the smallest heap serves requests of this size. */
-private static final int REQUEST_BYTES_OF_ANY_HEAP = 4_000_000;
+    /** Even the smallest heap serves requests of this size. */
+    private static final int REQUEST_BYTES_OF_ANY_HEAP = 4_000_000;
 
     /**
      * Lowers a limit that the heap cannot serve, because one request could then stop the member.
      */
     int requestBytesMax(long heapBytes) throws StartupException {
         long wanted = flags.get(ServerFlags.MAX_REQUEST_BYTES, warnings);
-        long fits =
-                Math.max(
-                        REQUEST_BYTES_OF_ANY_HEAP, heapBytes / HEAP_BYTES_PER_REQUEST_BYTE);
+        long fits = Math.max(REQUEST_BYTES_OF_ANY_HEAP, heapBytes / HEAP_BYTES_PER_REQUEST_BYTE);
         if (wanted > fits) {
             long neededMiB = Math.ceilDiv(wanted * HEAP_BYTES_PER_REQUEST_BYTE, 1 << 20);
             warnings.add(

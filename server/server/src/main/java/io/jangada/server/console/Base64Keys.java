@@ -2,7 +2,6 @@ package io.jangada.server.console;
 
 import io.jangada.kv.Key;
 
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 

@@ -24,11 +24,11 @@ import java.util.stream.Collectors;
 
 /**
  * Publishes this member's name, priority, client URLs and quota through the log, and logs why the
- * quota in effect differs from a member's flag. It checks again after commands are applied, which may publish another member's quota.
+ * quota in effect differs from a member's flag. It checks again after commands are applied, which
+ * may publish another member's quota.
  */
 final class AttributePublisher implements NodeListener {
     private static final System.Logger LOG = System.getLogger(AttributePublisher.class.getName());
-
 
     private static final Duration CHECK_DELAY = Duration.ofMillis(250);
 
@@ -83,7 +83,7 @@ final class AttributePublisher implements NodeListener {
     }
 
     private void check() {
-        if ( publication.isDone()) {
+        if (publication.isDone()) {
             publication = publish();
             if (publication.getNow(false)) {
                 logDifference();

@@ -176,7 +176,10 @@ final class ConsistencyCheckRunner implements CheckHost, Agent, AutoCloseable {
 
     @Override
     public void startCheckSkipped() {
-        LOG.log(Level.WARNING, "serving without the initial consistency check: too few voters have reported a hash in time");
+        LOG.log(
+                Level.WARNING,
+                "serving without the initial consistency check: too few voters have reported a hash"
+                        + " in time");
     }
 
     /** Ends the checks. A turn that is still running may then fail without stopping the member. */

@@ -114,10 +114,7 @@ public record HealthEndpoints(Replica replica, MemberMetrics metrics, RouteHandl
     }
 
     private void version(HttpExchange exchange) {
-        exchange.respond(
-                HttpResponseStatus.OK,
-                HttpExchange.JSON,
-                ReportedVersions.JSON);
+        exchange.respond(HttpResponseStatus.OK, HttpExchange.JSON, ReportedVersions.JSON);
     }
 
     private void scrape(HttpExchange exchange) {

@@ -8,7 +8,6 @@ import io.jangada.frontend.RequestSender;
 import io.jangada.frontend.memory.MemoryAccount;
 import io.jangada.frontend.memory.MemoryKind;
 import io.jangada.frontend.memory.Reservation;
-import io.jangada.node.ClusterVersion;
 import io.jangada.server.etcd.state.MemberView;
 import io.jangada.server.etcd.state.ReportedVersions;
 import io.netty.buffer.Unpooled;
@@ -27,7 +26,6 @@ import org.jspecify.annotations.Nullable;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.function.IntSupplier;
 
 /**
  * The paths {@code /version} and {@code /members} of the peer port, in etcd's format. Thread-safe.
@@ -88,10 +86,7 @@ public final class PeerEndpoints {
             return refusal;
         }
         return path.equals("/version")
-                ? response(
-                        HttpResponseStatus.OK,
-                        JSON,
-                        ReportedVersions.JSON)
+                ? response(HttpResponseStatus.OK, JSON, ReportedVersions.JSON)
                 : listMembers();
     }
 

@@ -260,11 +260,16 @@ final class ConsoleTest {
             JsonObject login = api(member, "auth/authenticate", "{'name':'u','password':'p'}");
             String[] token = {"authorization", login.get("token").getAsString()};
 
-            assertThat(json(call(member, "kv/range", range("a/", "a0", "x"), token)).getAsJsonArray("kvs")).hasSize(1);
+            assertThat(
+                            json(call(member, "kv/range", range("a/", "a0", "x"), token))
+                                    .getAsJsonArray("kvs"))
+                    .hasSize(1);
             assertThat(call(member, "kv/range", range("a/", "a0", "x")).body())
                     .contains("user name is empty");
             for (String path :
-                    List.of("kv/range", "kv/compaction",
+                    List.of(
+                            "kv/range",
+                            "kv/compaction",
                             "cluster/member/promote",
                             "cluster/member/remove",
                             "cluster/member/readmit",

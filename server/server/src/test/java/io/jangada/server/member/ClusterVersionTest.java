@@ -135,14 +135,16 @@ final class ClusterVersionTest {
     }
 
     @Test
-void holdOfAnOlderReleaseIsRefusedWithTheStepToTake() {
-for (String version : List.of("1", "2", "3")) {
-assertThatThrownBy(() -> maxClusterVersion(Map.of(), "--max-cluster-version=" + version))
-.hasMessageContainingAll("at least 4, was " + version, "remove the hold under 0.8.0 first");
-}
-}
+    void holdOfAnOlderReleaseIsRefusedWithTheStepToTake() {
+        for (String version : List.of("1", "2", "3")) {
+            assertThatThrownBy(
+                            () -> maxClusterVersion(Map.of(), "--max-cluster-version=" + version))
+                    .hasMessageContainingAll(
+                            "at least 4, was " + version, "remove the hold under 0.8.0 first");
+        }
+    }
 
-private int maxClusterVersion(Map<String, String> environment, String... flags)
+    private int maxClusterVersion(Map<String, String> environment, String... flags)
             throws StartupException {
         List<String> arguments = TestMember.arguments(folder.resolve("data"), 1, flags);
         return ConfigLoader.load(Flags.read(arguments, environment)).maxClusterVersion();

@@ -22,8 +22,8 @@ import io.jangada.api.jangadapb.StandbyGrpc;
 import io.jangada.api.jangadapb.StandbyProbeRequest;
 import io.jangada.api.jangadapb.StandbyRejoinRequest;
 import io.jangada.api.jangadapb.StandbyStatusRequest;
-import io.jangada.database.ForkRequest;
 import io.jangada.kv.Histories;
+import io.jangada.node.ClusterVersion;
 import io.jangada.standby.source.SourceControl;
 import io.jangada.standby.source.StandbyException;
 
@@ -52,11 +52,13 @@ final class EtcdControl implements SourceControl {
         StatusResponse status =
                 channel.call(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
         StatusVersions reported = StatusVersions.of(status);
-if (!reported.release().isEmpty() && reported.clusterVersion() < ForkRequest.CLUSTER_VERSION) {
-throw StandbyException.failed("the source is at cluster version %d, and must be at %d or later; upgrade it, and remove --max-cluster-version there".formatted(reported.clusterVersion(), ForkRequest.CLUSTER_VERSION));
-}
-versions = reported;
-return status;
+        if (!reported.release().isEmpty() && reported.clusterVersion() < ClusterVersion.MINIMUM) {
+            throw StandbyException.failed(
+                    "the source is at cluster version %d, and must be at %d or later; upgrade it, and remove --max-cluster-version there"
+                            .formatted(reported.clusterVersion(), ClusterVersion.MINIMUM));
+        }
+        versions = reported;
+        return status;
     }
 
     private StatusVersions versions() throws StatusException {
@@ -80,13 +82,15 @@ return status;
     }
 
     private Role role() throws StatusException {
-        return switch (channel.call(StandbyGrpc.getStatusMethod(), StandbyStatusRequest.getDefaultInstance()).getState()) {
-case "none" -> Role.PRIMARY;
-case "promoted" -> Role.PROMOTED;
-case "fenced" -> Role.FENCED;
-default -> Role.STANDBY;
-};
-}
+        return switch (channel.call(
+                        StandbyGrpc.getStatusMethod(), StandbyStatusRequest.getDefaultInstance())
+                .getState()) {
+            case "none" -> Role.PRIMARY;
+            case "promoted" -> Role.PROMOTED;
+            case "fenced" -> Role.FENCED;
+            default -> Role.STANDBY;
+        };
+    }
 
     @Override
     public CompletableFuture<List<String>> clientUrls() {
@@ -198,8 +202,8 @@ default -> Role.STANDBY;
     public CompletableFuture<Void> checkReaches(String endpoints, long clusterId) {
         return run(() -> {
             if (isEtcd()) {
-throw StandbyException.refused("the source is etcd, which cannot follow");
-}
+                throw StandbyException.refused("the source is etcd, which cannot follow");
+            }
             callJangada(
                     StandbyGrpc.getProbeMethod(),
                     StandbyProbeRequest.newBuilder()

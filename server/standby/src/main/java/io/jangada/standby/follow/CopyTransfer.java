@@ -1,12 +1,7 @@
 package io.jangada.standby.follow;
 
-import io.jangada.database.ForkRequest;
-import io.jangada.database.internal.snapshot.StoreSnapshotHeader;
-import io.jangada.database.internal.snapshot.StoreSnapshotReader;
-import io.jangada.kv.KeyValue;
 import io.jangada.raft.Bytes;
 import io.jangada.standby.source.SourceConnection;
-import io.jangada.standby.source.StandbyException;
 import io.jangada.standby.state.AuthStamp;
 import io.jangada.standby.state.StandbyCommand;
 
@@ -29,7 +24,6 @@ final class CopyTransfer {
         this.monitor = monitor;
         this.check = link.state().hasCopy() ? new CopyCheck(link::store) : null;
     }
-
 
     CompletableFuture<Void> run() {
         LOG.log(Level.INFO, "the standby copies a snapshot of " + link.state().sourceName());

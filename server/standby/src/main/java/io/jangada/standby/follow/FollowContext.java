@@ -1,9 +1,7 @@
 package io.jangada.standby.follow;
 
-import io.jangada.database.ForkRequest;
 import io.jangada.node.internal.runtime.Clock;
 import io.jangada.standby.source.Source;
-import io.jangada.standby.source.StandbyException;
 import io.jangada.standby.state.StandbyMachine;
 
 import java.time.InstantSource;

@@ -68,7 +68,7 @@ final class SourceMonitor {
     private CompletableFuture<Void> discoverMembers() {
         return link.askControl(SourceControl::clientUrls)
                 .thenCompose(urls ->
-                        urls.equals(link.state().route().members()) 
+                        urls.equals(link.state().route().members())
                                 ? Scope.done()
                                 : link.propose(new StandbyCommand.SetMembers(urls)));
     }

@@ -180,8 +180,7 @@ abstract class CurlCases {
     @Test
     void versionEndpointReportsEtcdVersion() {
         assertThat(curl(member(0) + "/version").out())
-                .matches(
-                        "\\{\"etcdserver\":\"3\\.7\\.0\",\"etcdcluster\":\"3\\.7\\.0\".*}\n200");
+                .matches("\\{\"etcdserver\":\"3\\.7\\.0\",\"etcdcluster\":\"3\\.7\\.0\".*}\n200");
     }
 
     /** Returns the response body, followed by the HTTP status on its own line. */

@@ -8,7 +8,6 @@ import io.jangada.client.CallException;
 import io.jangada.client.Client;
 import io.jangada.client.Compare;
 import io.jangada.client.Operation;
-import io.jangada.client.VersionedStatus;
 import io.jangada.e2e.support.EndToEndCluster;
 import io.jangada.e2e.support.WriteAudit;
 import io.jangada.e2e.support.WriteLoad;

@@ -117,7 +117,8 @@ final class SecureRunbooksIT {
             Await.sparingly(
                     "the cluster version rises",
                     () ->
-                            a.call(client -> client.versionedStatus(a.clientUrl())).clusterVersion() == 5);
+                            a.call(client -> client.versionedStatus(a.clientUrl())).clusterVersion()
+                                    == 5);
         });
     }
 

@@ -8,7 +8,6 @@ import io.jangada.backup.archive.upload.BackupUploader;
 import io.jangada.backup.archive.upload.LineageExchange;
 import io.jangada.database.StoreImage;
 import io.jangada.kv.History;
-import io.jangada.node.ClusterVersion;
 import io.jangada.node.ImageOutcome;
 import io.jangada.node.ReadMode;
 import io.jangada.node.ReadOutcome;
@@ -201,8 +200,7 @@ final class SimPodBackup implements BackupSource {
     @Override
     public Snapshot takeSnapshot() throws IOException {
         awaitCommitted();
-        if ( await(member.snapshot())
-                        instanceof ImageOutcome.Taken(long index, StoreImage store)) {
+        if (await(member.snapshot()) instanceof ImageOutcome.Taken(long index, StoreImage store)) {
             return new HeldSnapshot(clusterId(), index, store, () -> {});
         }
         throw new IOException("this member cannot take a snapshot");

@@ -41,7 +41,6 @@ public record EngineDatabase(DurableDatabase database, Checker checker, Choice c
 
         default void onRestoreEnded() {}
 
-
         /** Called when the store was replaced between two batches of commands. */
         default void onStoreReplaced() {}
 

@@ -42,7 +42,6 @@ public final class LockLoad implements Workload<Result>, HealingGoal {
     private static final long RETRY_NANOS = Duration.ofMillis(200).toNanos();
     private static final int CLIENTS = 3;
 
-
     final Choice choice;
     boolean isStopped;
 

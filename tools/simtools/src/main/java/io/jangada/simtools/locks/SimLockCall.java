@@ -2,7 +2,6 @@ package io.jangada.simtools.locks;
 
 import io.jangada.database.lock.LockProtocol;
 import io.jangada.database.lock.PendingClaims;
-import io.jangada.kv.KeyValue;
 import io.jangada.kv.Result;
 import io.jangada.kv.Txn;
 import io.jangada.kv.Value;
@@ -26,7 +25,6 @@ final class SimLockCall {
     private final LockLoad load;
     private final Contender contender;
     private final LockProtocol protocol;
-
 
     private @Nullable LockProcess process;
     private boolean isEnded;
@@ -70,7 +68,7 @@ final class SimLockCall {
     }
 
     private void write(LockProtocol.Write write) {
-boolean creates = !write.txn().failure().isEmpty();
+        boolean creates = !write.txn().failure().isEmpty();
         LockProcess proposer = Objects.requireNonNull(process);
         PendingClaims.Claim claim = proposer.claims.track(write);
         int restores = proposer.restores();

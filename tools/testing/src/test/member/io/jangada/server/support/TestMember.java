@@ -35,7 +35,6 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.lang.reflect.Field;
-import java.lang.reflect.RecordComponent;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -60,6 +59,8 @@ public final class TestMember implements AutoCloseable {
     private final ServerConfig config;
     private final MemberServer member;
 
+    /** Makes backups have the format of cluster version 1. */
+    public static final String HELD_AT_VERSION_1 = "--backup-format=jangada";
 
     private final AtomicLong skippedNanos;
     private final InetSocketAddress address;
@@ -144,7 +145,8 @@ public final class TestMember implements AutoCloseable {
     }
 
     /**
-     * Waits until the cluster is at the highest version that this member allows, and the member has published its quota. The first checkpoint may still follow.
+     * Waits until the cluster is at the highest version that this member allows, and the member has
+     * published its quota. The first checkpoint may still follow.
      */
     public void awaitLatestClusterVersion() {
         long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);

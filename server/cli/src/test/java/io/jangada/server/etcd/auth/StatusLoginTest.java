@@ -1,6 +1,5 @@
 package io.jangada.server.etcd.auth;
 
-import org.junit.jupiter.params.provider.ValueSource;
 import static io.jangada.server.etcd.ClientCommandsTest.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -15,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -122,8 +121,7 @@ final class StatusLoginTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void memberRestartedWithoutQuorumKnowsWhetherALoginIsNeeded(boolean enabled)
-            throws Exception {
+    void memberRestartedWithoutQuorumKnowsWhetherALoginIsNeeded(boolean enabled) throws Exception {
         List<Integer> ports = List.of(FreePorts.free(), FreePorts.free());
         String timeout = "--election-timeout=500";
         try (TestMember first = TestMember.launch(folder, ports, 0, timeout);

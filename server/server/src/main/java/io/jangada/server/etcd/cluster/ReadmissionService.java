@@ -6,13 +6,11 @@ import io.jangada.api.jangadapb.AdminGrpc;
 import io.jangada.api.jangadapb.MemberReadmitRequest;
 import io.jangada.api.jangadapb.MemberReadmitResponse;
 import io.jangada.embedded.internal.membership.MembershipChange;
-import io.jangada.node.ClusterVersion;
 import io.jangada.node.internal.boot.BootGuard;
 import io.jangada.node.internal.lineage.ReadmissionPlan;
 import io.jangada.raft.ServerId;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.state.EtcdError;
-import io.jangada.server.etcd.state.Replica;
 
 /**
  * Serves {@code member readmit}. {@code AdminBarrier} has made a linearizable read before the call

@@ -15,7 +15,6 @@ import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.etcd.state.ReportedVersions;
 
 import java.util.function.BooleanSupplier;
-import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -24,8 +23,7 @@ import java.util.function.Supplier;
  * @param reportsNoSpace whether the member reports the NOSPACE alarm. The store's own flag outlasts
  *     a restart with a larger quota, until the next write.
  */
-public record BackupEncoder(
-        long clusterId, long memberId,  BooleanSupplier reportsNoSpace) {
+public record BackupEncoder(long clusterId, long memberId, BooleanSupplier reportsNoSpace) {
 
     /**
      * A backup that can be read any number of times while its snapshot is open.
@@ -35,10 +33,7 @@ public record BackupEncoder(
     public record EncodedBackup(BackupFormat format, Supplier<BackupStream> streams) {}
 
     public static BackupEncoder of(Replica replica) {
-        return new BackupEncoder(
-                replica.clusterId(),
-                replica.self().value(),
-                replica::isFull);
+        return new BackupEncoder(replica.clusterId(), replica.self().value(), replica::isFull);
     }
 
     /**
@@ -51,13 +46,13 @@ public record BackupEncoder(
     public EncodedBackup encode(
             BackupFormat choice, long index, StoreImage snapshot, Runnable onProgress) {
         if (choice != BackupFormat.JANGADA && EtcdSnapshotWriter.canHold(snapshot.auth())) {
-return new EncodedBackup(BackupFormat.ETCD, etcd(snapshot, onProgress));
-}
-if (choice == BackupFormat.ETCD) {
-throw EtcdError.SNAPSHOT_NAME_TOO_LONG.exception();
-}
-return new EncodedBackup(BackupFormat.JANGADA, jangada(index, snapshot, onProgress));
-}
+            return new EncodedBackup(BackupFormat.ETCD, etcd(snapshot, onProgress));
+        }
+        if (choice == BackupFormat.ETCD) {
+            throw EtcdError.SNAPSHOT_NAME_TOO_LONG.exception();
+        }
+        return new EncodedBackup(BackupFormat.JANGADA, jangada(index, snapshot, onProgress));
+    }
 
     private Supplier<BackupStream> etcd(StoreImage snapshot, Runnable onProgress) {
         boolean alarm = snapshot.contents().isFull() && reportsNoSpace.getAsBoolean();
@@ -67,8 +62,7 @@ return new EncodedBackup(BackupFormat.JANGADA, jangada(index, snapshot, onProgre
         return () -> new HashingStream(database.iterator(), database.bytes());
     }
 
-    private Supplier<BackupStream> jangada(
-            long index, StoreImage snapshot, Runnable onProgress) {
+    private Supplier<BackupStream> jangada(long index, StoreImage snapshot, Runnable onProgress) {
         StoreImage measured = snapshot.reopenForMeasuring();
         long bytes = 0;
         for (Bytes piece = measured.next(); piece != null; piece = measured.next()) {
@@ -76,8 +70,12 @@ return new EncodedBackup(BackupFormat.JANGADA, jangada(index, snapshot, onProgre
             onProgress.run();
         }
         // The lowest version that reads the store, so that the last release can restore it too.
-int version = snapshot.histories().current() != null ? ForkRequest.CLUSTER_VERSION : Database.WRITE_ORDER_CLUSTER_VERSION;
-StoreBackupHeader header = new StoreBackupHeader(
+        int version =
+                snapshot.histories().current() != null
+                        ? ForkRequest.CLUSTER_VERSION
+                        : Database.WRITE_ORDER_CLUSTER_VERSION;
+        StoreBackupHeader header =
+                new StoreBackupHeader(
                         clusterId,
                         snapshot.revision(),
                         snapshot.compactRevision(),

@@ -46,7 +46,7 @@ record CorruptAlarms(RequestExecutor executor, Replica replica) {
 
     private void propose(long member, Executor loop, StreamObserver<AlarmResponse> out) {
         List<AlarmMember> cleared = list(member);
-        if (cleared.isEmpty() ) {
+        if (cleared.isEmpty()) {
             respond(List.of(), out);
             return;
         }

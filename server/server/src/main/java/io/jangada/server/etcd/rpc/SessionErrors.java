@@ -15,8 +15,7 @@ public final class SessionErrors {
         return (switch (error) {
                     case EXPIRED -> Failure.EXPIRED.status();
                     case UNSUPPORTED ->
-                            Failure.CLUSTER_VERSION.status(
-                                    "upgrade all members, and remove --max-cluster-version");
+                            throw new IllegalStateException("the database has no result codec");
                     case STALE_SEQUENCE -> Failure.SEQUENCE_COMPLETED.status();
                     case COMMAND_MISMATCH -> Failure.SEQUENCE_REUSED.status();
                 })

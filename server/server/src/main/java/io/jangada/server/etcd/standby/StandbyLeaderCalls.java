@@ -3,7 +3,6 @@ package io.jangada.server.etcd.standby;
 import com.google.protobuf.InvalidProtocolBufferException;
 
 import io.jangada.api.jangadapb.StandbyStatusResponse;
-import io.jangada.database.ForkRequest;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
 import io.jangada.server.etcd.lease.LeaseRenewalBatcher.PeerRpc;
@@ -12,7 +11,6 @@ import io.jangada.standby.follow.PromotionMode;
 import io.jangada.standby.follow.SourceFollower;
 import io.jangada.standby.follow.StandbyStatus;
 import io.jangada.standby.source.StandbyException;
-import io.jangada.standby.state.StandbyMachine;
 import io.jangada.transport.internal.connection.PeerRpcHandler;
 
 import org.jspecify.annotations.Nullable;
@@ -73,7 +71,7 @@ public record StandbyLeaderCalls(Replica replica, PeerRpc peers) {
     private CompletableFuture<StandbyStatusResponse> askLeader(Bytes request, Duration timeout) {
         ServerId leader = replica.leader();
         boolean needsLeader = !request.equals(STATUS) || replica.standby().hasSource();
-if (leader == null || leader.equals(replica.self()) || !needsLeader) {
+        if (leader == null || leader.equals(replica.self()) || !needsLeader) {
             return serve(request);
         }
         CompletableFuture<@Nullable Bytes> response = new CompletableFuture<>();

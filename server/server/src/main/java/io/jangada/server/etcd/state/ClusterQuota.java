@@ -9,8 +9,9 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * The storage quota in effect: the lowest that a current member has published. Until a member has published, it also heeds its own. A proposal carries the quota, so members that
- * disagree for a moment still apply it alike. Thread-safe.
+ * The storage quota in effect: the lowest that a current member has published. Until a member has
+ * published, it also heeds its own. A proposal carries the quota, so members that disagree for a
+ * moment still apply it alike. Thread-safe.
  */
 public final class ClusterQuota {
     /** Stands for no quota. */

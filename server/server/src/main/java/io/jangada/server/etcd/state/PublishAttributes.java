@@ -11,9 +11,10 @@ import java.util.List;
  * The log command with which a member publishes its name, leader priority, client URLs and quota.
  * Its first byte tells it from the store's commands.
  *
- * <p>Format: {@code 0xA6}, the member ID (8 bytes, big-endian), the priority (4 bytes), the quota (8
- * bytes), then the name and each URL in UTF-8, each after its length (4 bytes). With the tag {@code 0xA2}
- * there is no quota, and with {@code 0xA1}, which old logs hold, neither priority nor name.
+ * <p>Format: {@code 0xA6}, the member ID (8 bytes, big-endian), the priority (4 bytes), the quota
+ * (8 bytes), then the name and each URL in UTF-8, each after its length (4 bytes). With the tag
+ * {@code 0xA2} there is no quota, and with {@code 0xA1}, which old logs hold, neither priority nor
+ * name.
  *
  * @param priority members with the highest priority are preferred as leader
  * @param name empty if the command carries no name

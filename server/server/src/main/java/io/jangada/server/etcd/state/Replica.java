@@ -197,7 +197,9 @@ public final class Replica implements TimerHost {
 
     /** Says why a standby uploads no continuous backup yet; null for any other cluster. */
     public @Nullable String backupObstacle() {
-        return isStandby() && standby.isEmpty() ? "this standby has no copy of its source yet" : null;
+        return isStandby() && standby.isEmpty()
+                ? "this standby has no copy of its source yet"
+                : null;
     }
 
     public HistoryAlarms historyAlarms() {

@@ -16,10 +16,12 @@ public final class ReportedVersions {
     public static final String STORAGE = EtcdSchema.REPORTED_VERSION;
 
     /** The major and minor etcd version that every member reports at least. */
-public static final String CLUSTER = "3.7";
+    public static final String CLUSTER = "3.7";
 
-/** The body of {@code /version}. */
-public static final String JSON = "{\"etcdserver\":\"%s\",\"etcdcluster\":\"%s.0\",\"storage\":\"%s\"}".formatted(SERVER, CLUSTER, STORAGE);
+    /** The body of {@code /version}. */
+    public static final String JSON =
+            "{\"etcdserver\":\"%s\",\"etcdcluster\":\"%s.0\",\"storage\":\"%s\"}"
+                    .formatted(SERVER, CLUSTER, STORAGE);
 
-private ReportedVersions() {}
+    private ReportedVersions() {}
 }

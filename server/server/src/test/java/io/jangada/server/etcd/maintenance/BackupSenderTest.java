@@ -16,7 +16,6 @@ import io.jangada.kv.Key;
 import io.jangada.kv.Put;
 import io.jangada.kv.Value;
 import io.jangada.kv.engine.MemoryEngineDirectory;
-import io.jangada.node.ClusterVersion;
 import io.jangada.node.DurableStateMachine.Position;
 import io.jangada.node.Image;
 import io.jangada.node.ImageOutcome;

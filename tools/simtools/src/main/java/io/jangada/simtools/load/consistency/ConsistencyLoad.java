@@ -2,7 +2,6 @@ package io.jangada.simtools.load.consistency;
 
 import io.jangada.database.consistency.ConsistencyChecker;
 import io.jangada.kv.Result;
-import io.jangada.node.ClusterVersion;
 import io.jangada.node.Outcome;
 import io.jangada.node.StateMachine;
 import io.jangada.raft.ServerId;
@@ -115,10 +114,11 @@ public final class ConsistencyLoad extends ClientLoad {
 
     private void disarm(Cluster<Result> cluster) {
         cluster.propose(
-                    choice.below(cluster.members()),
-                    ConsistencyChecker.disarmCommand(
-                            choice.happens(0.5) ? 0 : 1 + choice.below(cluster.members())),
-                    answer -> {}); }
+                choice.below(cluster.members()),
+                ConsistencyChecker.disarmCommand(
+                        choice.happens(0.5) ? 0 : 1 + choice.below(cluster.members())),
+                answer -> {});
+    }
 
     /** Runs {@code action} at random intervals of up to {@code nanos} during the fault phase. */
     private void repeat(Cluster<Result> cluster, long nanos, Runnable action) {

@@ -18,8 +18,8 @@ import java.util.function.Supplier;
 /**
  * One watch on one member, checked against the model (I19): every event of the span arrives once,
  * in revision order and in whole revisions, and nothing that a compaction has discarded arrives.
- * The order of events within one revision is not checked here, because it is part of the members' snapshots, which must be
- * equal (I13).
+ * The order of events within one revision is not checked here, because it is part of the members'
+ * snapshots, which must be equal (I13).
  */
 final class CheckedWatch implements Watcher.Listener {
     private static final Comparator<Event> BY_REVISION =
