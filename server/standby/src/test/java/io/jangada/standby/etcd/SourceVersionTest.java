@@ -1,6 +1,5 @@
 package io.jangada.standby.etcd;
 
-import java.net.InetAddress;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.Server;
@@ -15,6 +14,7 @@ import io.jangada.standby.source.SourceConnection;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
@@ -37,7 +37,8 @@ final class SourceVersionTest {
     @Test
     void refusesASourceBelowClusterVersion4() throws Exception {
         Server member =
-                NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0))
+                NettyServerBuilder.forAddress(
+                                new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0))
                         .addService(new HeldMember())
                         .build()
                         .start();
