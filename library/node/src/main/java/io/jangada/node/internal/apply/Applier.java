@@ -134,8 +134,7 @@ public final class Applier<R> implements Agent {
 
     /** Queues committed payloads, the first of which has index {@code first}. Driver thread. */
     public void apply(long first, List<Payload> payloads, LongUnaryOperator termAt) {
-        queue.addEntries(
-                new EntryBatch(first, payloads, adapter.copyTerms(first, payloads.size(), termAt)));
+        queue.addEntries(EntryBatch.copyingTerms(first, payloads, termAt));
         wake.run();
     }
 

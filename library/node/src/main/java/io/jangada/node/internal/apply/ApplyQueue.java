@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.LongUnaryOperator;
 
@@ -22,9 +23,20 @@ final class ApplyQueue {
     /** {@code bytesBefore} is the value of {@link #queuedBytes} when it was queued. */
     record Restore(SnapshotChunkQueue chunks, long bytesBefore) implements Work {}
 
-    /** {@code terms} gives the term at an index, but only for a durable state machine. */
-    record EntryBatch(long first, List<Payload> payloads, LongUnaryOperator terms)
-            implements Work {}
+    /** {@code terms} gives the term at an index. */
+    record EntryBatch(long first, List<Payload> payloads, LongUnaryOperator terms) implements Work {
+        /** Copies the terms out of the log, which only the driver may read. */
+        static EntryBatch copyingTerms(
+                long first, List<Payload> payloads, LongUnaryOperator termAt) {
+            long firstTerm = termAt.applyAsLong(first);
+            if (firstTerm == termAt.applyAsLong(first + payloads.size() - 1)) {
+                return new EntryBatch(first, payloads, _ -> firstTerm); // Terms never decrease.
+            }
+            long[] terms = new long[payloads.size()];
+            Arrays.setAll(terms, offset -> termAt.applyAsLong(first + offset));
+            return new EntryBatch(first, payloads, index -> terms[(int) (index - first)]);
+        }
+    }
 
     /** Guarded by this. */
     private final List<Work> incoming = new ArrayList<>();

@@ -101,7 +101,9 @@ final class BatchApplier<R> {
                 EntryContent content = EntryCodec.decode(payload);
                 concernsDriver |= !(content instanceof EntryContent.Proposed);
                 entries.apply(index, content);
-                adapter.onEntryApplied(index, batch.terms().applyAsLong(index));
+                long term = batch.terms().applyAsLong(index);
+                own.onEntryApplied(index, term);
+                adapter.onEntryApplied(index, term);
                 marker = digests.expectedMarker(content);
                 full = marker != null || adapter.isBatchFull();
                 full |= isTurnOver.getAsBoolean();

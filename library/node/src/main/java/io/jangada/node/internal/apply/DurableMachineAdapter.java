@@ -16,10 +16,8 @@ import io.jangada.raft.Bytes;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.Arrays;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
-import java.util.function.LongUnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -88,17 +86,6 @@ public final class DurableMachineAdapter<R> implements StateMachine<R>, MachineA
     @Override
     public SavedResults newSavedResults() {
         return new SavedResults(machine, stored.index(), calls);
-    }
-
-    @Override
-    public LongUnaryOperator copyTerms(long first, int count, LongUnaryOperator termAt) {
-        long firstTerm = termAt.applyAsLong(first);
-        if (firstTerm == termAt.applyAsLong(first + count - 1)) {
-            return entryIndex -> firstTerm; // Terms never decrease along the log.
-        }
-        long[] terms = new long[count];
-        Arrays.setAll(terms, offset -> termAt.applyAsLong(first + offset));
-        return entryIndex -> terms[(int) (entryIndex - first)];
     }
 
     @Override

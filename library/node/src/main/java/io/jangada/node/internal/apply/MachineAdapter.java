@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
-import java.util.function.LongUnaryOperator;
 
 /**
  * Gives the apply thread one view of both kinds of state machine. The defaults describe a machine
@@ -77,11 +76,6 @@ sealed interface MachineAdapter<R> permits MachineAdapter.InMemory, DurableMachi
 
     /** Checks an index that must cover everything that was committed before this start. */
     default void requireCoversStored(long commitIndex) {}
-
-    /** Copies the terms that {@link #onEntryApplied} needs out of the log. Driver thread. */
-    default LongUnaryOperator copyTerms(long first, int count, LongUnaryOperator termAt) {
-        return index -> 0;
-    }
 
     /** Called after each entry, and after a snapshot that ends with it. */
     default void onEntryApplied(long entryIndex, long entryTerm) {}

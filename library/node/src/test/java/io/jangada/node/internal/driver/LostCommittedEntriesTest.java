@@ -4,10 +4,11 @@ import static io.jangada.node.support.VirtualCluster.MILLISECOND;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.node.ClusterVersion;
 import io.jangada.node.Outcome;
 import io.jangada.node.Readiness.Cause;
 import io.jangada.node.SaveSnapshotOutcome;
-import io.jangada.node.SnapshotPolicy;
+import io.jangada.node.VersionSupport;
 import io.jangada.node.internal.runtime.Agent;
 import io.jangada.node.support.DurableClusterTestBase;
 import io.jangada.node.support.DurableCounter;
@@ -37,9 +38,35 @@ class LostCommittedEntriesTest {
         SNAPSHOT
     }
 
-    private VirtualCluster world = new VirtualCluster(1, 3, DurableClusterTestBase.OFTEN);
+    private VirtualCluster world =
+            atLatestVersion(new VirtualCluster(1, 3, DurableClusterTestBase.OFTEN));
     private VirtualMember holder = world.leader();
     private long lastCommitted;
+
+    private static VirtualCluster atLatestVersion(VirtualCluster world) {
+        world.all()
+                .forEach(one ->
+                        world.versions.put(one.id, VersionSupport.of("", ClusterVersion.LATEST)));
+        List.copyOf(world.all()).forEach(world::restart);
+        world.until(() ->
+                world.all().stream()
+                        .allMatch(one -> one.member.clusterVersion() == ClusterVersion.LATEST));
+        return world;
+    }
+
+    /** Makes the members that are connected change their leader, and compact their logs. */
+    private void compactInALaterTerm() {
+        world.await(world.leader().member.transferLeadership(null));
+        add(world.leader(), 3 * WRITES);
+        for (VirtualMember one : world.all()) {
+            if (!one.equals(holder)) {
+                world.await(one.member.saveSnapshot());
+                world.until(() ->
+                        one.member.status().firstLogIndex()
+                                > holder.member.status().lastLogIndex() + 1);
+            }
+        }
+    }
 
     private void until(VirtualMember one, BooleanSupplier done) {
         Agent worker = one.member.catchUpWorker(() -> {});
@@ -65,7 +92,7 @@ class LostCommittedEntriesTest {
     /** Leaves the holder cut off, and the others with a leader that lacks its writes. */
     private void loseWrites(Knowledge knowledge) throws IOException {
         if (knowledge == Knowledge.MACHINE) {
-            world = VirtualCluster.durable(1, 3, SnapshotPolicy.DEFAULT);
+            world = atLatestVersion(VirtualCluster.durable(1, 3, DurableClusterTestBase.OFTEN));
             holder = world.leader();
         }
         List<VirtualMember> others = world.all().stream().filter(one -> !one.isLeader()).toList();
@@ -121,6 +148,26 @@ class LostCommittedEntriesTest {
         assertKeepsItsCopy();
         assertThat(holder.member.status().currentTerm()).isEqualTo(term);
         assertThat(holder.member.status().leader()).isNull();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void snapshotBeyondTheLostEntriesDoesNotReplaceThem(Knowledge knowledge) throws IOException {
+        loseWrites(knowledge);
+        compactInALaterTerm();
+        reconnect();
+        assertKeepsItsCopy();
+    }
+
+    @Test
+    void memberThatOnlyLagsTakesASnapshotOfALaterTerm() {
+        add(holder, WRITES);
+        world.partitioned.add(holder.id);
+        holder = world.restart(holder);
+        compactInALaterTerm();
+        world.partitioned.clear();
+        until(holder, () -> holder.counter.sum == 4 * WRITES);
+        assertThat(holder.guard.divergence()).isNull();
     }
 
     @Test
