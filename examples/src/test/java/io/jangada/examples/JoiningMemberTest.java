@@ -95,23 +95,22 @@ class JoiningMemberTest {
         }
     }
 
-    /** Programs for 0.4.0, which run at cluster version 1, may supply the address afterwards. */
     @Test
-    void joinsMemberWhoseAddressComesLater() throws IOException {
+    void addsAMemberOnlyOnceItsAddressIsKnown() throws IOException {
         ServerId one = new ServerId(1);
         Addresses all = addresses();
         Addresses own = Addresses.NONE.with(one, Objects.requireNonNull(all.urls().get(one)));
         try (Node<Long> node =
                 JoiningMember.start(directory, one, Members.of(one), own, new AtomicLong())) {
             assertThat(JoiningMember.change(node, now -> now.withLearner(FOUR)))
-                    .isEqualTo(new ChangeOutcome.Changed());
+                    .isEqualTo(new ChangeOutcome.Refused(Refusal.BAD_CONFIGURATION));
         }
 
-        try (Node<Long> node =
-                        JoiningMember.start(
-                                directory, one, Members.of(one), all, new AtomicLong());
+        try (Node<Long> node = JoiningMember.start(directory, one, Members.of(one), all, new AtomicLong());
                 Node<Long> _ =
                         JoiningMember.start(directory, FOUR, Members.NONE, all, new AtomicLong())) {
+            assertThat(JoiningMember.change(node, now -> now.withLearner(FOUR)))
+                    .isEqualTo(new ChangeOutcome.Changed());
             assertThat(JoiningMember.change(node, now -> now.promote(FOUR)))
                     .isEqualTo(new ChangeOutcome.Changed());
         }

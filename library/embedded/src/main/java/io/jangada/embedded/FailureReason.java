@@ -27,7 +27,7 @@ public enum FailureReason {
     TOO_LARGE,
     /** The session has expired or was closed. Open a new one. */
     SESSION_EXPIRED,
-    /** The state machine or the cluster version lacks the feature. */
+    /** The state machine or the member lacks the feature. */
     UNSUPPORTED,
     /**
      * The request conflicts with the cluster's state, such as the removal of the last voter, or its

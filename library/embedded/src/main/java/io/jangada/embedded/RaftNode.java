@@ -163,7 +163,7 @@ public final class RaftNode<R> implements AutoCloseable {
 
     /**
      * Opens a session, in which commands are retried safely and applied exactly once. It needs a
-     * {@link StateMachine#resultCodec} and cluster version 2, and otherwise fails with {@link
+     * {@link StateMachine#resultCodec} , and otherwise fails with {@link
      * FailureReason#UNSUPPORTED}.
      *
      * @param idleTimeout how long the session stays open without a proposal, from 100 ms to 24
@@ -323,7 +323,7 @@ public final class RaftNode<R> implements AutoCloseable {
     /**
      * Accepts a member again whose directory was wiped, rolled back or cloned; see {@link
      * RaftStatus#refusedMembers}. The member votes again once it has caught up. One that has failed
-     * because its directory was wiped must be started again. It needs cluster version 2, and may
+     * because its directory was wiped must be started again. It may
      * take twice the request timeout.
      */
     public CompletableFuture<Membership> readmitMember(long id) {

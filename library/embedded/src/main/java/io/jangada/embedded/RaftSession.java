@@ -25,7 +25,7 @@ import java.util.concurrent.Semaphore;
  * Get one from {@link RaftNode#openSession}. It is thread-safe, and up to 1,024 of its proposals
  * may be pending.
  *
- * <p>At cluster version 4, commands are applied in the order of the calls, also across retries. A
+ * <p>Commands are applied in the order of the calls, also across retries. A
  * command that fails does not stop the later ones. If its outcome is unknown, it is applied before
  * them or never.
  *
@@ -119,7 +119,7 @@ public final class RaftSession<R> implements AutoCloseable {
     public void close() {
         if (!closed) {
             closed = true;
-            var unused = node.closeSession(id());
+            var _ = node.closeSession(id());
         }
     }
 

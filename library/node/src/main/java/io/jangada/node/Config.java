@@ -168,10 +168,8 @@ public record Config(
      * pending commands of that size. Members may have different limits: each applies the others'
      * commands whatever their size, and needs heap for twice that size to do so.
      *
-     * <p>From cluster version 2 on, a command above 4 MiB is replicated in several log entries. It
-     * is still applied once and as a whole, and must arrive within {@link #requestTimeout}. Below
-     * that version a command must fit into one entry, or it fails with {@link Reason#TOO_LARGE};
-     * see {@link io.jangada.node.storage.Limits#payloadBytesMax} and {@link ClusterVersion}.
+     * <p>A command above 4 MiB is replicated in several log entries. It
+     * is still applied once and as a whole, and must arrive within {@link #requestTimeout}.
      */
     public Config withCommandBytesMax(int bytes) {
         return with(members, Math.max(proposalBytesMax, 2L * bytes), bytes);

@@ -28,8 +28,7 @@ public enum Reason {
     /** This member's disk is full. The request had no effect. */
     NO_SPACE,
     /**
-     * The command is larger than {@link Config#commandBytesMax()}, or does not fit into one log
-     * entry while the cluster version is 1. The request had no effect.
+     * The command is larger than {@link Config#commandBytesMax()}. The request had no effect.
      */
     TOO_LARGE,
     /**

@@ -61,7 +61,7 @@ public interface Transport extends AutoCloseable {
 
     /**
      * Returns whether this transport would know where to reach {@code member} once {@code next} is
-     * in effect. From cluster version 2 on, a leader refuses to add a member without an address.
+     * in effect. A leader refuses to add a member without an address.
      */
     default boolean hasAddress(ServerId member, Members next) {
         return true;
@@ -171,8 +171,7 @@ public interface Transport extends AutoCloseable {
         /**
          * Reports the {@link #versionSupport} of a peer. Call it for each new connection that
          * carries the peer's control messages, after the last frame of the previous one and before
-         * its first. If a transport never calls it, the version of a cluster with several members
-         * does not rise.
+         * its first. If a transport never calls it, the version of a cluster with several members does not rise above that of its founding.
          */
         default void advertised(ServerId peer, VersionSupport support) {}
 

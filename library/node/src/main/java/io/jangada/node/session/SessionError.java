@@ -12,7 +12,7 @@ public enum SessionError {
      * request is unknown; otherwise the command can be sent again in a new session.
      */
     EXPIRED,
-    /** This member's state machine has no {@link ResultCodec}, or the cluster version is 1. */
+    /** This member's state machine has no {@link ResultCodec}. */
     UNSUPPORTED,
     /**
      * The sequence number is below a {@link RequestId#firstIncomplete} that the session has sent,

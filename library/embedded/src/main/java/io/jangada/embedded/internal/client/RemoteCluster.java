@@ -22,12 +22,6 @@ import java.util.function.Consumer;
 public final class RemoteCluster {
     static final int PORTS_MAX = 1024;
 
-    /** The response of 0.7.0 to a kind of request that it does not know. */
-    private static final ClientResponse UNKNOWN_KIND =
-            new ClientResponse.Failure(
-                    FailureReason.INVALID,
-                    "the request is malformed: its kind is unknown, or its request id is invalid",
-                    false);
 
     public final String name;
     public final List<String> seeds;
@@ -96,7 +90,7 @@ public final class RemoteCluster {
                     }
                 };
         return channels.call(address, request.encode(), timeout, silenceMax, onPartial)
-                .thenApply(bytes -> decode(port, request, bytes))
+                .thenApply(bytes -> decode(port, bytes))
                 .exceptionally(RemoteCluster::failure);
     }
 
@@ -105,17 +99,9 @@ public final class RemoteCluster {
                 new ClientResponse.Elsewhere(reason, message, List.of()));
     }
 
-    private static ClientResponse decode(String port, ClientRequest request, Bytes bytes) {
+    private static ClientResponse decode(String port, Bytes bytes) {
         try {
             ClientResponse response = ClientResponse.decode(bytes);
-            if (request.kind().isPoll() && response.equals(UNKNOWN_KIND)) {
-                return new ClientResponse.Failure(
-                        FailureReason.UNSUPPORTED,
-                        port
-                                + " runs a release without subscriptions and waiting queries;"
-                                + " upgrade it",
-                        false);
-            }
             return response instanceof ClientResponse.Elsewhere(var reason, var message, var others)
                     ? new ClientResponse.Elsewhere(reason, port + ": " + message, others)
                     : response;

@@ -42,9 +42,6 @@ public final class RemoteCommands implements CommandPipeline.Link<Bytes> {
     private AttemptPolicy attempts = new AttemptPolicy();
     private int callsInFlight;
 
-    /** False while the member answers only the first command of a call, as those of 0.7.0 do. */
-    private boolean sendsBatches = true;
-
     RemoteCommands(RemoteCluster cluster, RemoteGroup group, Settings settings) {
         this.cluster = cluster;
         this.group = group;
@@ -112,9 +109,7 @@ public final class RemoteCommands implements CommandPipeline.Link<Bytes> {
     @Override
     public boolean hasRoom(int commands, long bytes) {
         return commands == 1
-                ? callsInFlight == 0 || (!sendsBatches && window.roomBytes() > 0)
-                : sendsBatches
-                        && SendWindow.costOf(commands, bytes)
+                ? callsInFlight == 0 : SendWindow.costOf(commands, bytes)
                                 <= Math.min(window.roomBytes(), BATCH_BYTES_MAX);
     }
 
@@ -152,18 +147,12 @@ public final class RemoteCommands implements CommandPipeline.Link<Bytes> {
                         attempts = new AttemptPolicy();
                         return outcomes;
                     }
-                    RaftException failure = onFailure(thrown, timeout, true);
-                    if (failure.mayHaveTakenEffect() || settings.gate().isTransient(failure)) {
-                        throw failure;
-                    }
-                    sendsBatches = false; // A member of 0.7.0 has judged only the first command.
-                    return List.of(RaftExceptions.toOutcome(failure));
+                    throw onFailure(thrown, timeout, true);
                 });
     }
 
     private List<RaftOutcome<Bytes>> outcomesOf(String port, ClientResponse response) {
         if (response instanceof ClientResponse.Batch(long view, int applied, var responses)) {
-            sendsBatches = true;
             group.onSuccess(view);
             List<RaftOutcome<Bytes>> outcomes =
                     new ArrayList<>(
@@ -172,9 +161,7 @@ public final class RemoteCommands implements CommandPipeline.Link<Bytes> {
             responses.forEach(each -> outcomes.add(outcomeOf(port, each)));
             return outcomes;
         }
-        RaftOutcome<Bytes> only = applied(group.successOrThrow(port, response, true));
-        sendsBatches = false;
-        return List.of(only);
+        return List.of(applied(group.successOrThrow(port, response, true)));
     }
 
     private RaftOutcome<Bytes> outcomeOf(String port, ClientResponse response) {

@@ -35,7 +35,7 @@ import java.util.regex.Pattern;
  * reported, and decides nothing. Thread-safe, and never blocks.
  */
 public final class HealthExchange {
-    /** Marks a {@code DESCRIBE} as a poll. A host of 0.7.0 ignores it, and so reports no fault. */
+    /** Marks a {@code DESCRIBE} as a poll.  */
     private static final String POLL = "health";
 
     private static final Pattern FAULT = Pattern.compile("([0-9]{1,19}):([A-Z_]{1,32})");
@@ -138,7 +138,7 @@ public final class HealthExchange {
                         CatalogEntry.absent(0),
                         POLL,
                         groups);
-        var unused =
+        var _ =
                 calls.network()
                         .ask(
                                 PeerUrls.parse(peer),

@@ -19,7 +19,7 @@ import java.util.List;
  * @param query the name of the query or topic, if there is one
  * @param id the place of a command in its session, or any id of the session to close
  * @param following the commands that follow the payload, with the next numbers. If it is not null,
- *     all are ordered, and the response is a batch. A member of 0.7.0 runs only the payload
+ *     all are ordered, and the response is a batch
  */
 public record ClientRequest(
         Kind kind,

@@ -16,9 +16,9 @@ import java.util.Map;
  * @param incarnation the random id of the caller's data directory
  * @param belongsAt a committed index at which the caller was a member, or -1 if it knows none
  * @param clusterVersion the cluster version that the caller has applied
- * @param claim null from a member without a boot guard, such as a plain {@code Node} of 0.7.0
+ * @param claim null from a member without a boot guard
  * @param partners the incarnations of the peers that have shared a log with the caller
- * @param hasLeader whether the caller knows a leader; always false from release 0.7.0
+ * @param hasLeader whether the caller knows a leader
  */
 public record Hello(
         long clusterId,

@@ -474,7 +474,7 @@ public final class NodeRuntime<R> extends Node<R> {
 
     /**
      * Like {@link #propose(RequestId, Bytes)}, for commands with consecutive numbers that have
-     * passed {@link #admits}. From cluster version 4 on, each fails with {@link Reason#BUSY} unless
+     * passed {@link #admits}. Each fails with {@link Reason#BUSY} unless
      * the session's previous request has run, or it is the first incomplete. A retry must therefore
      * carry the current {@link RequestId#firstIncomplete}.
      *

@@ -29,10 +29,8 @@ final class ProgressCodec {
 
     private static final int REPORT_BYTES = 11;
 
-    private static final int LEADER_REPORT_BYTES = 12;
+    private static final int LEADER_REPORT_BYTES = 22;
 
-    /** Appended to a leader's report. Release 0.7.0 neither sends nor reads it. */
-    private static final int PEER_PROGRESS_BYTES = 10;
 
     /** By their codes on the wire. */
     private static final List<Activity> ACTIVITIES =
@@ -65,18 +63,15 @@ final class ProgressCodec {
             case LeaderReport report -> {
                 PeerProgress others = report.others();
                 byte[] body =
-                        new byte[LEADER_REPORT_BYTES + (others == null ? 0 : PEER_PROGRESS_BYTES)];
+                        new byte[LEADER_REPORT_BYTES];
                 ByteBuffer to = ByteBuffer.wrap(body);
                 to.put(LEADER_REPORT)
                         .putLong(report.arrivals())
                         .put(flag(report.heard()))
                         .put(flag(report.needsSnapshot()))
-                        .put(flag(report.stalled()));
-                if (others != null) {
-                    to.putLong(others.appliedIndex())
+                        .put(flag(report.stalled())).putLong(others.appliedIndex())
                             .put(flag(others.anyKeepsUp()))
                             .put(flag(others.leaderHasSpace()));
-                }
                 yield frame(
                         group,
                         chunk(report.term(), report.commitIndex(), Sizes.of(body.length)),
@@ -134,9 +129,7 @@ final class ProgressCodec {
                     body.get() != 0,
                     body.get() != 0,
                     body.get() != 0,
-                    body.remaining() < PEER_PROGRESS_BYTES
-                            ? null
-                            : new PeerProgress(body.getLong(), body.get() != 0, body.get() != 0));
+                    new PeerProgress(body.getLong(), body.get() != 0, body.get() != 0));
         }
         return type == REPORT && size >= REPORT_BYTES ? decodeReport(chunk, body) : null;
     }

@@ -36,7 +36,7 @@ public sealed interface ProgressMessage {
      * @param heard whether this follower has responded within an election timeout
      * @param needsSnapshot whether the leader has compacted the entries that this follower lacks
      * @param stalled whether the leader cannot commit
-     * @param others null from a leader of release 0.7.0
+     * @param others the progress of the other voters
      */
     record LeaderReport(
             long term,
@@ -45,7 +45,7 @@ public sealed interface ProgressMessage {
             boolean heard,
             boolean needsSnapshot,
             boolean stalled,
-            @Nullable PeerProgress others)
+            PeerProgress others)
             implements ProgressMessage {}
 
     /**

@@ -115,10 +115,10 @@ class ReleasedBytesTest {
                 TrafficClass.CONTROL);
         assertFrame(
                 new PeerMessage.Progress(
-                        new ProgressMessage.LeaderReport(5, 7, 9, true, false, true, null)),
+                        new ProgressMessage.LeaderReport(5, 7, 9, true, false, true, new ProgressMessage.PeerProgress(3, true, false))),
                 frame(
-                        new Message.SnapshotChunk(5, 0, 5, 7, Sizes.of(12)),
-                        payload("23" + longs(9) + "010001")),
+                        new Message.SnapshotChunk(5, 0, 5, 7, Sizes.of(22)),
+                        payload("23" + longs(9) + "010001" + longs(3) + "0100")),
                 TrafficClass.CONTROL);
         assertFrame(
                 new PeerMessage.Progress(new ProgressMessage.Probe(5, 16)),

@@ -103,7 +103,6 @@ public record HostRequest(
                     String.valueOf(failure.getMessage()));
         }
 
-        /** A host of 0.7.0 ignores the challenge, and reports the message. */
         public static Bytes encodeChallenge(String message, String challenge) {
             return encodeFields(FailureReason.INVALID.name(), "false", challenge, message);
         }
@@ -167,11 +166,6 @@ public record HostRequest(
     public static HostRequest decode(Bytes bytes) {
         try {
             String[] fields = decodeFields(bytes, 6);
-            if (fields[0].equals("1")) {
-                throw RaftExceptions.of(
-                        FailureReason.UNSUPPORTED,
-                        "the asking host runs 0.6.0; upgrade all hosts to 0.7.0 first");
-            }
             return new HostRequest(
                     Step.valueOf(fields[1]),
                     fields[2],
@@ -189,16 +183,14 @@ public record HostRequest(
         return Bytes.utf8(VERSION + "\n" + String.join("\n", fields));
     }
 
-    /**
-     * Returns the version and {@code count} fields. Release 0.7.0 sends its failures as version 1.
-     */
+    /** Returns the version and {@code count} fields. */
     private static String[] decodeFields(Bytes bytes, int count) throws IOException {
         if (bytes.size() > BYTES_MAX) {
             throw new IOException("it has " + bytes.size() + " bytes");
         }
         String[] fields = bytes.text().split("\n", count + 1);
-        if (fields.length <= count || !fields[0].matches("[12]")) {
-            throw new IOException("its format is neither version 1 nor 2");
+        if (fields.length <= count || !fields[0].equals(Integer.toString(VERSION))) {
+            throw new IOException("its format is not version " + VERSION);
         }
         return fields;
     }

@@ -71,16 +71,7 @@ public final class ReplicaReadmissions {
         String event =
                 "re-admitted member %d, which may have lost writes to damage in its host's shared log"
                         .formatted(member);
-        return calls.call(request.sender(), HostRequest.Step.CONFIRM_LOST_WRITES, refused)
-                .exceptionally(thrown -> {
-                    // A host of 0.7.0 lacks the step, and its replica must still recover.
-                    if (RetryLoop.unwrap(thrown) instanceof RaftException raft
-                            && raft.reason() == FailureReason.UNSUPPORTED) {
-                        return HostRequest.Response.absent(own.group());
-                    }
-                    throw new CompletionException(RetryLoop.unwrap(thrown));
-                })
-                .thenCompose(confirmed -> node.operations().readmitMember(member))
+        return calls.call(request.sender(), HostRequest.Step.CONFIRM_LOST_WRITES, refused).thenCompose(confirmed -> node.operations().readmitMember(member))
                 .thenAccept(changed -> opener.log(own.group()).log(Level.WARNING, event));
     }
 
@@ -113,7 +104,7 @@ public final class ReplicaReadmissions {
     }
 
     private void askLater(long group, RunningMember<?> node, int attempt) {
-        var unused =
+        var _ =
                 opener.environment()
                         .timer()
                         .schedule(
@@ -142,7 +133,7 @@ public final class ReplicaReadmissions {
             return;
         }
         String peer = peers.get(attempt % peers.size());
-        var unused =
+        var _ =
                 window.run(() ->
                                 calls.call(peer, HostRequest.Step.READMIT, entry)
                                         .thenAccept(response -> {}))

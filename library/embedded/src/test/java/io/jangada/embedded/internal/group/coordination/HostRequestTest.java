@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 import java.util.List;
 
-/** The messages between hosts, of which one may run 0.6.0. */
+/** The messages between hosts. */
 class HostRequestTest {
     private static final CatalogEntry STALE =
             CatalogEntry.absent(7).with(CatalogEntry.State.STALE, CatalogEntry.absent(7).record());
