@@ -106,7 +106,9 @@ class JoiningMemberTest {
                     .isEqualTo(new ChangeOutcome.Refused(Refusal.BAD_CONFIGURATION));
         }
 
-        try (Node<Long> node = JoiningMember.start(directory, one, Members.of(one), all, new AtomicLong());
+        try (Node<Long> node =
+                        JoiningMember.start(
+                                directory, one, Members.of(one), all, new AtomicLong());
                 Node<Long> _ =
                         JoiningMember.start(directory, FOUR, Members.NONE, all, new AtomicLong())) {
             assertThat(JoiningMember.change(node, now -> now.withLearner(FOUR)))

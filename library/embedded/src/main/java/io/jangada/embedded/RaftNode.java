@@ -323,8 +323,7 @@ public final class RaftNode<R> implements AutoCloseable {
     /**
      * Accepts a member again whose directory was wiped, rolled back or cloned; see {@link
      * RaftStatus#refusedMembers}. The member votes again once it has caught up. One that has failed
-     * because its directory was wiped must be started again. It may
-     * take twice the request timeout.
+     * because its directory was wiped must be started again. It may take twice the request timeout.
      */
     public CompletableFuture<Membership> readmitMember(long id) {
         return operations.readmitMember(id);

@@ -25,9 +25,8 @@ import java.util.concurrent.Semaphore;
  * Get one from {@link RaftNode#openSession}. It is thread-safe, and up to 1,024 of its proposals
  * may be pending.
  *
- * <p>Commands are applied in the order of the calls, also across retries. A
- * command that fails does not stop the later ones. If its outcome is unknown, it is applied before
- * them or never.
+ * <p>Commands are applied in the order of the calls, also across retries. A command that fails does
+ * not stop the later ones. If its outcome is unknown, it is applied before them or never.
  *
  * <p>A session that has been idle for its timeout expires. Its proposals then fail with {@link
  * FailureReason#SESSION_EXPIRED}, and the application opens another.

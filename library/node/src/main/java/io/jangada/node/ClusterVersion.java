@@ -3,7 +3,8 @@ package io.jangada.node;
 /**
  * The cluster versions. A cluster's version says which commands, messages and file formats its
  * members may use. It is part of the replicated state: the leader raises it through the log once
- * every member allows a higher one, and it never falls. A new cluster is founded at the highest version that its known members allow.
+ * every member allows a higher one, and it never falls. A new cluster is founded at the highest
+ * version that its known members allow.
  *
  * @see VersionSupport
  * @see Node#clusterVersion

@@ -168,8 +168,8 @@ public record Config(
      * pending commands of that size. Members may have different limits: each applies the others'
      * commands whatever their size, and needs heap for twice that size to do so.
      *
-     * <p>A command above 4 MiB is replicated in several log entries. It
-     * is still applied once and as a whole, and must arrive within {@link #requestTimeout}.
+     * <p>A command above 4 MiB is replicated in several log entries. It is still applied once and
+     * as a whole, and must arrive within {@link #requestTimeout}.
      */
     public Config withCommandBytesMax(int bytes) {
         return with(members, Math.max(proposalBytesMax, 2L * bytes), bytes);

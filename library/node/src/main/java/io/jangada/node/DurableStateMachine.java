@@ -106,9 +106,9 @@ public interface DurableStateMachine<R> extends StateMachine<R> {
     /**
      * Describes stored data that cannot be read, for the log; null if there is none. The member
      * keeps applying and serving, sends no snapshot, and restores a peer's snapshot once a peer has
-     * an intact one. Report only damage that fails a read, and never
-     * gives a wrong answer. This is called after each {@link #maintain}, so it must be cheap, and
-     * must return null again after a restore.
+     * an intact one. Report only damage that fails a read, and never gives a wrong answer. This is
+     * called after each {@link #maintain}, so it must be cheap, and must return null again after a
+     * restore.
      */
     default @Nullable String damage() {
         return null;

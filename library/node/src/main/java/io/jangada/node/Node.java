@@ -102,7 +102,8 @@ public abstract class Node<R> implements AutoCloseable {
     }
 
     /**
-     * Like {@link #open(Path, Config, StateMachine, Function, Stop)}, for a member that lets the {@linkplain ClusterVersion cluster version} rise only as far as {@code versions} allows.
+     * Like {@link #open(Path, Config, StateMachine, Function, Stop)}, for a member that lets the
+     * {@linkplain ClusterVersion cluster version} rise only as far as {@code versions} allows.
      */
     public static <R> Node<R> open(
             Path directory,
@@ -135,8 +136,8 @@ public abstract class Node<R> implements AutoCloseable {
 
     /**
      * Opens a client session, in which a command is applied at most once however often it is
-     * retried (Raft thesis §6.3). It needs a {@link StateMachine#resultCodec}, and is otherwise rejected with {@link
-     * SessionError#UNSUPPORTED}.
+     * retried (Raft thesis §6.3). It needs a {@link StateMachine#resultCodec}, and is otherwise
+     * rejected with {@link SessionError#UNSUPPORTED}.
      *
      * @param idleTimeout how long the session stays open without a request. It ends sooner only if
      *     it is closed, or is the least recently used one at a {@linkplain SessionLimits limit}
@@ -318,7 +319,9 @@ public abstract class Node<R> implements AutoCloseable {
     public abstract Members members();
 
     /**
-     * Returns the {@linkplain ClusterVersion cluster version} that this member has applied. It is at least {@link ClusterVersion#MINIMUM} once the member {@linkplain #hasCaughtUp has caught up}. Commands of this version may be proposed.
+     * Returns the {@linkplain ClusterVersion cluster version} that this member has applied. It is
+     * at least {@link ClusterVersion#MINIMUM} once the member {@linkplain #hasCaughtUp has caught
+     * up}. Commands of this version may be proposed.
      */
     public abstract int clusterVersion();
 
@@ -329,7 +332,8 @@ public abstract class Node<R> implements AutoCloseable {
     public abstract SortedMap<ServerId, VersionSupport> memberVersions();
 
     /**
-     * Returns whether this member knows that the cluster has removed {@code id}. The cluster keeps the last 16,384 removed ids and refuses to add them again.
+     * Returns whether this member knows that the cluster has removed {@code id}. The cluster keeps
+     * the last 16,384 removed ids and refuses to add them again.
      */
     public abstract boolean isRemoved(ServerId id);
 
@@ -348,7 +352,8 @@ public abstract class Node<R> implements AutoCloseable {
 
     /**
      * Re-admits the data directory that this member last refused for {@code id}, because it was
-     * wiped or rolled back. That member votes again once it has caught up. Call {@link #read} first, to see all earlier changes.
+     * wiped or rolled back. That member votes again once it has caught up. Call {@link #read}
+     * first, to see all earlier changes.
      *
      * @throws IllegalStateException if the member cannot be re-admitted now; the message says why
      */

@@ -27,9 +27,7 @@ public enum Reason {
     TIMED_OUT,
     /** This member's disk is full. The request had no effect. */
     NO_SPACE,
-    /**
-     * The command is larger than {@link Config#commandBytesMax()}. The request had no effect.
-     */
+    /** The command is larger than {@link Config#commandBytesMax()}. The request had no effect. */
     TOO_LARGE,
     /**
      * This member was closed or has failed. The outcome is unknown: the other members may still

@@ -171,7 +171,8 @@ public interface Transport extends AutoCloseable {
         /**
          * Reports the {@link #versionSupport} of a peer. Call it for each new connection that
          * carries the peer's control messages, after the last frame of the previous one and before
-         * its first. If a transport never calls it, the version of a cluster with several members does not rise above that of its founding.
+         * its first. If a transport never calls it, the version of a cluster with several members
+         * does not rise above that of its founding.
          */
         default void advertised(ServerId peer, VersionSupport support) {}
 

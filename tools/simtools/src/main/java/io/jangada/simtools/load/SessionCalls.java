@@ -64,8 +64,6 @@ final class SessionCalls {
                 answer -> {
                     if (answer instanceof Answer.Got(OpenSessionOutcome.Opened(var id))) {
                         lifetimes.onOpened(id, timeout, sent);
-                    } else if (answer instanceof Answer.Got(OpenSessionOutcome.Rejected refused)) {
-                        count(SessionCase.OPEN_REFUSED);
                     }
                     done.accept(answer);
                 });

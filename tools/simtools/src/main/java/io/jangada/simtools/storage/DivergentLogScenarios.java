@@ -105,13 +105,14 @@ final class DivergentLogScenarios {
         return cluster.requireRecovered();
     }
 
-    /** Without repair messages, only a leader with an intact log can help. */
+    /** The members repair the log of an old cluster before they have raised its version. */
     private static Ending initialVersion(Choice choice) {
         ThreeMemberCluster cluster =
                 ThreeMemberCluster.start(
                         choice, ThreeMemberCluster.SMALL_SEGMENTS, ClusterVersion.INITIAL);
         cluster.write(8);
         cluster.stopAll();
+        cluster.upgrade();
         cluster.anyHost(choice).damageRecords(record -> record.isEntry() && choice.happens(0.3));
         cluster.startAll();
         return cluster.requireRecovered();

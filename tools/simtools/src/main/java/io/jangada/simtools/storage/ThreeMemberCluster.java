@@ -114,6 +114,11 @@ final class ThreeMemberCluster implements Extension {
         return true;
     }
 
+    /** Gives every member this release at its next start. */
+    void upgrade() {
+        world.hosts().forEach(host -> host.release = Release.CURRENT);
+    }
+
     /** Returns how often a leader has discarded a damaged entry. */
     long discards() {
         return world.coverage().of("damaged entry discarded");

@@ -62,8 +62,9 @@ final class RollingUpgradeSimulationTest {
                         MessageStormSimulationTest.setup(seed, LENGTH_NANOS), SNAPSHOTS);
         List<Fault> faults = List.of(MessageStormSimulationTest.storm(LENGTH_NANOS));
         LoadSize load = new LoadSize(3, 4, SECOND / 2, 256);
+        var world = KeyValueLoad.world(new Scene(seed, setup, load, faults));
         World.Run run =
-                KeyValueLoad.world(new Scene(seed, setup, load, faults)).withRollingUpgrade().run();
+                (seed % 2 == 0 ? world.withUpgradeOfOldData() : world.withRollingUpgrade()).run();
         tally.count(RUNS);
         if (run.violation() != null) {
             tally.recordViolation("seed %d: %s".formatted(seed, run.violation()));

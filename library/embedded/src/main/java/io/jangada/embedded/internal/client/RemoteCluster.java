@@ -22,7 +22,6 @@ import java.util.function.Consumer;
 public final class RemoteCluster {
     static final int PORTS_MAX = 1024;
 
-
     public final String name;
     public final List<String> seeds;
     public final ClientChannels channels;

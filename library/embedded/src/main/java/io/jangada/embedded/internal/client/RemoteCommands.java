@@ -109,8 +109,9 @@ public final class RemoteCommands implements CommandPipeline.Link<Bytes> {
     @Override
     public boolean hasRoom(int commands, long bytes) {
         return commands == 1
-                ? callsInFlight == 0 : SendWindow.costOf(commands, bytes)
-                                <= Math.min(window.roomBytes(), BATCH_BYTES_MAX);
+                ? callsInFlight == 0
+                : SendWindow.costOf(commands, bytes)
+                        <= Math.min(window.roomBytes(), BATCH_BYTES_MAX);
     }
 
     @Override

@@ -35,7 +35,7 @@ import java.util.regex.Pattern;
  * reported, and decides nothing. Thread-safe, and never blocks.
  */
 public final class HealthExchange {
-    /** Marks a {@code DESCRIBE} as a poll.  */
+    /** Marks a {@code DESCRIBE} as a poll. */
     private static final String POLL = "health";
 
     private static final Pattern FAULT = Pattern.compile("([0-9]{1,19}):([A-Z_]{1,32})");

@@ -82,7 +82,7 @@ public final class StateComparer {
 
     private static DigestProgress decode(@Nullable Bytes response) {
         if (response == null) {
-            return DigestProgress.failed("does not respond, or runs a release before 0.8.0");
+            return DigestProgress.failed("does not respond");
         }
         try {
             ProtoReader in = new ProtoReader(response);
@@ -138,7 +138,7 @@ public final class StateComparer {
                             .map(member ->
                                     poll(member).thenAccept(answer -> answers.put(member, answer)))
                             .toArray(CompletableFuture<?>[]::new);
-            var unused = CompletableFuture.allOf(polls).thenRun(then).exceptionally(this::fail);
+            var _ = CompletableFuture.allOf(polls).thenRun(then).exceptionally(this::fail);
         }
 
         private @Nullable Void fail(Throwable failure) {
@@ -177,7 +177,7 @@ public final class StateComparer {
                 proposeNanos = now + settings.config().core().electionTimeoutMin();
             }
             long pause = Math.clamp((now - startNanos) / 8, PAUSE_MIN_NANOS, PAUSE_MAX_NANOS);
-            var unused =
+            var _ =
                     gate.environment()
                             .timer()
                             .schedule(() -> pollAll(this::advance), pause, TimeUnit.NANOSECONDS);

@@ -21,7 +21,7 @@ public record AdminRequest(Kind kind, String cluster, long group, List<String> a
      */
     public static final String CONFIRMED = "yes";
 
-    /** Precedes the groups that a restore leaves out.  */
+    /** Precedes the groups that a restore leaves out. */
     public static final String SKIPPED_GROUPS = "skip-groups";
 
     /** Room for 64 pairs of addresses. */

@@ -407,7 +407,7 @@ public final class NodeRuntime<R> extends Node<R> {
         return node;
     }
 
-    /** Only the simulator runs members of a release that does not exist yet. */
+    /** Only the simulator runs members that imitate another release. */
     private static void requireImplemented(VersionSupport versions) {
         if (versions.highest() > ClusterVersion.LATEST) {
             throw new IllegalArgumentException(
@@ -474,9 +474,9 @@ public final class NodeRuntime<R> extends Node<R> {
 
     /**
      * Like {@link #propose(RequestId, Bytes)}, for commands with consecutive numbers that have
-     * passed {@link #admits}. Each fails with {@link Reason#BUSY} unless
-     * the session's previous request has run, or it is the first incomplete. A retry must therefore
-     * carry the current {@link RequestId#firstIncomplete}.
+     * passed {@link #admits}. Each fails with {@link Reason#BUSY} unless the session's previous
+     * request has run, or it is the first incomplete. A retry must therefore carry the current
+     * {@link RequestId#firstIncomplete}.
      *
      * <p>The request timeout starts again while the member is applying proposals of its own,
      * because a request that times out behind slow predecessors would still run, and lose its

@@ -17,16 +17,12 @@ final class RepairTurns {
     /** Election timeouts for which a turn outlasts its holder's last request. */
     private static final int HOLD_TIMEOUTS = 3;
 
-    /** A leader that ignores this many requests runs a release without turns. */
-    private static final int UNANSWERED_MAX = 10;
-
     private final ProtocolState state;
 
     /** The one member that this leader lets stop serving. */
     private @Nullable ServerId holder;
 
     private @Nullable ServerId asked;
-    private int unanswered;
     private boolean granted;
 
     RepairTurns(ProtocolState state) {
@@ -54,7 +50,6 @@ final class RepairTurns {
         if (leader.equals(status.self())) {
             granted = tryGrant(leader);
         } else {
-            unanswered = Math.min(UNANSWERED_MAX, unanswered + 1);
             state.send(leader, new TurnRequest());
         }
     }
@@ -63,11 +58,10 @@ final class RepairTurns {
     void release() {
         asked = null;
         granted = false;
-        unanswered = 0;
     }
 
     boolean hasTurn() {
-        return granted || unanswered == UNANSWERED_MAX;
+        return granted;
     }
 
     void onRequest(ServerId from) {
@@ -88,7 +82,6 @@ final class RepairTurns {
 
     void onResponse(ServerId from, TurnResponse response) {
         if (from.equals(asked)) {
-            unanswered = 0;
             granted = response.granted();
         }
     }
@@ -106,7 +99,6 @@ final class RepairTurns {
     void transcribe(StateCodec codec) {
         holder = codec.server(holder);
         asked = codec.server(asked);
-        unanswered = (int) codec.number(unanswered);
         granted = codec.flag(granted);
     }
 }

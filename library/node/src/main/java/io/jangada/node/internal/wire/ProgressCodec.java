@@ -31,7 +31,6 @@ final class ProgressCodec {
 
     private static final int LEADER_REPORT_BYTES = 22;
 
-
     /** By their codes on the wire. */
     private static final List<Activity> ACTIVITIES =
             List.of(
@@ -62,16 +61,16 @@ final class ProgressCodec {
             }
             case LeaderReport report -> {
                 PeerProgress others = report.others();
-                byte[] body =
-                        new byte[LEADER_REPORT_BYTES];
+                byte[] body = new byte[LEADER_REPORT_BYTES];
                 ByteBuffer to = ByteBuffer.wrap(body);
                 to.put(LEADER_REPORT)
                         .putLong(report.arrivals())
                         .put(flag(report.heard()))
                         .put(flag(report.needsSnapshot()))
-                        .put(flag(report.stalled())).putLong(others.appliedIndex())
-                            .put(flag(others.anyKeepsUp()))
-                            .put(flag(others.leaderHasSpace()));
+                        .put(flag(report.stalled()))
+                        .putLong(others.appliedIndex())
+                        .put(flag(others.anyKeepsUp()))
+                        .put(flag(others.leaderHasSpace()));
                 yield frame(
                         group,
                         chunk(report.term(), report.commitIndex(), Sizes.of(body.length)),

@@ -1,7 +1,5 @@
 package io.jangada.node.internal.wire;
 
-import org.jspecify.annotations.Nullable;
-
 /** A message by which a leader and a follower learn whether the other's work advances. */
 public sealed interface ProgressMessage {
     /** The term of the leader. */

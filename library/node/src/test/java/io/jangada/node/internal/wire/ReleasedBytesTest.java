@@ -115,7 +115,14 @@ class ReleasedBytesTest {
                 TrafficClass.CONTROL);
         assertFrame(
                 new PeerMessage.Progress(
-                        new ProgressMessage.LeaderReport(5, 7, 9, true, false, true, new ProgressMessage.PeerProgress(3, true, false))),
+                        new ProgressMessage.LeaderReport(
+                                5,
+                                7,
+                                9,
+                                true,
+                                false,
+                                true,
+                                new ProgressMessage.PeerProgress(3, true, false))),
                 frame(
                         new Message.SnapshotChunk(5, 0, 5, 7, Sizes.of(22)),
                         payload("23" + longs(9) + "010001" + longs(3) + "0100")),

@@ -25,6 +25,11 @@ public enum Release {
         this.allowed = allowed;
     }
 
+    /** Whether this is the last release. */
+    public boolean isPrevious() {
+        return highest < ClusterVersion.LATEST;
+    }
+
     VersionSupport support() {
         return new VersionSupport(name(), ClusterVersion.INITIAL, highest, allowed);
     }

@@ -5,12 +5,14 @@ import io.jangada.node.Frame;
 import io.jangada.node.internal.member.Member;
 import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.internal.wire.EntryCodec;
+import io.jangada.node.internal.wire.EntryContent;
 import io.jangada.node.internal.wire.NodeCommand;
 import io.jangada.node.internal.wire.PeerCodec;
 import io.jangada.node.internal.wire.PeerMessage;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
+import io.jangada.raft.internal.Input;
 import io.jangada.raft.internal.Raft;
 import io.jangada.sim.internal.cluster.CoreStep;
 import io.jangada.sim.internal.cluster.Extension;
@@ -27,7 +29,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Checks V1 to V4, the invariants of the cluster version and of removed ids, during a {@link
+ * Checks V1 to V4 and V6, the invariants of the cluster version and of removed ids, during a {@link
  * RollingUpgrade}. It reads the log and the snapshots with its own code, not the product's.
  */
 final class ClusterVersionCheck implements Extension {
@@ -90,11 +92,26 @@ final class ClusterVersionCheck implements Extension {
                 && raise.clusterVersion() == ClusterVersion.LATEST) {
             long index = raft.status().lastLogIndex();
             proposedRaises.add(new EntryId(index, raft.term(index)));
-            raft.members().all().forEach(member -> checkAllows(host, member));
+            raft.members().all().forEach(each -> checkAllows(host, each));
+        }
+        Member<?> member = host.member();
+        if (member != null
+                && step.input() instanceof Input.Propose
+                && EntryCodec.decode(step.payloads().getLast())
+                        instanceof EntryContent.Proposed command
+                && command.id().sequence() > 0) {
+            checkServes(host, member);
         }
         long commitIndex = raft.status().commitIndex();
         while (checkedIndex < commitIndex) {
             onCommitted(raft, ++checkedIndex);
+        }
+    }
+
+    private void checkServes(SimHost<?> host, Member<?> member) {
+        if (!running[host.number].isPrevious()
+                && member.clusterVersion() < ClusterVersion.MINIMUM) {
+            report("V6", "%s serves at cluster version %s", host.id, member.clusterVersion());
         }
     }
 
@@ -159,7 +176,7 @@ final class ClusterVersionCheck implements Extension {
 
     void onHelloAccepted(SimHost<?> from, SimHost<?> to) {
         Member<?> callee = to.member();
-        if (running[from.number] == Release.PREVIOUS
+        if (running[from.number].isPrevious()
                 && callee != null
                 && callee.status().lastApplied() >= raisedAt) {
             report("V2", "%s accepted the old release of %s after the raise", to.id, from.id);
@@ -173,8 +190,11 @@ final class ClusterVersionCheck implements Extension {
         if (member == null) {
             return;
         }
+        if (member.hasCaughtUp()) {
+            checkServes(host, member);
+        }
         long applied = member.status().lastApplied();
-        if (applied >= raisedAt && running[host.number] == Release.PREVIOUS) {
+        if (applied >= raisedAt && running[host.number].isPrevious()) {
             report(
                     "V2",
                     "the old release of %s applied entry %s, past the raise",

@@ -32,19 +32,21 @@ public final class RollingUpgrade implements Extension {
     private final SimWorld<?> world;
     private final Choice choice;
     private final ClusterVersionCheck check;
+    private final Release old;
     private final boolean stalled;
 
     /** A stalled upgrade has reached all hosts but one, and goes no further. */
-    public RollingUpgrade(SimWorld<?> world, boolean stalled) {
+    public RollingUpgrade(SimWorld<?> world, Release old, boolean stalled) {
+        this.old = old;
         this.world = world;
         this.stalled = stalled;
         this.choice = world.choice("upgrade");
         this.check = new ClusterVersionCheck(world);
         world.add(check);
 
-        world.hosts().forEach(host -> host.release = stalled ? Release.CURRENT : Release.PREVIOUS);
+        world.hosts().forEach(host -> host.release = stalled ? Release.CURRENT : old);
         if (stalled) {
-            world.hosts().get(choice.below(world.setup().voters())).release = Release.PREVIOUS;
+            world.hosts().get(choice.below(world.setup().voters())).release = old;
         }
     }
 
@@ -81,16 +83,11 @@ public final class RollingUpgrade implements Extension {
                                         ? Release.CURRENT_HELD
                                         : Release.CURRENT));
                 if (choice.happens(0.6)) {
-                    steps.add(restart(host, Release.PREVIOUS));
+                    steps.add(restart(host, old));
                 }
             }
             if (last && !upgraded.isEmpty() && choice.happens(0.5)) {
-                steps.add(
-                        new Step(
-                                upgraded.getFirst(),
-                                Release.PREVIOUS,
-                                10 * world.electionTimeout(),
-                                true));
+                steps.add(new Step(upgraded.getFirst(), old, 10 * world.electionTimeout(), true));
                 steps.add(restart(host, Release.CURRENT));
                 steps.add(restart(upgraded.getFirst(), Release.CURRENT));
             } else {
@@ -109,7 +106,7 @@ public final class RollingUpgrade implements Extension {
         if (step.release() != Release.CURRENT && check.isRaiseProposed()) {
             return;
         }
-        if (step.release() == Release.PREVIOUS) {
+        if (step.release() == old) {
             world.count("member went back to the old release");
         }
         install(step);
@@ -117,7 +114,7 @@ public final class RollingUpgrade implements Extension {
 
     private void goBackTooLate(SimHost<?> host) {
         if (check.isRaiseProposed()) {
-            install(restart(host, Release.PREVIOUS));
+            install(restart(host, old));
         }
     }
 
@@ -145,9 +142,7 @@ public final class RollingUpgrade implements Extension {
     @Override
     public boolean acceptStop(SimHost<?> host, String reason) {
         boolean tooOld =
-                host.release == Release.PREVIOUS
-                        && check.isRaiseProposed()
-                        && reason.contains("too old");
+                host.release == old && check.isRaiseProposed() && reason.contains("too old");
         if (tooOld) {
             world.count("old release stopped at the raised version");
             host.release = Release.CURRENT;

@@ -53,12 +53,17 @@ public final class ConfiguredWorld<R> implements World<R> {
     }
 
     /**
-     * Upgrades the members one by one during the fault phase, from a release that supports only
-     * {@link io.jangada.node.ClusterVersion#INITIAL} to one that lets the cluster version rise.
+     * Upgrades the members one by one during the fault phase, from the last release to this one.
      * Some go back to the old release meanwhile. Returns this object.
      */
     public ConfiguredWorld<R> withRollingUpgrade() {
         features.variants.add(Variant.ROLLING_UPGRADE);
+        return this;
+    }
+
+    /** Like {@link #withRollingUpgrade}, for a cluster that is held at the initial version. */
+    public ConfiguredWorld<R> withUpgradeOfOldData() {
+        features.variants.add(Variant.OLD_DATA);
         return this;
     }
 

@@ -4,6 +4,7 @@ import io.jangada.sim.internal.chance.KeyedRandom;
 import io.jangada.sim.internal.cluster.CatchUpRaces;
 import io.jangada.sim.internal.cluster.Extension;
 import io.jangada.sim.internal.cluster.LogDamageInjector;
+import io.jangada.sim.internal.cluster.Release;
 import io.jangada.sim.internal.cluster.SickMembers;
 import io.jangada.sim.internal.cluster.SimWorld;
 import io.jangada.sim.internal.cluster.SnapshotFailures;
@@ -30,12 +31,14 @@ import java.util.stream.Stream;
 public enum Variant {
     NONE,
 
-    /** One member keeps the old release and its hold on the cluster version throughout. */
+    /** One member keeps the last release throughout. */
     OLD_RELEASE,
 
     /** See {@link RollingUpgrade}. */
     ROLLING_UPGRADE,
 
+    /** A {@link RollingUpgrade} of a cluster that the last release holds at the initial version. */
+    OLD_DATA,
     /** See {@link DiskRollbacks}. */
     DISK_ROLLBACK,
 
@@ -69,8 +72,11 @@ public enum Variant {
     <R> Extension extension(SimWorld<R> world) {
         return switch (this) {
             case NONE, COMPACTION_WATCH -> new Extension() {};
-            case OLD_RELEASE -> new RollingUpgrade(world, /* stalled= */ true);
-            case ROLLING_UPGRADE -> new RollingUpgrade(world, /* stalled= */ false);
+            case OLD_RELEASE -> new RollingUpgrade(world, Release.PREVIOUS, /* stalled= */ true);
+            case ROLLING_UPGRADE ->
+                    new RollingUpgrade(world, Release.PREVIOUS, /* stalled= */ false);
+            case OLD_DATA ->
+                    new RollingUpgrade(world, Release.PREVIOUS_PLAIN, /* stalled= */ false);
             case FOUNDING -> new FoundingAccidents(world);
             case DISK_ROLLBACK -> new DiskRollbacks(world);
             case APPLY_STALL ->
@@ -99,11 +105,11 @@ public enum Variant {
     }
 
     /**
-     * Whether it aims at particular interleavings. No seed draws such a variant, and it damages no
-     * member.
+     * Whether it aims at particular interleavings or data. No seed draws such a variant, and it
+     * damages no member.
      */
     public boolean isScripted() {
-        return this == CATCH_UP_RACES || this == COMPACTION_WATCH;
+        return this == OLD_DATA || this == CATCH_UP_RACES || this == COMPACTION_WATCH;
     }
 
     /** Draws by rendezvous hashing, so that a new variant changes only the seeds that it takes. */

@@ -19,7 +19,6 @@ public enum SessionCase {
     COMPLETED_REQUEST_REFUSED("late copy of a completed request refused"),
     OTHER_COMMAND_REFUSED("other command with the same number refused"),
     ENDED_SESSION_REFUSED("request of an ended session refused"),
-    OPEN_REFUSED("session refused at cluster version 1"),
     MOVED_TO_NEW_SESSION("write moved to a new session"),
     NOT_APPLIED("write reported as not applied"),
     OUTCOME_UNKNOWN("write with an unknown outcome"),

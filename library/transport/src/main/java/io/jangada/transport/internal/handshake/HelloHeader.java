@@ -33,7 +33,7 @@ public record HelloHeader(
     private static final String PARTNERS = "jangada-partners-bin";
     private static final String CODECS = "jangada-codecs";
 
-    /** Release 0.7.0 sends this protocol version from cluster version 2 on. */
+    /** Release 0.7.0 sends this one, and is then refused with advice for the upgrade. */
     private static final int RAISED_PROTOCOL_VERSION = 3;
 
     /** No honest counter gets this far, and adding to one below it cannot overflow. */

@@ -1,7 +1,5 @@
 package io.jangada.embedded.internal.group.replica;
 
-import io.jangada.embedded.FailureReason;
-import io.jangada.embedded.RaftException;
 import io.jangada.embedded.internal.Memberships;
 import io.jangada.embedded.internal.group.coordination.GroupCoordinator;
 import io.jangada.embedded.internal.group.coordination.HostCalls;
@@ -19,7 +17,6 @@ import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -71,7 +68,8 @@ public final class ReplicaReadmissions {
         String event =
                 "re-admitted member %d, which may have lost writes to damage in its host's shared log"
                         .formatted(member);
-        return calls.call(request.sender(), HostRequest.Step.CONFIRM_LOST_WRITES, refused).thenCompose(confirmed -> node.operations().readmitMember(member))
+        return calls.call(request.sender(), HostRequest.Step.CONFIRM_LOST_WRITES, refused)
+                .thenCompose(confirmed -> node.operations().readmitMember(member))
                 .thenAccept(changed -> opener.log(own.group()).log(Level.WARNING, event));
     }
 
