@@ -95,7 +95,7 @@ final class JobQueue implements TimedStateMachine<Boolean>, TypedStateMachine<St
         JobQueue queue = new JobQueue();
         var builder = RaftNode.builder(queue).cluster("jobs").self(id).directory(directory);
         peers.forEach(peer -> builder.member(peers.indexOf(peer) + 1, peer));
-        builder.query(WAITING, unused -> queue.listWaiting()).publish(queue.offers, 1 << 20);
+        builder.query(WAITING, _ -> queue.listWaiting()).publish(queue.offers, 1 << 20);
         return builder.serveClients(ClientPort.at(port)).start();
     }
 
@@ -124,7 +124,7 @@ final class JobQueue implements TimedStateMachine<Boolean>, TypedStateMachine<St
 
         @Override
         public void onSubscribe(Flow.Subscription subscription) {
-            var unused = ended.whenComplete((none, failure) -> subscription.cancel());
+            var _ = ended.whenComplete((none, failure) -> subscription.cancel());
             subscription.request(
                     Long.MAX_VALUE); // While onNext blocks, offers stay on the members.
         }

@@ -58,7 +58,7 @@ final class JoiningMember {
      */
     static ChangeOutcome change(Node<Long> node, UnaryOperator<Members> change) {
         for (long end = System.nanoTime() + TIMEOUT_NANOS; ; LockSupport.parkNanos(20_000_000)) {
-            var unused = node.read().join(); // Catches up with earlier changes.
+            var _ = node.read().join(); // Catches up with earlier changes.
             Members expected = node.members();
             ChangeOutcome outcome = node.changeMembers(expected, change.apply(expected)).join();
             boolean retry =

@@ -64,7 +64,7 @@ public interface StateMachine<R> {
      * #resultCodec session}, whose result every member caches.
      */
     default void applyWithoutResult(long index, Bytes command) {
-        R unused = apply(index, command);
+        var _ = apply(index, command);
     }
 
     /**

@@ -96,7 +96,7 @@ public record Address(InetSocketAddress socket, boolean tls) {
     private static @Nullable String ipv6(String literal, @Nullable String zone) {
         try {
             // In brackets, the text is only parsed and never looked up.
-            InetAddress unused = InetAddress.getByName("[" + literal + "]");
+            var _ = InetAddress.getByName("[" + literal + "]");
             return zone == null ? literal : literal + "%" + zone;
         } catch (UnknownHostException malformed) {
             return null;

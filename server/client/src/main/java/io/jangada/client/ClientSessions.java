@@ -160,7 +160,7 @@ final class ClientSessions {
                         connections.channel(endpoint),
                         MetadataUtils.newAttachHeadersInterceptor(CHECK_HEADERS));
         SessionCheckRequest request = SessionCheckRequest.getDefaultInstance();
-        var unused =
+        var _ =
                 call(channel, SessionGrpc.getCheckMethod(), request, timeoutNanos)
                         .thenAccept(reply ->
                                 finish(
@@ -186,7 +186,7 @@ final class ClientSessions {
 
     private void open(int endpoint, long timeoutNanos) {
         SessionOpenRequest request = SessionOpenRequest.getDefaultInstance();
-        var unused =
+        var _ =
                 call(
                                 connections.channel(endpoint),
                                 SessionGrpc.getOpenMethod(),

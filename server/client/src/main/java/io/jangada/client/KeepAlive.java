@@ -69,7 +69,7 @@ public final class KeepAlive implements AutoCloseable {
         }
         long sentNanos = System.nanoTime();
         Duration remaining = Duration.ofNanos(Math.max(1, expiryNanos - sentNanos));
-        var unused =
+        var _ =
                 client.withTimeout(remaining)
                         .async()
                         .renewLease(id)

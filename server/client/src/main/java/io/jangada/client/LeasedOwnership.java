@@ -90,7 +90,7 @@ final class LeasedOwnership<R> implements AutoCloseable {
                     client.withTimeout(NO_TIMEOUT)
                             .async()
                             .call(UnaryRpc.waiting(method), request, Function.identity());
-            var unused = ownership.lost().thenRun(() -> response.cancel(true));
+            var _ = ownership.lost().thenRun(() -> response.cancel(true));
             ownership.response = await(response);
             if (ownership.lost().isDone()) {
                 throw new CallException.OutcomeUnknown("UNAVAILABLE", LEASE_EXPIRED);

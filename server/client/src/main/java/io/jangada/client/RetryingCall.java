@@ -141,8 +141,7 @@ final class RetryingCall<Q, R, T> {
         switch (sessions.next(write, endpoint, attemptTimeoutNanos(), prepared)) {
             case CHECK_ENDPOINT, OPEN_SESSION -> {
                 Context context = Context.current();
-                var unused =
-                        prepared.thenAccept(done -> context.run(() -> onPrepared(endpoint, done)));
+                var _ = prepared.thenAccept(done -> context.run(() -> onPrepared(endpoint, done)));
             }
             case SEND_IN_SESSION -> {
                 Metadata headers =
@@ -202,7 +201,7 @@ final class RetryingCall<Q, R, T> {
                 request,
                 new AttemptObserver(endpoint, sent));
         // Only now, because a call that is cancelled before it starts never reports its end.
-        var unused =
+        var _ =
                 result.whenComplete((value, failure) -> {
                     if (result.isCancelled()) {
                         call.cancel("cancelled by the caller", null);

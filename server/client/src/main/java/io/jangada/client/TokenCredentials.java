@@ -85,7 +85,7 @@ final class TokenCredentials extends CallCredentials {
 
     @Override
     public void applyRequestMetadata(RequestInfo call, Executor executor, MetadataApplier out) {
-        var unused =
+        var _ =
                 token().whenComplete((text, failure) -> {
                     if (failure != null) {
                         out.fail(toStatus(failure));

@@ -95,7 +95,7 @@ public final class Watcher implements AutoCloseable {
         try {
             while (!watcher.confirmed) {
                 Message message = watcher.poll(deadlineNanos);
-                var unused =
+                var _ =
                         watcher.handle(
                                 message == null ? CONFIRMATION_TIMEOUT : message, deadlineNanos);
             }

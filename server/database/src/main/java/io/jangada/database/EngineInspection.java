@@ -29,7 +29,7 @@ public final class EngineInspection {
      */
     public EngineInspection(StorageEngine engine) {
         DatabaseEngine opened = DatabaseEngine.open(engine, () -> Store.openReadOnly(engine, 0));
-        var unused = opened.readAuth();
+        var _ = opened.readAuth();
         this.position = opened.position();
         this.revision = opened.store().revision();
         this.keys = opened.store().keys();

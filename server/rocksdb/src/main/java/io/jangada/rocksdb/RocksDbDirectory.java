@@ -390,7 +390,7 @@ public final class RocksDbDirectory implements EngineDirectory {
         }
         deleteSetAside();
         if (!hasRoomForImport() && activeEngines().stream().anyMatch(RocksDbEngine::isDamaged)) {
-            String unused = setAside();
+            var _ = setAside();
             deleteSetAside();
         }
     }
@@ -442,7 +442,7 @@ public final class RocksDbDirectory implements EngineDirectory {
     public void activate(StorageEngine engine) {
         requireWritable();
         requireActivatable(engine).flushNow();
-        var unused = reopeningIfFull(() -> switchTo(engine));
+        var _ = reopeningIfFull(() -> switchTo(engine));
     }
 
     private Path switchTo(StorageEngine engine) {

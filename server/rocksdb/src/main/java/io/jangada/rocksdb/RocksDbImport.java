@@ -48,7 +48,7 @@ final class RocksDbImport implements CheckpointImport {
 
     @Override
     public void write(ByteBuffer chunk) {
-        var unused = owner.reopeningIfFull(() -> writeAll(chunk));
+        var _ = owner.reopeningIfFull(() -> writeAll(chunk));
     }
 
     private synchronized ByteBuffer writeAll(ByteBuffer chunk) {

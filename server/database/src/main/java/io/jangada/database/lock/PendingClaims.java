@@ -60,7 +60,7 @@ public final class PendingClaims {
         Compare tagged = Compare.of(key, Compare.Target.MOD, Compare.Relation.LESS, tag);
         CompletableFuture<Result.TxnResult> applied = new CompletableFuture<>();
         pending.put(tag, applied);
-        var unused = applied.whenComplete((result, cancelled) -> pending.remove(tag));
+        var _ = applied.whenComplete((result, cancelled) -> pending.remove(tag));
         return new Claim(
                 new Txn(List.of(condition, tagged), txn.success(), txn.failure()), applied);
     }
@@ -69,7 +69,7 @@ public final class PendingClaims {
     public void keepIfRoom(Claim claim, long callBytes) {
         int bytes = (int) Math.min(callBytes, Integer.MAX_VALUE);
         if (lateBytes.tryAcquire(bytes)) {
-            var unused = claim.applied.whenComplete((result, gone) -> lateBytes.release(bytes));
+            var _ = claim.applied.whenComplete((result, gone) -> lateBytes.release(bytes));
         } else {
             claim.applied.cancel(false);
         }

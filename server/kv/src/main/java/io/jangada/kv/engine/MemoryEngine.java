@@ -104,7 +104,7 @@ final class MemoryEngine implements StorageEngine {
     private synchronized Map.@Nullable Entry<byte[], byte[]> advance(Scan scan) {
         Map.Entry<byte[], byte[]> next = scan.rest.firstEntry();
         if (next != null) {
-            byte[] unused = requireReadable(next.getValue());
+            var _ = requireReadable(next.getValue());
             scan.rest = scan.rest.tailMap(next.getKey(), false);
         }
         return next;
@@ -195,7 +195,7 @@ final class MemoryEngine implements StorageEngine {
     synchronized void loseUnflushed(int surviving) {
         while (unflushed.size() > surviving) {
             for (Undo undo : unflushed.removeLast().reversed()) {
-                byte[] unused = tables.set(undo.table(), undo.key(), undo.value());
+                var _ = tables.set(undo.table(), undo.key(), undo.value());
             }
         }
         unflushed.clear();

@@ -40,7 +40,7 @@ final class MemoryTables {
         MemoryTables copy = new MemoryTables();
         for (Table table : Table.values()) {
             for (Map.Entry<byte[], byte[]> record : of(table).entrySet()) {
-                byte[] unused = copy.set(table, record.getKey(), record.getValue());
+                var _ = copy.set(table, record.getKey(), record.getValue());
             }
         }
         return copy;
@@ -83,7 +83,7 @@ final class MemoryTables {
         try {
             for (Table table : Table.values()) {
                 for (int left = checkpoint.getInt(); left > 0; left--) {
-                    byte[] unused = decoded.set(table, field(checkpoint), field(checkpoint));
+                    var _ = decoded.set(table, field(checkpoint), field(checkpoint));
                 }
             }
         } catch (BufferUnderflowException cut) {

@@ -95,7 +95,7 @@ final class GroupOracle {
             if (machine.isWell()) {
                 machine.replica(id)
                         .ifPresent(replica -> {
-                            var unused = propose(group(id), replica, ++lastNumber);
+                            var _ = propose(group(id), replica, ++lastNumber);
                         });
             }
         }

@@ -87,7 +87,7 @@ final class SimSockets implements HostPlatform.Network {
                 process,
                 called,
                 () -> {
-                    var unused =
+                    var _ =
                             handler.handle(request, null)
                                     .thenAccept(response -> respond(call, response));
                 });

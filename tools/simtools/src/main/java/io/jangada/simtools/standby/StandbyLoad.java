@@ -154,7 +154,7 @@ public final class StandbyLoad implements Workload<Result>, Source {
     private void cancelPromotion() {
         for (StandbyProcess process : processes.values()) {
             if (process.leaderTerm() != 0 && process.machine.state().attempt().isActive()) {
-                var unused =
+                var _ =
                         process.follower()
                                 .cancelPromotion()
                                 .thenRun(() -> cluster().count("cancelled promotion"));
@@ -168,7 +168,7 @@ public final class StandbyLoad implements Workload<Result>, Source {
             if (process.leaderTerm() != 0) {
 
                 Runnable onRefused = force ? () -> {} : oracle().onPromotionPlanned();
-                var unused =
+                var _ =
                         process.follower()
                                 .promote(force ? PromotionMode.FORCED : PromotionMode.PLANNED)
                                 .whenComplete((done, thrown) -> {

@@ -109,7 +109,7 @@ final class ClusterPair {
                 isCritical,
                 () ->
                         callee.execute(() -> {
-                            var unused =
+                            var _ =
                                     CompletableFuture.completedFuture(true)
                                             .thenCompose(ignored -> handler.get())
                                             .whenComplete((value, thrown) ->

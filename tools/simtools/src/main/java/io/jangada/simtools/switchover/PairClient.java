@@ -70,7 +70,7 @@ final class PairClient {
         if (member.hasSource() && !member.machine.isStandby()) {
             return;
         }
-        var unused =
+        var _ =
                 member.propose(drawCommand(member))
                         .thenAccept(outcome -> {
                             if (outcome instanceof Outcome.Applied<Result> applied
@@ -118,8 +118,7 @@ final class PairClient {
         ResumedWatch watch = new ResumedWatch(store, revision + 1);
         for (Event event : watch.events()) {
             KeyValue next = event.kv();
-            var unused =
-                    next.isTombstone() ? cache.remove(next.key()) : cache.put(next.key(), next);
+            var _ = next.isTombstone() ? cache.remove(next.key()) : cache.put(next.key(), next);
         }
         boolean mayResume = now.includes(revision) && store.compactRevision() <= revision;
         pair.oracle.require(

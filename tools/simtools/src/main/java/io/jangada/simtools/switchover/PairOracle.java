@@ -99,7 +99,7 @@ final class PairOracle {
         if (mode != PromotionMode.FORCED) {
             own.requests.add(request);
         }
-        var unused =
+        var _ =
                 response.exceptionally(thrown -> {
                     if (StandbyException.of(thrown).kind() == Kind.REFUSED) {
                         pair.run.count("refused promotion");
@@ -113,7 +113,7 @@ final class PairOracle {
     void onCancellationRequested(PairedCluster cluster, CompletableFuture<Void> response) {
         List<Request> requests = of(cluster).requests;
         List<Request> ended = requests.stream().filter(Request::hasEnded).toList();
-        var unused = response.thenRun(() -> requests.removeAll(ended));
+        var _ = response.thenRun(() -> requests.removeAll(ended));
     }
 
     void onApplied(PairedMember member, long index, Bytes command, Result result) {

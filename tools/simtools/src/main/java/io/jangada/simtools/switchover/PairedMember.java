@@ -129,7 +129,7 @@ final class PairedMember implements EngineDatabase.Checker, StandbyHost {
     /** Completes after a linearizable read of this cluster's own log. */
     CompletableFuture<Void> readLog() {
         CompletableFuture<Void> done = new CompletableFuture<>();
-        var unused =
+        var _ =
                 member().read(ReadMode.READ_INDEX)
                         .thenAccept(outcome ->
                                 finish(
@@ -157,7 +157,7 @@ final class PairedMember implements EngineDatabase.Checker, StandbyHost {
 
     private void finish(CompletableFuture<Void> read, @Nullable String failure) {
         execute(() -> {
-            var unused =
+            var _ =
                     failure == null
                             ? read.complete(null)
                             : read.completeExceptionally(StandbyException.failed(failure));

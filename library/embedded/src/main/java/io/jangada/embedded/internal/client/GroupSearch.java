@@ -67,7 +67,7 @@ final class GroupSearch {
         for (String port : ports) {
             if (asked.size() < RemoteCluster.PORTS_MAX && asked.add(port)) {
                 unanswered++;
-                var unused =
+                var _ =
                         cluster.call(port, request, CALL_TIMEOUT)
                                 .thenAcceptAsync(
                                         response -> onResponse(port, response),

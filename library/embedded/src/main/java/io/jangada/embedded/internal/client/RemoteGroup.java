@@ -49,7 +49,7 @@ public final class RemoteGroup {
 
     /** A task of its own, so that requests that end together do not start each other. */
     void releaseAfter(CompletableFuture<?> attempt, SendWindow.Permit permit) {
-        var unused =
+        var _ =
                 attempt.whenCompleteAsync(
                         (response, failure) -> permit.release(), cluster.channels.loop());
     }
@@ -79,7 +79,7 @@ public final class RemoteGroup {
     /** Searches in the background, while requests keep their route. */
     private void refresh() {
         if (System.nanoTime() - searchedNanos > REFRESH_NANOS) {
-            var unused = search();
+            var _ = search();
         }
     }
 

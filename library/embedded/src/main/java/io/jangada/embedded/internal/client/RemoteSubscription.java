@@ -115,15 +115,14 @@ public final class RemoteSubscription<E> implements Flow.Subscription {
     /** Returns false if the subscription has ended. */
     private boolean await(BooleanSupplier condition) {
         while (!ended.isDone() && !condition.getAsBoolean()) {
-            boolean unused =
-                    Thread.interrupted(); // A flag that the subscriber left would end each park.
+            var _ = Thread.interrupted(); // A flag that the subscriber left would end each park.
             LockSupport.park(this);
         }
         return !ended.isDone();
     }
 
     private void wakeAfter(CompletableFuture<?> event) {
-        var unused = event.whenComplete((value, failure) -> LockSupport.unpark(thread));
+        var _ = event.whenComplete((value, failure) -> LockSupport.unpark(thread));
     }
 
     @Override

@@ -292,7 +292,7 @@ public final class HostRuntime<R> {
         GroupTasks.awaitWhileProgressing(environment, List.copyOf(open.values()), CLOSE_PATIENCE);
         network.close();
         open.values().removeIf(CompletableFuture::isDone);
-        var unused =
+        var _ =
                 GroupCoordinator.all(List.copyOf(open.values()))
                         .whenComplete((none, failure) -> finishClosing());
         if (!open.isEmpty()) {

@@ -41,7 +41,7 @@ public record LifecycleEnvironment(
         default Future<?> scheduleOn(
                 ScheduledExecutorService loop, Runnable task, long delay, TimeUnit unit) {
             FutureTask<Boolean> once = new FutureTask<>(task, true);
-            var unused = schedule(() -> loop.execute(once), delay, unit);
+            var _ = schedule(() -> loop.execute(once), delay, unit);
             return once;
         }
     }
@@ -86,7 +86,7 @@ public record LifecycleEnvironment(
     /** Runs {@code task} on the timer after the delay, unless {@code request} completes first. */
     public void scheduleUnlessDone(CompletableFuture<?> request, long delayNanos, Runnable task) {
         Future<?> scheduled = timer.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
-        var unused = request.whenComplete((value, failure) -> scheduled.cancel(false));
+        var _ = request.whenComplete((value, failure) -> scheduled.cancel(false));
     }
 
     /** Blocks until {@code event} completes or the time is over, even if it is interrupted. */

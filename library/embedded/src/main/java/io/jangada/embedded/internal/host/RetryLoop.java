@@ -93,7 +93,7 @@ public final class RetryLoop<T extends @Nullable Object> {
             fail(refusal);
             return;
         }
-        var unused =
+        var _ =
                 CompletableFuture.completedFuture(this)
                         .thenCompose(attempt)
                         .whenComplete(this::onAttemptEnded);
@@ -107,8 +107,7 @@ public final class RetryLoop<T extends @Nullable Object> {
         Throwable failure = unwrap(thrown);
         long pause = recordFailure(failure);
         if (policy.isTransient(failure)) {
-            var unused =
-                    policy.environment().timer().schedule(this::next, pause, TimeUnit.MILLISECONDS);
+            var _ = policy.environment().timer().schedule(this::next, pause, TimeUnit.MILLISECONDS);
         } else {
             fail(failure);
         }

@@ -143,7 +143,7 @@ public record BackupSource(
                                         + " snapshots");
             };
         } catch (InterruptedIOException interrupted) {
-            var unused = request.thenAccept(BackupSource::discard);
+            var _ = request.thenAccept(BackupSource::discard);
             throw interrupted;
         }
     }

@@ -263,7 +263,7 @@ public final class CommandPipeline<T> {
         }
         attemptsInFlight++;
         return () -> {
-            var unused = link.connect(open).whenComplete(this::onConnected);
+            var _ = link.connect(open).whenComplete(this::onConnected);
         };
     }
 
@@ -301,7 +301,7 @@ public final class CommandPipeline<T> {
     }
 
     private void send(RequestId first, List<Command> batch) {
-        var unused =
+        var _ =
                 CompletableFuture.completedFuture(
                                 batch.stream().map(command -> command.bytes).toList())
                         .thenCompose(commands -> link.send(first, commands))
@@ -355,7 +355,7 @@ public final class CommandPipeline<T> {
     /** Callers that propose again when they get their result would just miss the next batch. */
     private void delayNextBatch() {
         awaitedCommands = Math.min(peakCommands, BurstDelay.COMMANDS_MAX);
-        var unused =
+        var _ =
                 gate.environment()
                         .timer()
                         .schedule(this::endDelay, BurstDelay.NANOS_MAX, TimeUnit.NANOSECONDS);
@@ -421,6 +421,6 @@ public final class CommandPipeline<T> {
     }
 
     private void schedule(Runnable task, long delayMillis) {
-        var unused = gate.environment().timer().schedule(task, delayMillis, TimeUnit.MILLISECONDS);
+        var _ = gate.environment().timer().schedule(task, delayMillis, TimeUnit.MILLISECONDS);
     }
 }

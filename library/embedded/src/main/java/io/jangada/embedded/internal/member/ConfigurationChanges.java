@@ -65,8 +65,7 @@ public record ConfigurationChanges(MembershipRequests requests, Duration request
                         // The leader may close its connections to this member before it has
                         // responded.
 
-                        var unused =
-                                requests.events().removal().thenRun(() -> result.complete(next));
+                        var _ = requests.events().removal().thenRun(() -> result.complete(next));
                     }
                     return result;
                 });

@@ -93,7 +93,7 @@ final class PollScheduler {
             pending.add(poll);
             due.add(poll);
         }
-        var unused = poll.whenComplete((response, failure) -> remove(poll));
+        var _ = poll.whenComplete((response, failure) -> remove(poll));
         if (after != null) {
             environment.scheduleUnlessDone(poll, PROGRESS_DELAY_NANOS, poll::reportProgress);
         }
@@ -139,7 +139,7 @@ final class PollScheduler {
             }
             sliceActive = true;
         }
-        var unused =
+        var _ =
                 node.query(this::runSlice)
                         .thenApply(NodeOutcomes::valueOf)
                         .whenComplete(this::pause);
@@ -188,7 +188,7 @@ final class PollScheduler {
             }
             awaitingEntry = true;
         }
-        var unused =
+        var _ =
                 node.awaitApplied(index, PollRequests.WAIT)
                         .whenComplete((outcome, failure) -> wake());
     }
@@ -212,7 +212,7 @@ final class PollScheduler {
             refused.forEach(poll -> poll.completeExceptionally(refusal));
         }
         long pauseNanos = elapsedNanos == null ? 0 : PAUSE_FACTOR * elapsedNanos;
-        var unused =
+        var _ =
                 environment
                         .timer()
                         .schedule(

@@ -103,7 +103,7 @@ public final class RequestGate implements RetryLoop.Policy {
             throw invalid;
         }
         CompletableFuture<T> delivered = new CompletableFuture<>();
-        var unused =
+        var _ =
                 started.whenComplete((value, failure) ->
                         executor.execute(() -> deliver(delivered, value, failure)));
         return delivered;

@@ -254,7 +254,7 @@ public final class RunningMember<R> {
         closeRemoteAccess.run();
         CompletableFuture<Void> released =
                 node.whenClosed().whenComplete((none, failure) -> releaseDirectory());
-        var unused = released.whenComplete((none, failure) -> closed.complete(null));
+        var _ = released.whenComplete((none, failure) -> closed.complete(null));
         if (running) {
             lifecycle.drain();
             node.stop(settings.closeTimeout());

@@ -33,7 +33,7 @@ public final class GroupShares {
     }
 
     private DynamicThreshold holderOf(long group) {
-        return groups.computeIfAbsent(group, unused -> new DynamicThreshold(freeBytes));
+        return groups.computeIfAbsent(group, _ -> new DynamicThreshold(freeBytes));
     }
 
     private void forgetIfEmpty(long group, DynamicThreshold holder) {

@@ -30,7 +30,7 @@ record CheckContext(NodeRuntime<?> node, MemberLifecycle<?> host, Supplier<Readi
     }
 
     void schedule(long delayNanos, Runnable task) {
-        var unused = host.environment().timer().schedule(task, delayNanos, TimeUnit.NANOSECONDS);
+        var _ = host.environment().timer().schedule(task, delayNanos, TimeUnit.NANOSECONDS);
     }
 
     /** Passes on whether {@code peer} responds within half an election timeout. */

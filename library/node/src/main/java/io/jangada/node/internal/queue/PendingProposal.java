@@ -109,7 +109,7 @@ public final class PendingProposal<R> {
     public void answer(ProposalReply<R> reply) {
         ProposalCompletion<R> caller = claimCompletion();
         if (caller != null) {
-            var unused = caller.complete(reply);
+            var _ = caller.complete(reply);
             caller.flush();
         }
     }

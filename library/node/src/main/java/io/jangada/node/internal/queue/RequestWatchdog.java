@@ -81,7 +81,7 @@ public final class RequestWatchdog implements Agent {
             CompletableFuture<O> request, Function<Reason, O> failure) {
         Consumer<Reason> fail = why -> request.complete(failure.apply(why));
         tracked.add(fail);
-        var unused = request.whenComplete((outcome, thrown) -> tracked.remove(fail));
+        var _ = request.whenComplete((outcome, thrown) -> tracked.remove(fail));
         return cover(request);
     }
 

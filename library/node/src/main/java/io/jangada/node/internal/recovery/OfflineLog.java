@@ -137,7 +137,7 @@ public final class OfflineLog {
                 }
             }
         }
-        long unused = readRepaired(repairs, next, lastIndex + 1, visitor);
+        var _ = readRepaired(repairs, next, lastIndex + 1, visitor);
     }
 
     /** Reads the copies of damaged entries before index {@code end}, and returns the next index. */

@@ -108,7 +108,7 @@ final class RedoScan {
     }
 
     private void add(RedoRecord record) {
-        records.computeIfAbsent(record.replicaKey(), unused -> new ArrayList<>()).add(record);
+        records.computeIfAbsent(record.replicaKey(), _ -> new ArrayList<>()).add(record);
     }
 
     private void loseBetween(long first, long end) {

@@ -32,8 +32,7 @@ final class RedoWriter {
     static void write(Disk files, List<RedoRecord> records) throws IOException {
         Map<String, List<RedoRecord.Extent>> byFile = new TreeMap<>();
         for (RedoRecord record : records) {
-            byFile.computeIfAbsent(record.file(), unused -> new ArrayList<>())
-                    .addAll(record.extents());
+            byFile.computeIfAbsent(record.file(), _ -> new ArrayList<>()).addAll(record.extents());
         }
         for (Map.Entry<String, List<RedoRecord.Extent>> entry : byFile.entrySet()) {
             long bytes = entry.getValue().stream().mapToLong(RedoRecord.Extent::length).sum();

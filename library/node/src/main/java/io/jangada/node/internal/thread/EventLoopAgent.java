@@ -102,7 +102,7 @@ public final class EventLoopAgent implements PlacedAgent {
             } else if (!awaitsPoll) {
                 // The agent's own timer stays, because moving it there and back costs more than a
                 // turn.
-                var unused = loop.schedule(onPolled, 0, TimeUnit.NANOSECONDS);
+                var _ = loop.schedule(onPolled, 0, TimeUnit.NANOSECONDS);
                 awaitsPoll = true;
             }
         } catch (RuntimeException | Error thrown) {

@@ -64,7 +64,7 @@ final class EventLoopQueue extends RunQueue {
     private void schedulePass(boolean pollFirst) {
         try {
             if (pollFirst) {
-                var unused = loop.schedule(pass, 0, TimeUnit.NANOSECONDS);
+                var _ = loop.schedule(pass, 0, TimeUnit.NANOSECONDS);
             } else {
                 loop.execute(pass);
             }

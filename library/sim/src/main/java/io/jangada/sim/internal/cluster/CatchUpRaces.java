@@ -205,7 +205,7 @@ public final class CatchUpRaces<R> implements Extension {
     private void saveSnapshot(SimHost<R> host) {
         Member<R> member = host.member();
         if (member != null) {
-            var unused = member.saveSnapshot();
+            var _ = member.saveSnapshot();
         }
     }
 

@@ -146,7 +146,7 @@ final class ClientView<R> implements Cluster<R> {
                 return;
             }
             host.calls.add(onCrash);
-            var unused =
+            var _ =
                     request.apply(member)
                             .thenApply(toAnswer)
                             .whenComplete((answer, thrown) -> {

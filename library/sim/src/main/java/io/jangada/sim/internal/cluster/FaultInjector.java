@@ -204,7 +204,7 @@ final class FaultInjector<R> {
             return false;
         }
         world.count("change " + change.what());
-        var unused =
+        var _ =
                 target.changeMembers(now, next)
                         .thenAccept(outcome -> {
                             world.trace("!", change.what(), "ends", outcome);

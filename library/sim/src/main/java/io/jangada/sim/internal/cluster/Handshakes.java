@@ -204,7 +204,7 @@ public final class Handshakes implements Extension {
         Members current = member.members();
         Members next = Readmissions.with(current, host.id, readmission);
         if (!next.equals(current)) {
-            var unused = member.changeMembers(current, next);
+            var _ = member.changeMembers(current, next);
         }
         return true;
     }

@@ -200,7 +200,7 @@ final class HealingPhase<R> {
         Member<R> member = host.member();
         if (member != null && !served.contains(host.id) && !member.equals(reading.get(host.id))) {
             reading.put(host.id, member);
-            var unused =
+            var _ =
                     member.read(ReadMode.READ_INDEX)
                             .thenAccept(outcome -> {
                                 reading.remove(host.id, member);

@@ -65,7 +65,7 @@ final class LeaderPlacement implements Extension {
             if (member != null
                     && world.host(id).isLeader()
                     && member.members().voters().size() > 1) {
-                var unused = member.transferLeadership(null);
+                var _ = member.transferLeadership(null);
             }
         }
         world.after(world.electionTimeout(), this::handOver);

@@ -167,14 +167,14 @@ public final class SimHost<R> {
     /** Asks the member, if it is up, to transfer its leadership, and ignores the outcome. */
     public void transferLeadership(SimHost<?> target) {
         if (member != null) {
-            var unused = member.transferLeadership(target.id);
+            var _ = member.transferLeadership(target.id);
         }
     }
 
     /** Sends the member, if it is up, a lease read, and ignores the response. */
     public void readByLease() {
         if (member != null) {
-            var unused = member.read(ReadMode.LEASE);
+            var _ = member.read(ReadMode.LEASE);
         }
     }
 

@@ -59,11 +59,11 @@ public final class StoreOperator<R> implements Extension {
             return;
         }
         if (choice.happens(0.2)) {
-            var unused = member.saveSnapshot();
+            var _ = member.saveSnapshot();
         } else {
             DurabilityCheck check = of(host).check();
             check.onBackupRequested();
-            var unused =
+            var _ =
                     member.snapshot()
                             .thenAccept(check::onBackup)
                             .exceptionally(thrown -> {

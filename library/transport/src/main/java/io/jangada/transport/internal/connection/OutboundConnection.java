@@ -288,8 +288,7 @@ public final class OutboundConnection {
 
     /** Call it only from the handshake loop, which therefore cannot have terminated. */
     private void schedule(Runnable task, long delayNanos) {
-        var unused =
-                host.timer().schedule(loops.handshake(), task, delayNanos, TimeUnit.NANOSECONDS);
+        var _ = host.timer().schedule(loops.handshake(), task, delayNanos, TimeUnit.NANOSECONDS);
     }
 
     private void connect() {

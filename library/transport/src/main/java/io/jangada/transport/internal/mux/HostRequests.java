@@ -70,7 +70,7 @@ final class HostRequests {
             return UnaryRequest.read(
                     call,
                     request -> {
-                        var unused =
+                        var _ =
                                 CompletableFuture.completedFuture(request)
                                         .thenComposeAsync(
                                                 bytes -> handler.handle(bytes, caller),

@@ -127,7 +127,7 @@ final class LinkContext {
     /** Runs the task after the loop has polled its sockets and run its due timers. */
     void queueBehindTimers(Runnable task) {
         try {
-            var unused = loop.schedule(task, 0, TimeUnit.NANOSECONDS);
+            var _ = loop.schedule(task, 0, TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException ignored) {
             // The links end with the loop.
         }

@@ -99,7 +99,7 @@ public final class SharedSockets implements AutoCloseable {
                                 context.tickNanos(),
                                 TimeUnit.NANOSECONDS);
         // At a fixed rate, the ticks after a pause would come faster than any heartbeat.
-        var unused =
+        var _ =
                 context.loop.scheduleWithFixedDelay(
                         this::tick, context.tickNanos(), context.tickNanos(), TimeUnit.NANOSECONDS);
     }

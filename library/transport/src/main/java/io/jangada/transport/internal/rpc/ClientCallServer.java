@@ -161,7 +161,7 @@ public final class ClientCallServer implements AutoCloseable {
             if (!ended) {
                 handling = true;
                 // As a task of its own, it runs on the loop and outside this call's gRPC context.
-                var unused =
+                var _ =
                         CompletableFuture.completedFuture(request.take())
                                 .thenComposeAsync(this::handle, sockets.loop())
                                 .thenApply(this::charge)

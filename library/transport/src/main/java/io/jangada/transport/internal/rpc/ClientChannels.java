@@ -126,7 +126,7 @@ public final class ClientChannels implements AutoCloseable {
             var checks =
                     loop().scheduleWithFixedDelay(
                                     check, periodNanos, periodNanos, TimeUnit.NANOSECONDS);
-            var unused = result.whenComplete((response, failure) -> checks.cancel(false));
+            var _ = result.whenComplete((response, failure) -> checks.cancel(false));
         }
         return result.whenCompleteAsync(
                 (response, failure) -> port.onCallEnded(channel, failure), loop());

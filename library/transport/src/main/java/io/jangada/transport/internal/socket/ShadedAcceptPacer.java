@@ -24,7 +24,7 @@ final class ShadedAcceptPacer extends ChannelInboundHandlerAdapter {
         context.fireChannelRead(connection);
         listener.config().setAutoRead(false);
         // The loop polls its sockets before it runs a scheduled task.
-        var unused = raftLoop.schedule(() -> resume(listener), 0, TimeUnit.NANOSECONDS);
+        var _ = raftLoop.schedule(() -> resume(listener), 0, TimeUnit.NANOSECONDS);
     }
 
     private static void resume(Channel listener) {

@@ -53,7 +53,7 @@ final class ShadedConnectionLimiter extends ChannelInboundHandlerAdapter {
             return;
         }
         openConnections.incrementAndGet();
-        Future<?> unused =
+        Future<?> _ =
                 connection.closeFuture().addListener(ignored -> openConnections.decrementAndGet());
         context.fireChannelRead(message);
     }
@@ -86,7 +86,7 @@ final class ShadedConnectionLimiter extends ChannelInboundHandlerAdapter {
         Future<?> deadline =
                 context.executor()
                         .schedule(close, GrpcSockets.HANDSHAKE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
-        Future<?> unused =
+        Future<?> _ =
                 connection
                         .closeFuture()
                         .addListener(ignored -> {

@@ -79,7 +79,7 @@ final class ShadedIoPacer extends ChannelDuplexHandler {
     @Override
     public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
         writtenBytes += sizeOf(message);
-        var unused = context.write(message, promise);
+        var _ = context.write(message, promise);
         if (!writeTimed && writtenBytes >= TURN_BYTES_MIN / 2) {
             writeTimed = true;
             writeStartNanos = nanoTime.getAsLong();

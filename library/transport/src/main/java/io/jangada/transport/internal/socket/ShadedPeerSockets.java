@@ -11,7 +11,6 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelFactory;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
-import io.grpc.netty.shaded.io.netty.channel.ChannelPipeline;
 import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.ReflectiveChannelFactory;
@@ -191,7 +190,7 @@ public final class ShadedPeerSockets implements TransportSockets {
                             ? new EpollServerDomainSocketChannel()
                             : NioUnixSockets.newServerChannel();
         }
-        ChannelPipeline unused =
+        var _ =
                 listener.pipeline()
                         .addLast(
                                 limiter,

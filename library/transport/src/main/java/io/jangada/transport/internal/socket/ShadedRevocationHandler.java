@@ -49,7 +49,7 @@ final class ShadedRevocationHandler extends ChannelInboundHandlerAdapter {
     public void channelRead(ChannelHandlerContext context, Object message) {
         SslHandler tls = context.pipeline().get(SslHandler.class);
         if (tls != null) {
-            var unused =
+            var _ =
                     tls.handshakeFuture()
                             .addListener(handshake -> {
                                 if (handshake.isSuccess()) {
@@ -65,12 +65,12 @@ final class ShadedRevocationHandler extends ChannelInboundHandlerAdapter {
 
     private void watch(Channel connection, SSLSession session) {
         Runnable endWatch = revocations.watch(session, () -> closeSocket(connection));
-        var unused = connection.closeFuture().addListener(closed -> endWatch.run());
+        var _ = connection.closeFuture().addListener(closed -> endWatch.run());
     }
 
     /** Bypasses the handler of HTTP/2, which would wait for the calls to end. */
     private static void closeSocket(Channel connection) {
         ChannelHandlerContext first = connection.pipeline().firstContext();
-        var unused = first == null ? connection.close() : first.close();
+        var _ = first == null ? connection.close() : first.close();
     }
 }

@@ -44,7 +44,7 @@ final class SpaceReclaimer {
             running = null;
             collector.reclaimed(runningBytes);
             buffer.write();
-            var unused = engine.flush();
+            var _ = engine.flush();
         }
         if (isDue(committed) && !collector.hasGarbage(committed.compactRevision())) {
             runningBytes = collector.freedBytes();

@@ -106,7 +106,7 @@ final class ClusterTimers implements HealingGoal {
         }
         if (!ended) {
             ReferenceLog.Entry entry = log.register(proposal, ResultLimit.USUAL);
-            var unused =
+            var _ =
                     member.propose(entry.encode())
                             .thenAccept(outcome -> {
                                 log.answer(entry, outcome);

@@ -137,7 +137,7 @@ final class MemberTimers implements TimerHost {
 
     @Override
     public void confirmLeadership(Consumer<Boolean> callback) {
-        var unused =
+        var _ =
                 process.member()
                         .read(ReadMode.READ_INDEX)
                         .thenApply(outcome -> outcome instanceof ReadOutcome.Ready && isLeader())
@@ -146,6 +146,6 @@ final class MemberTimers implements TimerHost {
 
     @Override
     public void confirmLeadershipWithoutApply(Consumer<Boolean> callback) {
-        var unused = process.member().confirmLeadership().thenAccept(callback);
+        var _ = process.member().confirmLeadership().thenAccept(callback);
     }
 }

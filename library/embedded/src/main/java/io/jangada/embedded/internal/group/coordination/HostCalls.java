@@ -115,7 +115,7 @@ public record HostCalls(
                                 failure);
                     }
                     CompletableFuture<Void> pause = new CompletableFuture<>();
-                    var unused =
+                    var _ =
                             environment
                                     .timer()
                                     .schedule(

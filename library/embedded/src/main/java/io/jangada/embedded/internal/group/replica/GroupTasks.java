@@ -44,7 +44,7 @@ public final class GroupTasks {
         if (previous == null) {
             threads.execute(task);
         } else {
-            var unused = previous.whenComplete((value, failure) -> threads.execute(task));
+            var _ = previous.whenComplete((value, failure) -> threads.execute(task));
         }
         return result;
     }

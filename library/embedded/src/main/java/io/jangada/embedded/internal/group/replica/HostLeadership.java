@@ -56,7 +56,7 @@ public final class HostLeadership {
     private static void wakeLeaderIfPreferred(long group, RunningMember<?> replica) {
         ServerId leader = replica.node().status().leader();
         if (leader != null && priority(group, replica.id()) > priority(group, leader.value())) {
-            var unused = replica.node().read();
+            var _ = replica.node().read();
         }
     }
 

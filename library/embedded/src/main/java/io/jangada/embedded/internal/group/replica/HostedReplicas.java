@@ -307,7 +307,7 @@ public final class HostedReplicas<R> {
             nodes.put(group, node);
             changes.incrementAndGet();
             failures.remove(group);
-            var unused = whenReleased(group).thenRun(events.onStarted(group, node));
+            var _ = whenReleased(group).thenRun(events.onStarted(group, node));
             return node;
         } catch (Throwable failure) { // An error in one group's code must stop no other.
             String reason =
@@ -333,9 +333,9 @@ public final class HostedReplicas<R> {
     private void scheduleReopen(long group) {
         Runnable step =
                 () -> {
-                    var unused = tasks.submit(group, () -> reopenIfRoom(group));
+                    var _ = tasks.submit(group, () -> reopenIfRoom(group));
                 };
-        var unused =
+        var _ =
                 gate.environment()
                         .timer()
                         .schedule(step, REOPEN_PAUSE.toNanos(), TimeUnit.NANOSECONDS);
@@ -362,7 +362,7 @@ public final class HostedReplicas<R> {
         // A step precedes the one that closes the replica. The boot guard reports its own failure.
         Executor steps =
                 write -> {
-                    var unused = tasks.submit(group, Executors.callable(write, true));
+                    var _ = tasks.submit(group, Executors.callable(write, true));
                 };
         ReplicaDirectory directory = new ReplicaDirectory(storage, group, steps);
         inUse.put(group, directory);
@@ -426,7 +426,7 @@ public final class HostedReplicas<R> {
         } else if (node.hasFailed()) {
             stop(group, "has failed");
         } else if (opener.leadership().isDraining()) {
-            var unused = opener.leadership().handOver(group, node, gate);
+            var _ = opener.leadership().handOver(group, node, gate);
         }
         return true;
     }
@@ -463,7 +463,7 @@ public final class HostedReplicas<R> {
 
         private void prompt() {
             changes.incrementAndGet();
-            var unused =
+            var _ =
                     tasks.submit(group, () -> gate.stopped() == null && review(group))
                             .exceptionally(failure -> {
                                 opener.log(group).log(

@@ -74,7 +74,7 @@ public final class StaleReplicaCheck {
             } else if (entry.hasRecord()
                     && isDue(leaderless.countSweep(group))
                     && surveying.add(group)) {
-                var unused =
+                var _ =
                         window.run(() -> survey(entry))
                                 .whenComplete((none, failure) -> surveying.remove(group));
             }

@@ -62,7 +62,7 @@ public final class StartupPacer {
             leadership.endStart(hosted.nodes());
         }
         if (!waiting.isEmpty()) {
-            var unused =
+            var _ =
                     gate.environment()
                             .timer()
                             .schedule(
