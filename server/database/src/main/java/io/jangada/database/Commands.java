@@ -67,6 +67,7 @@ public final class Commands {
     private static final List<Compare.Target> TARGETS = List.of(Compare.Target.values());
     private static final List<Compare.Relation> RELATIONS = List.of(Compare.Relation.values());
     private static final List<History.Cause> CAUSES = List.of(History.Cause.values());
+    private static final List<Fork.Jump> JUMPS = List.of(Fork.Jump.values());
     private static final List<Range.Order> SORT_ORDERS = List.of(Range.Order.values());
     private static final List<Range.Target> SORT_TARGETS = List.of(Range.Target.values());
 
@@ -156,8 +157,7 @@ public final class Commands {
                 to.signed(fork.token());
                 to.oneByte(CAUSES.indexOf(fork.cause()));
                 to.signed(fork.timeMillis());
-
-                to.oneByte(fork.jumps() ? FIRST_FLAG : 0);
+                to.oneByte(JUMPS.indexOf(fork.jump()));
                 to.unsigned(fork.unconfirmed());
             }
         }
@@ -368,7 +368,7 @@ public final class Commands {
                     from.signed(),
                     from.oneOf(CAUSES, "cause"),
                     from.signed(),
-                    from.flags(FIRST_FLAG) != 0,
+                    from.oneOf(JUMPS, "jump"),
                     from.unsigned());
         } catch (IllegalArgumentException invalid) {
             throw from.malformed(String.valueOf(invalid.getMessage()));

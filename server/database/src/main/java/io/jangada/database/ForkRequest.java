@@ -21,6 +21,9 @@ public record ForkRequest(Cause cause, long token, boolean jumps, long unconfirm
     /** The cluster version from which members know histories. */
     public static final int CLUSTER_VERSION = 4;
 
+    /** The cluster version from which members know {@link Fork.Jump#SHORT}. */
+    public static final int SHORT_JUMP_CLUSTER_VERSION = 5;
+
     /** Gives a cluster its first history, unless it has one. */
     public static final ForkRequest FOUNDING = keep(Cause.FOUNDED, 0);
 
@@ -53,8 +56,10 @@ public record ForkRequest(Cause cause, long token, boolean jumps, long unconfirm
         return cause == Cause.FOUNDED ? histories.current() != null : histories.hasToken(token);
     }
 
-    public Fork toCommand(long historyId, long timeMillis) {
-        return new Fork(historyId, token, cause, timeMillis, jumps, unconfirmed);
+    public Fork toCommand(long historyId, long timeMillis, int clusterVersion) {
+        Fork.Jump jump =
+                clusterVersion >= SHORT_JUMP_CLUSTER_VERSION ? Fork.Jump.SHORT : Fork.Jump.MICROSECONDS;
+        return new Fork(historyId, token, cause, timeMillis, jumps ? jump : Fork.Jump.NONE, unconfirmed);
     }
 
     /** One line of text. */

@@ -36,7 +36,7 @@ final class RenumberedImage implements Image, StoreSnapshotReader.Sink {
     RenumberedImage(StoreImage source, Fork fork) {
         this.source = source;
         this.forkRevision = lastConfirmed(source.revision(), source.histories(), fork);
-        long first = fork.firstRevision(source.revision());
+        long first = fork.firstRevision(source.revision(), source.histories());
         this.shift = first - forkRevision;
         Histories confirmed =
                 new Histories(
@@ -64,13 +64,7 @@ final class RenumberedImage implements Image, StoreSnapshotReader.Sink {
 
     /** What precedes a jump was confirmed, or moved, at that fork. */
     private static long lastConfirmed(long revision, Histories histories, Fork fork) {
-        long lastJump =
-                histories.all().stream()
-                        .filter(each -> each.firstRevision() > each.forkRevision())
-                        .mapToLong(History::firstRevision)
-                        .max()
-                        .orElse(1);
-        return Math.max(lastJump, revision - fork.unconfirmed());
+        return Math.max(histories.lastJump(), revision - fork.unconfirmed());
     }
 
     private long renumber(long revision) {

@@ -40,7 +40,7 @@ final class DatabaseDesignPageTest {
     private static final long QUOTA = 1 << 20;
     private static final Put PUT = Put.of(Key.of("k"), Value.EMPTY);
 
-    private static final Fork FORK = new Fork(1, 0, History.Cause.FOUNDED, 0, false, 0);
+    private static final Fork FORK = new Fork(1, 0, History.Cause.FOUNDED, 0, Fork.Jump.NONE, 0);
 
     private static final List<Command> COMMANDS =
             List.of(

@@ -132,6 +132,15 @@ public record Histories(List<History> all) {
         return null;
     }
 
+    /** Returns the revision at which the latest gap ends, or 1. */
+    public long lastJump() {
+        return all.stream()
+                .filter(each -> each.firstRevision() > each.forkRevision())
+                .mapToLong(History::firstRevision)
+                .max()
+                .orElse(1);
+    }
+
     /** Returns {@code revision}, or the end of the gap that holds it. */
     public long ceiling(long revision) {
         History gap = gapAt(revision);

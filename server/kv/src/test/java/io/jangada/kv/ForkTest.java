@@ -3,6 +3,7 @@ package io.jangada.kv;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.kv.Fork.Jump;
 import io.jangada.kv.Histories.Relation;
 import io.jangada.kv.History.Cause;
 import io.jangada.kv.engine.MemoryEngineDirectory;
@@ -28,6 +29,11 @@ import java.util.stream.LongStream;
 class ForkTest {
 
     private static final long NOW = Instant.parse("2030-01-01T00:00:00Z").toEpochMilli();
+
+    /** 100,000 for each second from 2020 to {@link #NOW}. */
+    private static final long CLOCK = 31_561_920_000_000L;
+
+    private static final long TEN_TO_THE_14 = 100_000_000_000_000L;
     private static final Key KEY = Key.copyOf(StandardCharsets.UTF_8.encode("k"));
 
     /** Has the revisions 2 to 4. */
@@ -47,7 +53,7 @@ class ForkTest {
     }
 
     private static long fork(Store store, long id, long timeMillis) {
-        return apply(store, new Fork(id, id, Cause.RESTORED, timeMillis, true, 0));
+        return apply(store, new Fork(id, id, Cause.RESTORED, timeMillis, Jump.SHORT, 0));
     }
 
     private static long apply(Store store, Command command) {
@@ -107,7 +113,7 @@ class ForkTest {
     void pastStaysReadableAndGapIsCompacted() {
         long first = fork(store, 1, NOW);
 
-        assertThat(first).isBetween(1L << 47, 1L << 53);
+        assertThat(first).isEqualTo(CLOCK);
         assertThat(put(store)).isEqualTo(first + 1);
         assertThat(List.of(read(store, 2), read(store, 4), read(store, first)))
                 .allMatch(Result.RangeResult.class::isInstance);
@@ -152,13 +158,78 @@ class ForkTest {
         assertThat(watch(store, sibling + 1)).containsExactly(-first);
     }
 
-    @ParameterizedTest
-    @ValueSource(longs = {0, 1_893_456_000_000L, 99_000_000_000_000L})
-    void laterSiblingJumpsFurtherWhateverTheClock(long timeMillis) {
-        long first = fork(store, 1, timeMillis);
+    @Test
+    void siblingsWithinASecondKnowEachOthersRevisionsAsLost() {
+        Store later = storeWith(3);
+        long first = fork(store, 1, NOW);
+        long laterFirst = fork(later, 2, NOW + 20);
 
-        assertThat(first).isBetween(1_000_000_000L, 1L << 53);
-        assertThat(fork(storeWith(3), 2, timeMillis + 1_000)).isEqualTo(first + 1_000_000);
+        assertThat(watch(store, put(later) + 1)).containsExactly(-first);
+        assertThat(watch(later, put(store) + 1)).containsExactly(-laterFirst);
+    }
+
+    /** 1970, 2021, 2030, just before and after the last clock that counts, 2051, and 5107. */
+    @ParameterizedTest
+    @ValueSource(
+            longs = {
+                0,
+                1_609_459_200_000L,
+                1_893_456_000_000L,
+                2_477_836_799_999L,
+                2_477_836_800_000L,
+                2_577_836_799_999L,
+                99_000_000_000_000L
+            })
+    void thousandForksStayShortAndRecognizableWhateverTheClock(long timeMillis) {
+        Random random = new Random(timeMillis);
+        for (int i = 0; i < 1_000; i++) {
+            long before = put(store);
+            long first = fork(store, random.nextLong() | 1, timeMillis);
+
+            assertThat(first).isLessThan(TEN_TO_THE_14);
+            assertThat(Fork.isFromLaterJump(first, before)).isTrue();
+        }
+    }
+
+    @Test
+    void siblingsWithTheSameWrongTimeLieFarApart() {
+        long first = fork(store, 0x1234_5678_9abc_def1L, 0);
+        long other = fork(storeWith(3), 0x0fed_cba9_8765_4321L, 0);
+
+        assertThat(Math.abs(first - other)).isGreaterThan(100_000_000);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {60_000, 200_000, 1_000_000})
+    void jumpPassesAParentThatWritesAboutAsFastAsTheClockOrFaster(long perSecond) {
+        Histories parent = Histories.NONE.with(new History(1, 0, 1, 4, CLOCK, Cause.FORCED, NOW));
+        long daySeconds = 86_400;
+        long backup = CLOCK + 9 * daySeconds * perSecond;
+        Fork restore = new Fork(2, 2, Cause.RESTORED, NOW + 10 * daySeconds * 1_000, Jump.SHORT, 0);
+
+        assertThat(restore.firstRevision(backup, parent))
+                .isBetween(backup + 9 * daySeconds * perSecond, TEN_TO_THE_14);
+    }
+
+    @Test
+    void jumpInMicrosecondsKeepsTheResultsOfRelease080() {
+        assertThat(
+                        LongStream.of(NOW, 0, 99_000_000_000_000L)
+                                .map(time ->
+                                        new Fork(1, 1, Cause.RESTORED, time, Jump.MICROSECONDS, 0)
+                                                .firstRevision(4, Histories.NONE)))
+                .containsExactly(10 * CLOCK, 164_200_000_004L, 164_200_000_004L);
+    }
+
+    @Test
+    void liftedHistoryGoesOnWithMicrosecondsAndIsLostToAShortSibling() {
+        long lifted = apply(store, new Fork(1, 1, Cause.RESTORED, NOW, Jump.MICROSECONDS, 0));
+        Store sibling = storeWith(3);
+        long first = fork(sibling, 2, NOW + 1_000);
+
+        assertThat(fork(store, 3, NOW + 1_000)).isEqualTo(lifted + 1_000_000);
+        assertThat(watch(sibling, lifted + 1)).containsExactly(-first);
+        assertThat(read(sibling, lifted)).isEqualTo(Refusal.FUTURE_REVISION);
     }
 
     @Test
@@ -170,11 +241,11 @@ class ForkTest {
 
     @Test
     void repeatedRequestAndSecondFoundingHaveNoEffect() {
-        apply(store, new Fork(1, 0, Cause.FOUNDED, NOW, false, 0));
-        apply(store, new Fork(2, 0, Cause.FOUNDED, NOW, false, 0));
+        apply(store, new Fork(1, 0, Cause.FOUNDED, NOW, Jump.NONE, 0));
+        apply(store, new Fork(2, 0, Cause.FOUNDED, NOW, Jump.NONE, 0));
         assertThat(store.revision()).isEqualTo(4);
-        long first = apply(store, new Fork(3, 7, Cause.FORCED, NOW, true, 0));
-        apply(store, new Fork(4, 7, Cause.FORCED, NOW + 1_000, true, 0));
+        long first = apply(store, new Fork(3, 7, Cause.FORCED, NOW, Jump.SHORT, 0));
+        apply(store, new Fork(4, 7, Cause.FORCED, NOW + 1_000, Jump.SHORT, 0));
 
         assertThat(store.histories().all())
                 .containsExactly(
@@ -237,7 +308,7 @@ class ForkTest {
                                             step,
                                             Cause.FORCED,
                                             NOW + step,
-                                            random.nextInt(4) > 0,
+                                            Jump.values()[random.nextInt(3)],
                                             0));
                     case 1 ->
                             apply(

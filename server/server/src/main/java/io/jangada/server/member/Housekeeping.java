@@ -1,5 +1,6 @@
 package io.jangada.server.member;
 
+import io.jangada.node.VersionSupport;
 import io.jangada.database.internal.timer.AutoCompaction;
 import io.jangada.database.internal.timer.HistoryStarter;
 import io.jangada.database.internal.timer.LeaseTimer;
@@ -87,6 +88,7 @@ final class Housekeeping implements AutoCloseable {
                                 InstantSource.system(),
                                 new SecureRandom()::nextLong,
                                 node::clusterVersion,
+                                this::findAllowedVersion,
                                 forkGate::isOpen),
                         replica.forkRequest());
         state.applied.connect(() -> {
@@ -103,6 +105,15 @@ final class Housekeeping implements AutoCloseable {
         leases.onApplied(); // The node is running already.
         leaseSlot.start(leases);
         historySlot.start(history);
+    }
+
+    /** Returns 0 while a member has not connected. */
+    private int findAllowedVersion() {
+        var advertised = node.memberVersions();
+        return node.members().all().stream()
+                .mapToInt(member -> advertised.get(member) instanceof VersionSupport support ? support.allowed() : 0)
+                .min()
+                .orElse(0);
     }
 
     /** The readiness check ends the open calls of a fenced cluster, and updates its health. */

@@ -1,6 +1,5 @@
 package io.jangada.standby.state;
 
-import io.jangada.database.ForkRequest;
 import io.jangada.database.internal.codec.AuthCodec;
 import io.jangada.database.internal.codec.FieldDecoder;
 import io.jangada.database.internal.codec.FieldEncoder;
@@ -70,6 +69,7 @@ public final class StandbyCodec {
     private static final int RAISE_FENCE = 17;
     private static final int LIFT_FENCE = 18;
     private static final int FOLLOW = 19;
+    private static final int TAKE_OVER_SHORT = 20;
 
     public record Entry(long token, StandbyCommand command) {}
 
@@ -140,7 +140,7 @@ public final class StandbyCodec {
                 writeTexts(clientUrls, to);
             }
             case TakeOver(long lastRevision, boolean isForced, Fork fork, SourceMark mark) -> {
-                to.oneByte(TAKE_OVER);
+                to.oneByte(fork.jump() == Fork.Jump.SHORT ? TAKE_OVER_SHORT : TAKE_OVER);
                 to.signed(lastRevision);
                 write(isForced, to);
                 to.signed(fork.id());
@@ -201,8 +201,8 @@ public final class StandbyCodec {
                     case PROMOTE -> new Promote(promotion(from), mark(from));
                     case ADOPT_HISTORY -> new AdoptHistory(history(from));
                     case SET_MEMBERS -> new SetMembers(texts(from));
-                    case TAKE_OVER ->
-                            new TakeOver(from.signed(), from.flag(), fork(from), mark(from));
+                    case TAKE_OVER -> takeOver(Fork.Jump.MICROSECONDS, from);
+                    case TAKE_OVER_SHORT -> takeOver(Fork.Jump.SHORT, from);
                     case BEGIN_ATTEMPT -> new BeginAttempt(from.signed(), attempt(from));
                     case GIVE_UP_ATTEMPT -> new GiveUpAttempt(from.signed());
                     case REPORT_OLD_SOURCE ->
@@ -327,9 +327,12 @@ public final class StandbyCodec {
         return from.oneOf(OLD_SOURCES, "state of the old source");
     }
 
-    private static Fork fork(FieldDecoder from) {
-        long id = from.signed();
-        return ForkRequest.jump(History.Cause.PROMOTED, from.signed()).toCommand(id, from.signed());
+    private static TakeOver takeOver(Fork.Jump jump, FieldDecoder from) {
+        return new TakeOver(
+                from.signed(),
+                from.flag(),
+                new Fork(from.signed(), from.signed(), History.Cause.PROMOTED, from.signed(), jump, 0),
+                mark(from));
     }
 
     private static History history(FieldDecoder from) {

@@ -72,6 +72,7 @@ final class SimServer implements EngineDatabase.Checker, TimerHost {
                         () -> START_OF_RUN.plusNanos(cluster.fleet.nowNanos() + skewNanos),
                         choice::bits,
                         started.member()::clusterVersion,
+                        () -> 0,
                         gate::isOpen);
         HistoryStarter part = new HistoryStarter(this, environment, fork);
         starter = part;

@@ -1,5 +1,6 @@
 package io.jangada.simtools.switchover;
 
+import io.jangada.node.ClusterVersion;
 import io.jangada.database.Commands;
 import io.jangada.database.ForkRequest;
 import io.jangada.raft.Bytes;
@@ -55,7 +56,7 @@ final class PairOperator {
         primary.startAll();
         Bytes founding =
                 Commands.encode(
-                        ForkRequest.FOUNDING.toCommand(choice.bits() | 1, 1), Long.MAX_VALUE);
+                        ForkRequest.FOUNDING.toCommand(choice.bits() | 1, 1, ClusterVersion.LATEST), Long.MAX_VALUE);
         await(
                 "the primary is founded",
                 () -> {

@@ -39,7 +39,7 @@ import java.util.List;
 /** What the continuous backup records where it cannot, or need not, repeat a command. */
 final class StandbyRecorderTest {
     private static final Command PUT = Put.of(Key.of("k"), Value.of("v"));
-    private static final Command FOUNDING = new Fork(1, 0, History.Cause.FOUNDED, 0, false, 0);
+    private static final Command FOUNDING = new Fork(1, 0, History.Cause.FOUNDED, 0, Fork.Jump.NONE, 0);
 
     private final DurableDatabase database =
             new DurableDatabase(new MemoryEngineDirectory(), 1 << 20);
@@ -53,7 +53,7 @@ final class StandbyRecorderTest {
     }
 
     private static Command fork(long id) {
-        return new Fork(id, id, History.Cause.FORCED, 0, false, 0);
+        return new Fork(id, id, History.Cause.FORCED, 0, Fork.Jump.NONE, 0);
     }
 
     private @Nullable Bytes record(StandbyCommand command) {

@@ -22,6 +22,7 @@ public final class HistoryStarter implements Agent {
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     /**
+     * @param allowedVersion the highest cluster version that all members are known to allow
      * @param mayFork false while something speaks against a requested fork
      */
     public record Environment(
@@ -29,6 +30,7 @@ public final class HistoryStarter implements Agent {
             InstantSource wallClock,
             LongSupplier random,
             IntSupplier clusterVersion,
+            IntSupplier allowedVersion,
             BooleanSupplier mayFork) {}
 
     private final TimerHost host;
@@ -85,7 +87,7 @@ public final class HistoryStarter implements Agent {
         if (due == null
                 || !hasWork()
                 || now - nextAttemptNanos < 0
-                || (request != null && !environment.mayFork().getAsBoolean())) {
+                || (request != null && (awaitsShortJump() || !environment.mayFork().getAsBoolean()))) {
             return false;
         }
         nextAttemptNanos = now + RETRY_NANOS;
@@ -93,9 +95,15 @@ public final class HistoryStarter implements Agent {
         long id = environment.random().getAsLong() | 1;
         host.propose(
                 Caller.ANONYMOUS,
-                due.toCommand(id, environment.wallClock().millis()),
+                due.toCommand(id, environment.wallClock().millis(), environment.clusterVersion().getAsInt()),
                 outcome -> inFlight = false);
         return false;
+    }
+
+    /** A jump before the imminent rise of the version would lift the revisions for good. */
+    private boolean awaitsShortJump() {
+        return environment.clusterVersion().getAsInt() < ForkRequest.SHORT_JUMP_CLUSTER_VERSION
+                && environment.allowedVersion().getAsInt() >= ForkRequest.SHORT_JUMP_CLUSTER_VERSION;
     }
 
     @Override

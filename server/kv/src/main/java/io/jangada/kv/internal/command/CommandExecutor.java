@@ -220,7 +220,7 @@ public final class CommandExecutor {
                 : before.hasToken(fork.token())) {
             return new Result.Done(current);
         }
-        long first = fork.firstRevision(current);
+        long first = fork.firstRevision(current, before);
         long parentId = parent == null ? 0 : parent.id();
         begin(
                 new History(

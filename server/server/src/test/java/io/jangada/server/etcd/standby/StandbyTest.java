@@ -227,7 +227,7 @@ final class StandbyTest {
                 assertThat(standby.replica().store().compactRevision()).isEqualTo(4);
                 assertThat(put(standby.channel(), "k", 9))
                         .isEqualTo(status(standby).firstRevision() + 1)
-                        .isGreaterThan(1L << 47);
+                        .isBetween(10_000_000_000_000L, 99_999_999_999_999L);
                 assertThat(watch.read().getEventsCount()).isOne();
             }
         }
