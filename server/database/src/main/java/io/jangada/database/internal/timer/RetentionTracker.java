@@ -52,6 +52,7 @@ final class RetentionTracker {
                 }
             }
         }
-        return target <= Math.max(0, compacted) ? 0 : target;
+        // A sample is lost if a fork has since renumbered or dropped its revision.
+        return target <= Math.max(0, compacted) || histories.gapAt(target) != null ? 0 : target;
     }
 }

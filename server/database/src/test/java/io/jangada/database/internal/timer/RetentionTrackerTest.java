@@ -2,6 +2,7 @@ package io.jangada.database.internal.timer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.kv.History;
 import io.jangada.kv.Histories;
 
 import org.junit.jupiter.api.Test;
@@ -25,6 +26,16 @@ final class RetentionTrackerTest {
         assertThat(hour.nextCompactRevision(66 * MINUTE, 166, 100, Histories.NONE)).isEqualTo(106);
         assertThat(hour.nextCompactRevision(66 * MINUTE, 166, 106, Histories.NONE)).isZero();
         assertThat(hour.nextCompactRevision(600 * MINUTE, 167, 106, Histories.NONE)).isEqualTo(166);
+    }
+
+    @Test
+    void skipsASampleThatAForkHasLost() {
+        RetentionTracker hour = new RetentionTracker(new AutoCompaction.Time(Duration.ofHours(1)));
+        Histories forked = Histories.NONE.with(new History(1, 0, 1, 40, 900, History.Cause.FORCED, 0));
+
+        assertThat(hour.nextCompactRevision(0, 41, -1, Histories.NONE)).isZero();
+        assertThat(hour.nextCompactRevision(60 * MINUTE, 901, -1, forked)).isZero();
+        assertThat(hour.nextCompactRevision(120 * MINUTE, 902, -1, forked)).isEqualTo(901);
     }
 
     @Test

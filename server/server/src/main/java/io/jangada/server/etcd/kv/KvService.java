@@ -128,11 +128,14 @@ public final class KvService implements KVGrpc.AsyncService {
 
     private void read(
             boolean serializable, Operation operation, StreamObserver<? extends Message> out) {
-        KvRead read = new KvRead(new KvResponder(executor, out), operation);
-        if (serializable) {
-            read.start();
+        KvResponder responder = new KvResponder(executor, out);
+        Runnable read =
+                () -> new KvRead(responder, executor.lostRevisions().guardOperation(operation))
+                        .start();
+        if (serializable && !executor.lostRevisions().areNamedBy(operation)) {
+            read.run();
         } else {
-            executor.awaitLinearizable(out, read::start);
+            executor.awaitLinearizable(out, read);
         }
     }
 }

@@ -7,6 +7,7 @@ import com.google.protobuf.MessageLite;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
+import io.jangada.kv.LostRevisions;
 import io.jangada.api.etcdserverpb.ResponseHeader;
 import io.jangada.frontend.admission.ProposalQueue;
 import io.jangada.frontend.call.CallContext;
@@ -219,7 +220,23 @@ public final class RequestExecutor {
         Proposal proposal = new Proposal(this, call, listener);
         if (replica.isDiskFull() && Replica.growsStore(command)) {
             reject(proposal, caller, Refusal.NO_SPACE);
-        } else if (authorizer.isEnabled() || lacksSpace(command)) {
+        } else if (lostRevisions().areNamedBy(command)) {
+            afterPinnedRead(
+                    proposal, () -> authorize(proposal, caller, lostRevisions().guard(command)));
+        } else {
+            authorize(proposal, caller, command);
+        }
+    }
+
+    /** As of this member's store now, which may lag. */
+    public LostRevisions lostRevisions() {
+        Store store = replica.store();
+        long revision = store.revision(); // First, because a fork publishes its revision last.
+        return new LostRevisions(store.histories(), revision);
+    }
+
+    private void authorize(Proposal proposal, Caller caller, Command command) {
+        if (authorizer.isEnabled() || lacksSpace(command)) {
             checkAndPropose(
                     proposal,
                     caller,
@@ -304,19 +321,23 @@ public final class RequestExecutor {
                             reject(proposal, caller, stillDenied);
                         }
                     };
-            // The read holds the request even if its client cancels the call.
-            Runnable unpin = proposal.call().memory().pinRequest();
-            afterRead(
-                    proposal.call(),
-                    error -> {
-                        unpin.run();
-                        proposal.fail(error);
-                    },
-                    () -> {
-                        unpin.run();
-                        check.run(decide);
-                    });
+            afterPinnedRead(proposal, () -> check.run(decide));
         });
+    }
+
+    /** The linearizable read holds the request even if its client cancels the call. */
+    private void afterPinnedRead(Proposal proposal, Runnable onReady) {
+        Runnable unpin = proposal.call().memory().pinRequest();
+        afterRead(
+                proposal.call(),
+                error -> {
+                    unpin.run();
+                    proposal.fail(error);
+                },
+                () -> {
+                    unpin.run();
+                    onReady.run();
+                });
     }
 
     /**

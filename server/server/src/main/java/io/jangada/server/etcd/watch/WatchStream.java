@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import io.jangada.kv.Fork;
 import io.jangada.api.etcdserverpb.WatchCreateRequest;
 import io.jangada.api.etcdserverpb.WatchRequest;
 import io.jangada.api.etcdserverpb.WatchResponse;
@@ -185,7 +186,15 @@ final class WatchStream
             return; // A watcher created now would never be removed.
         }
         switch (request.getRequestUnionCase()) {
-            case CREATE_REQUEST -> create(request.getCreateRequest());
+            case CREATE_REQUEST -> {
+                WatchCreateRequest create = request.getCreateRequest();
+                long revision = executor.replica().store().revision();
+                if (Fork.isFromLaterJump(create.getStartRevision(), revision)) {
+                    createAfterCatchingUp(create);
+                    return;
+                }
+                create(create);
+            }
             case CANCEL_REQUEST -> cancel(request.getCancelRequest().getWatchId());
             case PROGRESS_REQUEST -> {
                 onProgressRequest(request);
@@ -195,6 +204,22 @@ final class WatchStream
         }
         readingPaused = true;
         resumeReading();
+    }
+
+    /** The store cancels a watch from a later jump, and a lagging one would err about that. */
+    private void createAfterCatchingUp(WatchCreateRequest request) {
+        Runnable create =
+                () -> {
+                    if (!ended) {
+                        create(request);
+                        readingPaused = true;
+                        resumeReading();
+                    }
+                };
+        executor.afterRead(
+                call,
+                error -> abort(error.status()),
+                executor.afterSource(call, _ -> create.run(), create));
     }
 
     private void resumeReading() {
