@@ -224,7 +224,7 @@ class EventOrderTest {
         database.clusterVersionRaised(2);
         write(database, "b", "a");
 
-        Database bumped = restore(new RaisedImage(database.snapshot(), 10));
+        Database bumped = restore(CompactedImage.bumped(database.snapshot(), 10, 7));
 
         assertThat(bumped.store().keys()).isEqualTo(2);
         assertThat(watch(bumped)).isEmpty();

@@ -15,7 +15,7 @@ import io.jangada.api.etcdserverpb.AlarmType;
 import io.jangada.backup.bbolt.BboltFormat;
 import io.jangada.backup.bbolt.DamagedFileException;
 import io.jangada.backup.etcdfile.EtcdSnapshotFile.HashCheck;
-import io.jangada.database.RaisedImage;
+import io.jangada.database.CompactedImage;
 import io.jangada.kv.Key;
 import io.jangada.kv.KeyRange;
 import io.jangada.kv.KeyValue;
@@ -300,7 +300,7 @@ final class EtcdSnapshotFileTest {
         EtcdSnapshotFile snapshot =
                 EtcdSnapshotFile.read(SAMPLE, HashCheck.REQUIRED, checking::add);
         Store bumped =
-                RestoredDatabase.load(new RaisedImage(snapshot.openSnapshot(restoring::add), 1))
+                RestoredDatabase.load(CompactedImage.bumped(snapshot.openSnapshot(restoring::add), 1, 7))
                         .store();
         assertThat(bumped.bytes()).isEqualTo(snapshot.storeSize(false).quotaBytes());
         assertThat(checking).isSorted();

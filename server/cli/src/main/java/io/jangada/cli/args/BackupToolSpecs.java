@@ -91,6 +91,9 @@ final class BackupToolSpecs {
                 "--keep-revisions",
                 "Continue at the backup's revision instead of jumping. For tests and forensics: a"
                         + " client that has seen later revisions is misled.");
+        restore.addBoolean(
+                "--lower-revisions",
+                "If the backup's revision has 15 digits, give its keys revisions below 10^14, and drop their past versions.");
         // The compiler copies the constant, so the help needs none of the server's jars.
         restore.addString(
                 "--max-cluster-version",

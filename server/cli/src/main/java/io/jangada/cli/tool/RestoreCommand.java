@@ -1,5 +1,7 @@
 package io.jangada.cli.tool;
 
+import io.jangada.database.ForkRequest;
+import io.jangada.kv.Fork;
 import io.jangada.api.internal.ProgressLine;
 import io.jangada.backup.BackupFile;
 import io.jangada.backup.RestoreSource;
@@ -38,6 +40,7 @@ final class RestoreCommand {
     private final RestorePointOptions moment;
     private final @Nullable String from;
     private final boolean keepRevisions;
+    private final boolean lowerRevisions;
     private final int clusterVersion;
 
     RestoreCommand(ToolArguments arguments) throws StartupException {
@@ -46,6 +49,7 @@ final class RestoreCommand {
         moment = new RestorePointOptions(arguments);
         from = arguments.text("--from");
         keepRevisions = arguments.isOn("--keep-revisions");
+        lowerRevisions = arguments.isOn("--lower-revisions");
         clusterVersion = parseClusterVersion(arguments.text("--max-cluster-version"));
     }
 
@@ -74,6 +78,11 @@ final class RestoreCommand {
             throw new StartupException("--to-time and --to-revision need --from");
         }
         long revisionBump = parseRevisionBump();
+        if (lowerRevisions
+                && (revisionBump > 0 || keepRevisions || clusterVersion < ForkRequest.SHORT_JUMP_CLUSTER_VERSION)) {
+            throw new StartupException(
+                    "--lower-revisions needs the jump of cluster version 5; omit --bump-revision, --keep-revisions and --max-cluster-version");
+        }
         if (!arguments.text("--wal-dir", "").isEmpty()) {
             throw new StartupException(
                     "--wal-dir is not supported; remove it, since the write-ahead log is always"
@@ -129,7 +138,7 @@ final class RestoreCommand {
             Path file, Path directory, InitialCluster members, String member, long revisionBump)
             throws StartupException {
         RestoreSpaceCheck space = RestoreSpaceCheck.of(directory);
-        if (revisionBump == 0) {
+        if (revisionBump == 0 && !lowerRevisions) {
             space.require(BackupFile.statedSnapshotBytes(file));
         }
         HashCheck hashCheck =
@@ -146,7 +155,8 @@ final class RestoreCommand {
                             revisionBump,
                             clusterVersion,
                             cause(backup),
-                            keepRevisions),
+                            keepRevisions,
+ lowerRevisions && backup.revision() > Fork.SHORT_REVISION_MAX),
                     space);
         }
     }
@@ -177,6 +187,9 @@ final class RestoreCommand {
         System.out.printf(
                 "Restored %d keys at revision %d to %s%n", backup.keys(), revision, directory);
         report.details().forEach(System.out::println);
+        if (restore.lowersRevisions()) {
+            System.out.println("The revisions were lowered below 10^14; restart the clients");
+        }
         if (restore.jumps()) {
             System.out.println("The revision jumps at the first start, so that none is used twice");
         }

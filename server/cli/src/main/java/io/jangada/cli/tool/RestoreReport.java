@@ -24,7 +24,7 @@ record RestoreReport(ServerRestore restore) {
     private String summary(ImportedImage.State state) {
         return "History: %s; leases: %d; users: %d; roles: %d; authentication: %s; store size: %s"
                 .formatted(
-                        restore.revisionBump() > 0
+                        !restore.keepsPast()
                                 ? "none"
                                 : "from revision " + Math.max(1, state.compactRevision()),
                         state.leases().size(),

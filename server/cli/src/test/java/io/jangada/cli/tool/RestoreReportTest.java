@@ -34,7 +34,7 @@ final class RestoreReportTest {
                         revisionBump,
                         2,
                         History.Cause.RESTORED,
-                        true));
+                        true, false));
     }
 
     private static RestoreSpaceCheck free(long bytes) {

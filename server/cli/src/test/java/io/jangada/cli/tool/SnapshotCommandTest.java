@@ -619,6 +619,6 @@ final class SnapshotCommandTest {
                 bump,
                 config.maxClusterVersion(),
                 History.Cause.RESTORED,
-                true);
+                true, false);
     }
 }

@@ -3,6 +3,19 @@ package io.jangada.server.datadir;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
+import io.grpc.stub.StreamObserver;
+import io.jangada.api.etcdserverpb.WatchResponse;
+import io.jangada.api.etcdserverpb.WatchCreateRequest;
+import io.jangada.api.etcdserverpb.WatchRequest;
+import io.jangada.api.etcdserverpb.WatchGrpc;
+import io.jangada.api.etcdserverpb.TxnRequest;
+import io.jangada.api.etcdserverpb.RequestOp;
+import io.jangada.api.etcdserverpb.HashKVRequest;
+import io.jangada.api.etcdserverpb.CompactionRequest;
+import io.jangada.api.etcdserverpb.Compare;
 import com.google.protobuf.ByteString;
 
 import io.grpc.Metadata;
@@ -39,6 +52,8 @@ class HistoriesTest {
 
     private static final ByteString KEY = ByteString.copyFromUtf8("k");
 
+    private static final long TEN_TO_THE_14 = 100_000_000_000_000L;
+
     @TempDir private Path folder;
 
     private static long put(TestMember member) {
@@ -57,6 +72,75 @@ class HistoriesTest {
 
     private static void assertCompacted(TestMember member, long revision) {
         assertThatThrownBy(() -> read(member, revision)).hasMessageContaining("has been compacted");
+    }
+
+    private static TxnRequest.Builder ifMod(Compare.CompareResult relation, long revision) {
+        return TxnRequest.newBuilder()
+                .addCompare(
+                        Compare.newBuilder()
+                                .setKey(KEY)
+                                .setTarget(Compare.CompareTarget.MOD)
+                                .setResult(relation)
+                                .setModRevision(revision));
+    }
+
+    /** Asks the member in each way that takes a revision. */
+    private static void assertLost(TestMember member, long revision) throws Exception {
+        var kv = KVGrpc.newBlockingStub(member.channel());
+        var write = RequestOp.newBuilder().setRequestPut(PutRequest.newBuilder().setKey(KEY));
+        var unchanged = ifMod(Compare.CompareResult.LESS, revision + 1);
+        var changed = ifMod(Compare.CompareResult.GREATER, revision);
+        var since = RangeRequest.newBuilder().setKey(KEY).setMinModRevision(revision + 1);
+        long current = member.replica().store().revision();
+
+        assertThat(kv.txn(unchanged.build()).getSucceeded()).isFalse();
+        assertThat(kv.txn(unchanged.addSuccess(write).build()).getSucceeded()).isFalse();
+        for (ThrowingCallable call :
+                List.<ThrowingCallable>of(
+                        () -> read(member, revision),
+                        () -> kv.txn(changed.build()),
+                        () -> kv.txn(changed.addFailure(write).build()),
+                        () -> kv.range(since.build()),
+                        () -> kv.range(since.setSerializable(true).build()),
+                        () -> kv.compact(CompactionRequest.newBuilder().setRevision(revision).setPhysical(true).build()),
+                        () -> MaintenanceGrpc.newBlockingStub(member.channel())
+                                .hashKV(HashKVRequest.newBuilder().setRevision(revision).build()))) {
+            assertThatThrownBy(call)
+                    .hasMessageContaining(revision > current ? "future revision" : "has been compacted");
+        }
+        assertThat(awaitCancellation(member, revision + 1)).isPositive();
+        assertThat(member.replica().store().revision()).isEqualTo(current);
+    }
+
+    /** Returns the compact revision with which a watch ends. */
+    private static long awaitCancellation(TestMember member, long from) throws Exception {
+        CompletableFuture<Long> compacted = new CompletableFuture<>();
+        StreamObserver<WatchRequest> requests =
+                WatchGrpc.newStub(member.channel())
+                        .watch(
+                                new StreamObserver<>() {
+                                    @Override
+                                    public void onNext(WatchResponse response) {
+                                        if (response.getCanceled()) {
+                                            compacted.complete(response.getCompactRevision());
+                                        }
+                                    }
+
+                                    @Override
+                                    public void onError(Throwable error) {
+                                        compacted.completeExceptionally(error);
+                                    }
+
+                                    @Override
+                                    public void onCompleted() {}
+                                });
+        requests.onNext(
+                WatchRequest.newBuilder()
+                        .setCreateRequest(WatchCreateRequest.newBuilder().setKey(KEY).setStartRevision(from))
+                        .build());
+        long revision = compacted.get(1, TimeUnit.MINUTES);
+        requests.onError(new IllegalStateException("the test is done with this watch"));
+        return revision;
     }
 
     private static Histories histories(TestMember member) {
@@ -118,8 +202,9 @@ class HistoriesTest {
             seen = put(member);
             written = save(member, format);
             first = histories(member);
+            assertThat(seen).isLessThan(TEN_TO_THE_14);
+            assertLost(member, 3);
             assertThat(read(member, 2)).isEqualTo(2);
-            assertCompacted(member, 3);
             assertThat(first.relationTo(original)).isEqualTo(Histories.Relation.DESCENDANT);
         }
         try (TestMember member = startRestored(backup, "second")) {
@@ -140,6 +225,52 @@ class HistoriesTest {
         }
     }
 
+    /** A cluster that is held at version 4 forks as release 0.8.0 does. */
+    @ParameterizedTest
+    @ValueSource(strings = {"etcd", "jangada"})
+    void liftedClusterComesDownAndMisleadsNoClient(String format) throws Exception {
+        String hold = "--max-cluster-version=4";
+        Path data = folder.resolve("a");
+        Path older;
+        Path backup;
+        long lifted;
+        try (TestMember member = TestMember.start(data, hold)) {
+            put(member);
+            older = save(member, format);
+        }
+        try (TestMember member = TestMember.start(data, hold, "--force-new-cluster")) {
+            assertLost(member, 3);
+            lifted = put(member);
+            assertThat(lifted).isGreaterThan(TEN_TO_THE_14);
+            backup = save(member, format);
+        }
+        try (TestMember member = startRestored(older, "older")) {
+            assertLost(member, lifted);
+        }
+        try (TestMember member = startRestored(backup, "lowered", "--lower-revisions")) {
+            assertLost(member, 3);
+            assertLost(member, lifted);
+            assertThat(read(member, 0)).isLessThan(put(member));
+            backup = save(member, format);
+        }
+        try (TestMember member = startRestored(backup, "again")) {
+            assertThat(put(member)).isLessThan(TEN_TO_THE_14);
+        }
+        assertThat(restore(backup, "held", "--lower-revisions", hold).err())
+                .contains("--lower-revisions needs the jump of cluster version 5");
+    }
+
+    @Test
+    void forkWaitsForTheVersionThatKeepsItShort() throws Exception {
+        Path data = folder.resolve("a");
+        try (TestMember member = TestMember.start(data, "--max-cluster-version=4")) {
+            put(member);
+        }
+        try (TestMember member = TestMember.start(data, "--force-new-cluster")) {
+            assertThat(put(member)).isBetween(TEN_TO_THE_14 / 10, TEN_TO_THE_14);
+        }
+    }
+
     @Test
     void flagsReplaceTheJump() throws Exception {
         Path backup;
@@ -154,6 +285,7 @@ class HistoriesTest {
         }
         try (TestMember member =
                 startRestored(backup, "bumped", "--bump-revision=100", "--mark-compacted")) {
+            assertLost(member, 3);
             assertThat(put(member)).isEqualTo(103);
             assertCompacted(member, 2);
         }

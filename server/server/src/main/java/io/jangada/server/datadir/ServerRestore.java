@@ -1,7 +1,9 @@
 package io.jangada.server.datadir;
 
+import io.jangada.database.ForkRequest;
+import io.jangada.database.RevisionLowering;
 import io.jangada.backup.RestoreSource;
-import io.jangada.database.RaisedImage;
+import io.jangada.database.CompactedImage;
 import io.jangada.database.StoreSize;
 import io.jangada.embedded.internal.backup.Sha256;
 import io.jangada.embedded.internal.host.ClusterRecord;
@@ -40,6 +42,7 @@ import java.util.stream.Stream;
  *     neither
  * @param clusterVersion the version at which the new cluster starts; at least that of the backup
  * @param keepsRevisions whether the new history continues without a jump
+ * @param lowersRevisions whether a {@link RevisionLowering} precedes the jump
  */
 public record ServerRestore(
         Path directory,
@@ -49,7 +52,8 @@ public record ServerRestore(
         long revisionBump,
         int clusterVersion,
         History.Cause cause,
-        boolean keepsRevisions)
+        boolean keepsRevisions,
+        boolean lowersRevisions)
         implements BackupRestorer.Target<StartupException> {
     /** The temporary files of a restore from a continuous backup, in the data directory. */
     public static final String REPLAY_FOLDER = "replay.tmp";
@@ -119,9 +123,14 @@ public record ServerRestore(
         return !keepsRevisions && revisionBump == 0;
     }
 
+    /** Whether the restored store has the backup's past revisions. */
+    public boolean keepsPast() {
+        return revisionBump == 0 && !lowersRevisions;
+    }
+
     /** The size of the restored store. */
     public StoreSize storeSize() {
-        return backup.storeSize(revisionBump == 0);
+        return backup.storeSize(keepsPast());
     }
 
     /** Reads the backup once more, and returns the size of the snapshot that a restore writes. */
@@ -138,19 +147,28 @@ public record ServerRestore(
     }
 
     private Image snapshot(LongConsumer onProgress) throws IOException {
+        long historyId = Long.parseUnsignedLong(restoreDigest(), 16) | 1;
+        if (lowersRevisions) {
+            return new RevisionLowering(backup.openSnapshot(_ -> {}), backup.histories(), historyId)
+                    .apply(backup.openSnapshot(onProgress));
+        }
         Image snapshot = backup.openSnapshot(onProgress);
-        return revisionBump == 0 ? snapshot : new RaisedImage(snapshot, revisionBump);
+        // At version 4, release 0.8.0 may restore another member, and it records no gap.
+        boolean recordsGap = clusterVersion >= ForkRequest.SHORT_JUMP_CLUSTER_VERSION;
+        return revisionBump == 0
+                ? snapshot
+                : CompactedImage.bumped(snapshot, revisionBump, recordsGap ? historyId : 0);
     }
 
-    /** The revision that the new cluster starts at. */
+    /** The revision of the backup, with the bump. */
     public long revision() {
         long revision = backup.revision();
-        return revisionBump == 0 ? revision : RaisedImage.raised(revision, revisionBump);
+        return revisionBump == 0 ? revision : CompactedImage.raised(revision, revisionBump);
     }
 
     /** A digest that identifies the initial state of the restored cluster. */
     private String restoreDigest() {
-        String state = backup.sha256() + " " + (jumps() ? "jump" : revisionBump);
+        String state = backup.sha256() + " " + (lowersRevisions ? "lower" : jumps() ? "jump" : revisionBump);
         if (clusterVersion > backup.clusterVersion()) {
             // The same file can be restored at a lower version, which is another cluster.
             state += " " + clusterVersion;

@@ -1,5 +1,9 @@
 package io.jangada.database;
 
+import java.util.function.LongUnaryOperator;
+import java.util.function.Function;
+import io.jangada.kv.History;
+import io.jangada.kv.Histories;
 import io.jangada.database.internal.snapshot.StoreSnapshotHeader;
 import io.jangada.database.internal.snapshot.StoreSnapshotReader;
 import io.jangada.database.internal.snapshot.StoreSnapshotWriter;
@@ -12,15 +16,16 @@ import io.jangada.raft.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A store snapshot with a bumped revision, as {@code --bump-revision} produces it on restore. It
- * rewrites a source snapshot while streaming: the result is compacted at the new revision, so it
- * holds only the newest version of each live key. Closing it closes the source. Not thread-safe.
+ * A store snapshot with other revisions, as {@code --bump-revision} and {@link RevisionLowering}
+ * produce it on restore. It rewrites a source snapshot while streaming: the result is compacted at
+ * the new revision, so it holds only the newest version of each live key. Closing it closes the source. Not thread-safe.
  *
  * <p>Internal to Jangada: public only for its other modules.
  */
-public final class RaisedImage implements Image {
+public final class CompactedImage implements Image {
 
     private final Image source;
+    private final LongUnaryOperator renumber;
     private final StoreSnapshotWriter writer = new StoreSnapshotWriter();
     private final StoreSnapshotReader reader;
     private @Nullable KeyValue newest;
@@ -31,12 +36,46 @@ public final class RaisedImage implements Image {
      * malformed or the revision would be too large.
      *
      * @param by how much to add to the revision; positive
+     * @param historyId the ID of a new history that has the skipped revisions as its gap; 0 for none
      */
-    public RaisedImage(Image source, long by) {
+    public static CompactedImage bumped(Image source, long by, long historyId) {
         if (by <= 0) {
             throw new IllegalArgumentException("the revision bump must be positive, was " + by);
         }
+        return new CompactedImage(
+                source,
+                LongUnaryOperator.identity(),
+                by,
+                old -> historyId == 0
+                        ? old.histories()
+                        : withGap(old.histories(), historyId, old.revision(), old.revision() + by));
+    }
+
+    /** The members share no clock, so the new history has the time of its parent. */
+    static Histories withGap(Histories ancestors, long id, long forkRevision, long firstRevision) {
+        History parent = ancestors.current();
+        return ancestors.with(
+                new History(
+                        id,
+                        parent == null ? 0 : parent.id(),
+                        id,
+                        forkRevision,
+                        firstRevision,
+                        History.Cause.RESTORED,
+                        parent == null ? 0 : parent.timeMillis()));
+    }
+
+    /**
+     * @param renumber maps the revisions of the store and of its keys, and keeps their order
+     * @param by how much to add to the store's revision after that
+     */
+    CompactedImage(
+            Image source,
+            LongUnaryOperator renumber,
+            long by,
+            Function<StoreSnapshotHeader, Histories> newHistories) {
         this.source = source;
+        this.renumber = renumber;
         // The sink drops the event orders, because the new compact revision has no events.
         this.reader =
                 new StoreSnapshotReader(
@@ -49,7 +88,7 @@ public final class RaisedImage implements Image {
 
                             @Override
                             public void header(StoreSnapshotHeader header) {
-                                long raised = raised(header.revision(), by);
+                                long raised = raised(renumber.applyAsLong(header.revision()), by);
                                 writer.header(
                                         new StoreSnapshotHeader(
                                                 raised,
@@ -58,7 +97,7 @@ public final class RaisedImage implements Image {
                                                 header.leaseKeeper(),
                                                 header.leaseGrants(),
                                                 header.leases(),
-                                                header.histories()));
+                                                newHistories.apply(header)));
                             }
 
                             @Override
@@ -92,7 +131,14 @@ public final class RaisedImage implements Image {
 
     private void writeNewest() {
         if (newest != null && !newest.isTombstone()) {
-            writer.version(newest);
+            writer.version(
+                    new KeyValue(
+                            newest.key(),
+                            renumber.applyAsLong(newest.createRevision()),
+                            renumber.applyAsLong(newest.modRevision()),
+                            newest.version(),
+                            newest.value(),
+                            newest.lease()));
         }
     }
 
