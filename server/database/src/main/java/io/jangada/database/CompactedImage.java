@@ -1,12 +1,10 @@
 package io.jangada.database;
 
-import java.util.function.LongUnaryOperator;
-import java.util.function.Function;
-import io.jangada.kv.History;
-import io.jangada.kv.Histories;
 import io.jangada.database.internal.snapshot.StoreSnapshotHeader;
 import io.jangada.database.internal.snapshot.StoreSnapshotReader;
 import io.jangada.database.internal.snapshot.StoreSnapshotWriter;
+import io.jangada.kv.Histories;
+import io.jangada.kv.History;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Lease;
 import io.jangada.kv.auth.AuthStore;
@@ -15,10 +13,14 @@ import io.jangada.raft.Bytes;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.function.Function;
+import java.util.function.LongUnaryOperator;
+
 /**
  * A store snapshot with other revisions, as {@code --bump-revision} and {@link RevisionLowering}
  * produce it on restore. It rewrites a source snapshot while streaming: the result is compacted at
- * the new revision, so it holds only the newest version of each live key. Closing it closes the source. Not thread-safe.
+ * the new revision, so it holds only the newest version of each live key. Closing it closes the
+ * source. Not thread-safe.
  *
  * <p>Internal to Jangada: public only for its other modules.
  */
@@ -36,7 +38,8 @@ public final class CompactedImage implements Image {
      * malformed or the revision would be too large.
      *
      * @param by how much to add to the revision; positive
-     * @param historyId the ID of a new history that has the skipped revisions as its gap; 0 for none
+     * @param historyId the ID of a new history that has the skipped revisions as its gap; 0 for
+     *     none
      */
     public static CompactedImage bumped(Image source, long by, long historyId) {
         if (by <= 0) {
@@ -46,9 +49,14 @@ public final class CompactedImage implements Image {
                 source,
                 LongUnaryOperator.identity(),
                 by,
-                old -> historyId == 0
-                        ? old.histories()
-                        : withGap(old.histories(), historyId, old.revision(), old.revision() + by));
+                old ->
+                        historyId == 0
+                                ? old.histories()
+                                : withGap(
+                                        old.histories(),
+                                        historyId,
+                                        old.revision(),
+                                        old.revision() + by));
     }
 
     /** The members share no clock, so the new history has the time of its parent. */

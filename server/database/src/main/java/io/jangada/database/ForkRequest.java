@@ -58,8 +58,11 @@ public record ForkRequest(Cause cause, long token, boolean jumps, long unconfirm
 
     public Fork toCommand(long historyId, long timeMillis, int clusterVersion) {
         Fork.Jump jump =
-                clusterVersion >= SHORT_JUMP_CLUSTER_VERSION ? Fork.Jump.SHORT : Fork.Jump.MICROSECONDS;
-        return new Fork(historyId, token, cause, timeMillis, jumps ? jump : Fork.Jump.NONE, unconfirmed);
+                clusterVersion >= SHORT_JUMP_CLUSTER_VERSION
+                        ? Fork.Jump.SHORT
+                        : Fork.Jump.MICROSECONDS;
+        return new Fork(
+                historyId, token, cause, timeMillis, jumps ? jump : Fork.Jump.NONE, unconfirmed);
     }
 
     /** One line of text. */

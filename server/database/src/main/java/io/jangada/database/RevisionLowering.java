@@ -39,9 +39,12 @@ public final class RevisionLowering {
     public RevisionLowering(Image snapshot, Histories histories, long historyId) {
         List<History> all = histories.all();
         List<History> kept =
-                all.stream().filter(each -> each.firstRevision() <= Fork.SHORT_REVISION_MAX).toList();
+                all.stream()
+                        .filter(each -> each.firstRevision() <= Fork.SHORT_REVISION_MAX)
+                        .toList();
         keptHistories = new Histories(kept);
-        long liftedAt = kept.size() < all.size() ? all.get(kept.size()).forkRevision() : Long.MAX_VALUE;
+        long liftedAt =
+                kept.size() < all.size() ? all.get(kept.size()).forkRevision() : Long.MAX_VALUE;
         // A bump may have lifted the store, at a revision that no history names.
         lastKept =
                 liftedAt <= Fork.SHORT_REVISION_MAX

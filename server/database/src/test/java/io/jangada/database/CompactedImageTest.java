@@ -3,22 +3,21 @@ package io.jangada.database;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.util.stream.Stream;
-import io.jangada.kv.auth.AuthCommand;
-import io.jangada.kv.LeaseGrant;
-import io.jangada.kv.KeyValue;
-import io.jangada.kv.History;
-import io.jangada.kv.Fork;
 import io.jangada.kv.Command;
 import io.jangada.kv.Compact;
 import io.jangada.kv.DeleteRange;
+import io.jangada.kv.Fork;
+import io.jangada.kv.History;
 import io.jangada.kv.Key;
 import io.jangada.kv.KeyRange;
+import io.jangada.kv.KeyValue;
+import io.jangada.kv.LeaseGrant;
 import io.jangada.kv.Put;
 import io.jangada.kv.Range;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
 import io.jangada.kv.Value;
+import io.jangada.kv.auth.AuthCommand;
 import io.jangada.kv.store.Store;
 import io.jangada.node.Image;
 import io.jangada.node.Loader;
@@ -28,6 +27,7 @@ import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Tests bumping the revision of a snapshot, which also compacts it at the new revision. */
 class CompactedImageTest {
@@ -101,9 +101,17 @@ class CompactedImageTest {
     void bumpRecordsItsGapOnlyIfAsked() {
         writeSampleData();
 
-        assertThat(loaded(CompactedImage.bumped(database.snapshot(), 10, 7)).store().histories().all())
+        assertThat(
+                        loaded(CompactedImage.bumped(database.snapshot(), 10, 7))
+                                .store()
+                                .histories()
+                                .all())
                 .containsExactly(new History(7, 0, 7, 8, 18, History.Cause.RESTORED, 0));
-        assertThat(loaded(CompactedImage.bumped(database.snapshot(), 10, 0)).store().histories().all())
+        assertThat(
+                        loaded(CompactedImage.bumped(database.snapshot(), 10, 0))
+                                .store()
+                                .histories()
+                                .all())
                 .isEmpty();
     }
 
@@ -131,7 +139,8 @@ class CompactedImageTest {
     private static Database lowered(Database lifted, long historyId) {
         Database lowered =
                 loaded(
-                        new RevisionLowering(lifted.snapshot(), lifted.store().histories(), historyId)
+                        new RevisionLowering(
+                                        lifted.snapshot(), lifted.store().histories(), historyId)
                                 .apply(lifted.snapshot()));
 
         assertThat(lowered.store().revision()).isLessThan(11_000_000_000_000L);
@@ -225,7 +234,9 @@ class CompactedImageTest {
         assertThat(pieces)
                 .allSatisfy(piece ->
                         assertThat(piece.size()).isLessThan(2 * StoreImage.PIECE_BYTES_MAX));
-        assertThat(all(loaded(CompactedImage.bumped(database.snapshot(), 1, 7)).store(), 0).toString())
+        assertThat(
+                        all(loaded(CompactedImage.bumped(database.snapshot(), 1, 7)).store(), 0)
+                                .toString())
                 .isNotEmpty();
     }
 
@@ -233,7 +244,8 @@ class CompactedImageTest {
     void rejectsInvalidBumpAndTruncatedSource() {
         assertThatThrownBy(() -> CompactedImage.bumped(database.snapshot(), 0, 7))
                 .hasMessage("the revision bump must be positive, was 0");
-        assertThatThrownBy(() -> CompactedImage.bumped(database.snapshot(), Long.MAX_VALUE, 7).next())
+        assertThatThrownBy(
+                        () -> CompactedImage.bumped(database.snapshot(), Long.MAX_VALUE, 7).next())
                 .hasMessage(
                         "revision 1 cannot be bumped by 9223372036854775807: the result is too"
                                 + " large");

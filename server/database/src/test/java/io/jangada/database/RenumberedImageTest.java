@@ -51,7 +51,12 @@ class RenumberedImageTest {
     private long fork(long token, long unconfirmed) {
         return apply(
                 new Fork(
-                        token, token, History.Cause.FORCED, NOW + 1000 * token, Fork.Jump.SHORT, unconfirmed));
+                        token,
+                        token,
+                        History.Cause.FORCED,
+                        NOW + 1000 * token,
+                        Fork.Jump.SHORT,
+                        unconfirmed));
     }
 
     private Result read(long revision) {

@@ -86,13 +86,16 @@ public record Fork(
      */
     private long firstShortRevision(long current, long made) {
         long clock = (timeMillis - EPOCH_MILLIS) * 100;
-        long floor = clock < SHORT_CLOCK_MAX ? Math.max(clock, SHORT_REVISION_MIN) : SHORT_REVISION_MIN;
+        long floor =
+                clock < SHORT_CLOCK_MAX ? Math.max(clock, SHORT_REVISION_MIN) : SHORT_REVISION_MIN;
         long reached = current + Math.min(made, (SHORT_REVISION_MAX - current) / ROOM_DIVISOR);
         if (floor == clock && clock > reached) {
             return clock;
         }
         // A wrong clock may show two siblings the same time, so the random ID sets them apart.
-        return Math.max(floor, reached) + BLIND_JUMP_MIN + Math.floorMod(id, SHORT_BLIND_JUMP_SPREAD);
+        return Math.max(floor, reached)
+                + BLIND_JUMP_MIN
+                + Math.floorMod(id, SHORT_BLIND_JUMP_SPREAD);
     }
 
     /**

@@ -50,7 +50,8 @@ public record LostRevisions(Histories histories, long current) {
 
     public Operation guardOperation(Operation operation) {
         return switch (operation) {
-            case Range range when areNamedBy(range) -> refusedRead(range, findLostBound(range.filter()));
+            case Range range when areNamedBy(range) ->
+                    refusedRead(range, findLostBound(range.filter()));
             case Txn txn when areNamedBy(txn) -> guardTxn(txn);
             default -> operation;
         };

@@ -68,11 +68,16 @@ class LostRevisionsTest {
     void guardThatNothingHasChangedFails(Target target) {
         for (long revision : lostRevisions()) {
             for (Relation relation : List.of(Relation.LESS, Relation.EQUAL)) {
-                for (KeyRange keys : List.of(KeyRange.of(Key.of("a")), KeyRange.of(Key.of("none")), KeyRange.ALL)) {
+                for (KeyRange keys :
+                        List.of(
+                                KeyRange.of(Key.of("a")),
+                                KeyRange.of(Key.of("none")),
+                                KeyRange.ALL)) {
                     Txn guarded = putEitherWay(Compare.of(keys, target, relation, revision));
                     var outer = (Result.TxnResult) run(txn(guarded));
 
-                    assertThat(((Result.TxnResult) outer.results().getFirst()).succeeded()).isFalse();
+                    assertThat(((Result.TxnResult) outer.results().getFirst()).succeeded())
+                            .isFalse();
                     assertThat(((Result.TxnResult) run(guarded)).succeeded()).isFalse();
                 }
             }
@@ -102,7 +107,9 @@ class LostRevisionsTest {
     @Test
     void refusalHoldsIfTheStoreReachesTheRevisionMeanwhile() {
         Command guarded =
-                lost().guard(putEitherWay(number("a", Target.MOD, Relation.GREATER, first + 1_001)));
+                lost().guard(
+                                putEitherWay(
+                                        number("a", Target.MOD, Relation.GREATER, first + 1_001)));
         for (int i = 0; i < 1_001; i++) {
             puts(store, "b", "");
         }
@@ -154,7 +161,10 @@ class LostRevisionsTest {
                                     number("a", Target.CREATE, Relation.GREATER, seen - 1),
                                     number("a", Target.CREATE, Relation.GREATER, seen),
                                     number("a", Target.MOD, Relation.NOT_EQUAL, seen),
-                                    read("a").filter(new Range.Filter(seen + 1, seen, seen, seen - 1))))
+                                    read("a")
+                                            .filter(
+                                                    new Range.Filter(
+                                                            seen + 1, seen, seen, seen - 1))))
                     .noneMatch(lost()::areNamedBy);
         }
         assertThat(

@@ -300,7 +300,8 @@ final class EtcdSnapshotFileTest {
         EtcdSnapshotFile snapshot =
                 EtcdSnapshotFile.read(SAMPLE, HashCheck.REQUIRED, checking::add);
         Store bumped =
-                RestoredDatabase.load(CompactedImage.bumped(snapshot.openSnapshot(restoring::add), 1, 7))
+                RestoredDatabase.load(
+                                CompactedImage.bumped(snapshot.openSnapshot(restoring::add), 1, 7))
                         .store();
         assertThat(bumped.bytes()).isEqualTo(snapshot.storeSize(false).quotaBytes());
         assertThat(checking).isSorted();

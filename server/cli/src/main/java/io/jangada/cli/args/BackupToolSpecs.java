@@ -93,7 +93,8 @@ final class BackupToolSpecs {
                         + " client that has seen later revisions is misled.");
         restore.addBoolean(
                 "--lower-revisions",
-                "If the backup's revision has 15 digits, give its keys revisions below 10^14, and drop their past versions.");
+                "If the backup's revision has 15 digits, give its keys revisions below 10^14, and"
+                        + " drop their past versions.");
         // The compiler copies the constant, so the help needs none of the server's jars.
         restore.addString(
                 "--max-cluster-version",

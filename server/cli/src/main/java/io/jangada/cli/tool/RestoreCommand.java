@@ -1,15 +1,15 @@
 package io.jangada.cli.tool;
 
-import io.jangada.database.ForkRequest;
-import io.jangada.kv.Fork;
 import io.jangada.api.internal.ProgressLine;
 import io.jangada.backup.BackupFile;
 import io.jangada.backup.RestoreSource;
 import io.jangada.backup.archive.restore.RestorePoint;
 import io.jangada.backup.etcdfile.EtcdSnapshotFile;
 import io.jangada.backup.etcdfile.EtcdSnapshotFile.HashCheck;
+import io.jangada.database.ForkRequest;
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.offline.BackupRestorer;
+import io.jangada.kv.Fork;
 import io.jangada.kv.History;
 import io.jangada.node.ClusterVersion;
 import io.jangada.server.config.DataLocation;
@@ -79,9 +79,12 @@ final class RestoreCommand {
         }
         long revisionBump = parseRevisionBump();
         if (lowerRevisions
-                && (revisionBump > 0 || keepRevisions || clusterVersion < ForkRequest.SHORT_JUMP_CLUSTER_VERSION)) {
+                && (revisionBump > 0
+                        || keepRevisions
+                        || clusterVersion < ForkRequest.SHORT_JUMP_CLUSTER_VERSION)) {
             throw new StartupException(
-                    "--lower-revisions needs the jump of cluster version 5; omit --bump-revision, --keep-revisions and --max-cluster-version");
+                    "--lower-revisions needs the jump of cluster version 5; omit --bump-revision,"
+                            + " --keep-revisions and --max-cluster-version");
         }
         if (!arguments.text("--wal-dir", "").isEmpty()) {
             throw new StartupException(
@@ -156,7 +159,7 @@ final class RestoreCommand {
                             clusterVersion,
                             cause(backup),
                             keepRevisions,
- lowerRevisions && backup.revision() > Fork.SHORT_REVISION_MAX),
+                            lowerRevisions && backup.revision() > Fork.SHORT_REVISION_MAX),
                     space);
         }
     }

@@ -34,7 +34,8 @@ final class RestoreReportTest {
                         revisionBump,
                         2,
                         History.Cause.RESTORED,
-                        true, false));
+                        true,
+                        false));
     }
 
     private static RestoreSpaceCheck free(long bytes) {

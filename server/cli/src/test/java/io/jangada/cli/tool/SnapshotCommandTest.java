@@ -619,6 +619,7 @@ final class SnapshotCommandTest {
                 bump,
                 config.maxClusterVersion(),
                 History.Cause.RESTORED,
-                true, false);
+                true,
+                false);
     }
 }

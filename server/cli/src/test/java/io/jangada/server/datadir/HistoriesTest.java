@@ -3,28 +3,25 @@ package io.jangada.server.datadir;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.CompletableFuture;
-import io.grpc.stub.StreamObserver;
-import io.jangada.api.etcdserverpb.WatchResponse;
-import io.jangada.api.etcdserverpb.WatchCreateRequest;
-import io.jangada.api.etcdserverpb.WatchRequest;
-import io.jangada.api.etcdserverpb.WatchGrpc;
-import io.jangada.api.etcdserverpb.TxnRequest;
-import io.jangada.api.etcdserverpb.RequestOp;
-import io.jangada.api.etcdserverpb.HashKVRequest;
-import io.jangada.api.etcdserverpb.CompactionRequest;
-import io.jangada.api.etcdserverpb.Compare;
 import com.google.protobuf.ByteString;
 
 import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
+import io.grpc.stub.StreamObserver;
+import io.jangada.api.etcdserverpb.CompactionRequest;
+import io.jangada.api.etcdserverpb.Compare;
+import io.jangada.api.etcdserverpb.HashKVRequest;
 import io.jangada.api.etcdserverpb.KVGrpc;
 import io.jangada.api.etcdserverpb.MaintenanceGrpc;
 import io.jangada.api.etcdserverpb.PutRequest;
 import io.jangada.api.etcdserverpb.RangeRequest;
+import io.jangada.api.etcdserverpb.RequestOp;
 import io.jangada.api.etcdserverpb.SnapshotRequest;
+import io.jangada.api.etcdserverpb.TxnRequest;
+import io.jangada.api.etcdserverpb.WatchCreateRequest;
+import io.jangada.api.etcdserverpb.WatchGrpc;
+import io.jangada.api.etcdserverpb.WatchRequest;
+import io.jangada.api.etcdserverpb.WatchResponse;
 import io.jangada.cli.TestCommands;
 import io.jangada.kv.Histories;
 import io.jangada.kv.History;
@@ -34,6 +31,7 @@ import io.jangada.server.support.TestMember;
 import io.jangada.testing.Await;
 import io.jangada.testing.FreePorts;
 
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,6 +43,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /** What clients see after a restore and after {@code --force-new-cluster}. */
 @Tag("long")
@@ -102,11 +102,21 @@ class HistoriesTest {
                         () -> kv.txn(changed.addFailure(write).build()),
                         () -> kv.range(since.build()),
                         () -> kv.range(since.setSerializable(true).build()),
-                        () -> kv.compact(CompactionRequest.newBuilder().setRevision(revision).setPhysical(true).build()),
-                        () -> MaintenanceGrpc.newBlockingStub(member.channel())
-                                .hashKV(HashKVRequest.newBuilder().setRevision(revision).build()))) {
+                        () ->
+                                kv.compact(
+                                        CompactionRequest.newBuilder()
+                                                .setRevision(revision)
+                                                .setPhysical(true)
+                                                .build()),
+                        () ->
+                                MaintenanceGrpc.newBlockingStub(member.channel())
+                                        .hashKV(
+                                                HashKVRequest.newBuilder()
+                                                        .setRevision(revision)
+                                                        .build()))) {
             assertThatThrownBy(call)
-                    .hasMessageContaining(revision > current ? "future revision" : "has been compacted");
+                    .hasMessageContaining(
+                            revision > current ? "future revision" : "has been compacted");
         }
         assertThat(awaitCancellation(member, revision + 1)).isPositive();
         assertThat(member.replica().store().revision()).isEqualTo(current);
@@ -136,7 +146,8 @@ class HistoriesTest {
                                 });
         requests.onNext(
                 WatchRequest.newBuilder()
-                        .setCreateRequest(WatchCreateRequest.newBuilder().setKey(KEY).setStartRevision(from))
+                        .setCreateRequest(
+                                WatchCreateRequest.newBuilder().setKey(KEY).setStartRevision(from))
                         .build());
         long revision = compacted.get(1, TimeUnit.MINUTES);
         requests.onError(new IllegalStateException("the test is done with this watch"));

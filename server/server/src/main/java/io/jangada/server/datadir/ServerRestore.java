@@ -1,9 +1,9 @@
 package io.jangada.server.datadir;
 
-import io.jangada.database.ForkRequest;
-import io.jangada.database.RevisionLowering;
 import io.jangada.backup.RestoreSource;
 import io.jangada.database.CompactedImage;
+import io.jangada.database.ForkRequest;
+import io.jangada.database.RevisionLowering;
 import io.jangada.database.StoreSize;
 import io.jangada.embedded.internal.backup.Sha256;
 import io.jangada.embedded.internal.host.ClusterRecord;
@@ -168,7 +168,10 @@ public record ServerRestore(
 
     /** A digest that identifies the initial state of the restored cluster. */
     private String restoreDigest() {
-        String state = backup.sha256() + " " + (lowersRevisions ? "lower" : jumps() ? "jump" : revisionBump);
+        String state =
+                backup.sha256()
+                        + " "
+                        + (lowersRevisions ? "lower" : jumps() ? "jump" : revisionBump);
         if (clusterVersion > backup.clusterVersion()) {
             // The same file can be restored at a lower version, which is another cluster.
             state += " " + clusterVersion;

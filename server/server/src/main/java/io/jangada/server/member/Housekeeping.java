@@ -1,6 +1,5 @@
 package io.jangada.server.member;
 
-import io.jangada.node.VersionSupport;
 import io.jangada.database.internal.timer.AutoCompaction;
 import io.jangada.database.internal.timer.HistoryStarter;
 import io.jangada.database.internal.timer.LeaseTimer;
@@ -9,6 +8,7 @@ import io.jangada.frontend.http.EventLoops;
 import io.jangada.kubernetes.PodMember;
 import io.jangada.kubernetes.StatefulSetConfig;
 import io.jangada.node.Stop;
+import io.jangada.node.VersionSupport;
 import io.jangada.node.internal.boot.ForkGate;
 import io.jangada.node.internal.member.NodeRuntime;
 import io.jangada.node.internal.runtime.Agent;
@@ -111,7 +111,10 @@ final class Housekeeping implements AutoCloseable {
     private int findAllowedVersion() {
         var advertised = node.memberVersions();
         return node.members().all().stream()
-                .mapToInt(member -> advertised.get(member) instanceof VersionSupport support ? support.allowed() : 0)
+                .mapToInt(member ->
+                        advertised.get(member) instanceof VersionSupport support
+                                ? support.allowed()
+                                : 0)
                 .min()
                 .orElse(0);
     }

@@ -37,7 +37,10 @@ final class PlannedPromotion {
     /** Returns the fork of a promotion that happens now. */
     static Fork newFork(FollowContext context, long token) {
         return ForkRequest.jump(History.Cause.PROMOTED, token)
-                .toCommand(context.random().getAsLong() | 1, context.wallClock().millis(), context.host().clusterVersion());
+                .toCommand(
+                        context.random().getAsLong() | 1,
+                        context.wallClock().millis(),
+                        context.host().clusterVersion());
     }
 
     /** Leaves the source as it is. */

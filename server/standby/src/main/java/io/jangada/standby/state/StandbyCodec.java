@@ -331,7 +331,13 @@ public final class StandbyCodec {
         return new TakeOver(
                 from.signed(),
                 from.flag(),
-                new Fork(from.signed(), from.signed(), History.Cause.PROMOTED, from.signed(), jump, 0),
+                new Fork(
+                        from.signed(),
+                        from.signed(),
+                        History.Cause.PROMOTED,
+                        from.signed(),
+                        jump,
+                        0),
                 mark(from));
     }
 

@@ -1,15 +1,23 @@
 package io.jangada.simtools.operator;
 
+import io.jangada.database.Database;
+import io.jangada.database.RevisionLowering;
 import io.jangada.database.StoreImage;
+import io.jangada.kv.Fork;
 import io.jangada.kv.Histories;
 import io.jangada.kv.History;
 import io.jangada.kv.KeyRange;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Range;
 import io.jangada.kv.Result;
+import io.jangada.kv.Value;
 import io.jangada.kv.store.Store;
+import io.jangada.node.Image;
+import io.jangada.node.Loader;
+import io.jangada.raft.Bytes;
 import io.jangada.simtools.backup.StoreBytes;
 
+import java.util.Comparator;
 import java.util.List;
 
 /**
@@ -30,6 +38,44 @@ record Backup(
                     all.kvs(),
                     process.store().histories());
         }
+    }
+
+    boolean isLifted() {
+        return revision > Fork.SHORT_REVISION_MAX;
+    }
+
+    /** What {@code --lower-revisions} restores. Checks FK3 and FK8. */
+    Backup lowered(Fleet fleet) {
+        RevisionLowering lowering =
+                new RevisionLowering(Image.of(store.bytes()), histories, digest | 1);
+        Database loaded = new Database();
+        Loader loader = loaded.restorer();
+        try (Image image = lowering.apply(Image.of(store.bytes()))) {
+            for (Bytes piece = image.next(); piece != null; piece = image.next()) {
+                loader.take(piece);
+            }
+        }
+        loader.end();
+        StoreBytes bytes;
+        try (StoreImage image = loaded.snapshot()) {
+            bytes = StoreBytes.of(image);
+        }
+        Result.RangeResult all = (Result.RangeResult) loaded.store().range(Range.of(KeyRange.ALL));
+        Backup lowered =
+                new Backup(bytes, ~digest, all.revision(), all.kvs(), loaded.store().histories());
+        fleet.require(
+                lowered.valuesByAge().equals(valuesByAge()),
+                "FK3",
+                () -> "%s are lowered to %s".formatted(keys, all.kvs()));
+        fleet.require(!lowered.isLifted(), "FK8", () -> "lowered to " + all.revision());
+        return lowered;
+    }
+
+    private List<Value> valuesByAge() {
+        return keys.stream()
+                .sorted(Comparator.comparingLong(KeyValue::createRevision))
+                .map(KeyValue::value)
+                .toList();
     }
 
     /** Checks FK3 on a restored store, before any client has used it. */

@@ -1,6 +1,9 @@
 package io.jangada.simtools.operator;
 
+import io.jangada.database.ForkRequest;
+import io.jangada.kv.Fork;
 import io.jangada.kv.Result;
+import io.jangada.node.ClusterVersion;
 import io.jangada.node.StateMachine;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.cluster.MachineStorage;
@@ -12,6 +15,7 @@ import io.jangada.sim.world.Workload;
 
 import org.jspecify.annotations.Nullable;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -20,6 +24,9 @@ import java.util.stream.IntStream;
 final class Deployment implements Workload<Result> {
     /** As in the server, the same flags always found a cluster with the same ID. */
     static final long FOUNDED_CLUSTER_ID = 7;
+
+    /** Before 2020, behind, ahead, and too far ahead for a short jump. */
+    private static final List<Integer> CLOCK_ERRORS_DAYS = List.of(-20_000, -100, 100, 10_000);
 
     final Fleet fleet;
     final Site site;
@@ -32,6 +39,11 @@ final class Deployment implements Workload<Result> {
     final SimWorld<Result> world;
     final CommittedEntries committed;
     final Choice processChoice;
+
+    /** The cluster version of its fork. */
+    final int allowedVersion;
+
+    final Duration clockError;
     private final List<MemberDirectory> directories = new ArrayList<>();
     private boolean wasUsed;
 
@@ -52,6 +64,15 @@ final class Deployment implements Workload<Result> {
         this.site = site;
         this.number = number;
         this.clusterId = clusterId;
+        Choice choice = fleet.choice("fork", number);
+        boolean isHeld = fleet.hasHeldClusters && choice.happens(0.4);
+        allowedVersion =
+                isHeld ? ForkRequest.SHORT_JUMP_CLUSTER_VERSION - 1 : ClusterVersion.LATEST;
+        clockError =
+                !fleet.hasHeldClusters && choice.happens(0.25)
+                        ? Duration.ofDays(
+                                CLOCK_ERRORS_DAYS.get(choice.below(CLOCK_ERRORS_DAYS.size())))
+                        : Duration.ZERO;
         world =
                 new SimWorld<>(
                         fleet.choice("cluster", number).bits(), fleet.setup, List.of(), this);
@@ -109,12 +130,20 @@ final class Deployment implements Workload<Result> {
         return !world.leadingHosts().isEmpty();
     }
 
-    /** Checks a restored cluster when one of its members first serves. */
+    /** Checks a member that serves, and a restored cluster when it first does. */
     void checkFirstUse(SimServer server) {
         if (!wasUsed && backup != null) {
             backup.checkRestored(server.store(), fleet);
         }
         wasUsed = true;
+        boolean mayBeLifted =
+                allowedVersion < ForkRequest.SHORT_JUMP_CLUSTER_VERSION
+                        || (backup == null ? fleet.hasHeldClusters : backup.isLifted());
+        long revision = server.store().revision();
+        fleet.require(
+                mayBeLifted || revision <= Fork.SHORT_REVISION_MAX,
+                "FK8",
+                () -> this + " serves revision " + revision);
     }
 
     /** Asks for the re-admission of each directory that a peer refuses. */

@@ -24,6 +24,10 @@ final class Fleet {
 
     final Setup setup;
     final RevisionMemory memory = new RevisionMemory(this);
+
+    /** Whether some clusters fork at cluster version 4, as release 0.8.0 does. */
+    final boolean hasHeldClusters;
+
     private final SimRun run;
     private final SeparateClusters clusters = new SeparateClusters();
     private final List<Deployment> deployments = new ArrayList<>();
@@ -34,6 +38,7 @@ final class Fleet {
 
     Fleet(SimRun run) {
         this.run = run;
+        hasHeldClusters = choice("held clusters", 0).happens(0.3);
         Setup drawn = SceneGenerator.scene(Family.CALM, run.seed(), SECOND_NANOS).setup();
         int members = choice("members", 0).happens(0.15) ? 5 : 3;
         setup =

@@ -19,9 +19,9 @@ final class Operator {
     private static final long RECOVERY_NANOS_MAX = 60 * Fleet.SECOND_NANOS;
     private static final long RIVALRY_NANOS_MAX = 6 * Fleet.SECOND_NANOS;
 
-    /** A member takes a watch for one of a later fork only if that is a second later. */
+    /** A member takes a watch for one of a later fork only if that is over 10 ms later. */
     private static final long FORK_DISTANCE_NANOS_MIN =
-            Fleet.SECOND_NANOS + 2 * SimServer.CLOCK_SKEW_NANOS_MAX;
+            Fleet.SECOND_NANOS / 10 + 2 * SimServer.CLOCK_SKEW_NANOS_MAX;
 
     private final Fleet fleet;
     private final Choice choice;
@@ -90,7 +90,7 @@ final class Operator {
     /** The old cluster is dead, lives on elsewhere, or is replaced one member after the other. */
     private void restoreAll() {
         Deployment old = fleet.current;
-        Backup backup = draw(backups);
+        Backup backup = drawMaybeLowered();
         boolean isRepeated =
                 fleet.deployments().stream().anyMatch(each -> backup.equals(each.backup));
         note(isRepeated ? "restore of the same backup again" : "restore");
@@ -108,6 +108,15 @@ final class Operator {
             restore(next, address, backup, next.world.founders());
             fleet.run(choice.spread(1000, 3 * fleet.electionTimeoutNanos()));
         }
+    }
+
+    private Backup drawMaybeLowered() {
+        Backup backup = draw(backups);
+        if (!backup.isLifted() || choice.happens(0.3)) {
+            return backup;
+        }
+        note("restore with lowered revisions");
+        return backup.lowered(fleet);
     }
 
     private void restore(Deployment cluster, int address, Backup backup, Members members) {

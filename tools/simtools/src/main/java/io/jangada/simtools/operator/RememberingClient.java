@@ -8,12 +8,15 @@ import io.jangada.kv.Event;
 import io.jangada.kv.Key;
 import io.jangada.kv.KeyRange;
 import io.jangada.kv.KeyValue;
+import io.jangada.kv.LostRevisions;
+import io.jangada.kv.Operation;
 import io.jangada.kv.Put;
 import io.jangada.kv.Range;
 import io.jangada.kv.Result;
 import io.jangada.kv.Txn;
 import io.jangada.kv.Value;
 import io.jangada.kv.auth.Caller;
+import io.jangada.kv.store.Store;
 import io.jangada.node.Outcome;
 import io.jangada.node.ReadMode;
 import io.jangada.node.ReadOutcome;
@@ -27,7 +30,7 @@ import java.util.function.Consumer;
 
 /**
  * A client with a cache, as an informer has one. It lists, resumes its watch, reads past revisions
- * and writes with compares, and is never told of a fork. Checks FK1 and FK2.
+ * and writes with compares, and is never told of a fork. Checks FK1, FK2 and FK7.
  */
 final class RememberingClient {
     private static final int KEYS = 3;
@@ -80,12 +83,13 @@ final class RememberingClient {
         server.cluster.checkFirstUse(server);
         Key key = Key.of("k" + choice.below(KEYS));
         Put put = new Put(key, Value.of(number + "-" + requests), 0, true, false, false);
-        switch (revision == 0 ? 0 : choice.below(12)) {
+        switch (revision == 0 ? 0 : choice.below(15)) {
             case 0 -> read(server, () -> list(server));
             case 1, 2 -> read(server, () -> readPast(server));
             case 3, 4, 5, 6 -> read(server, () -> resumeWatch(server));
             case 7, 8 -> compareAndPut(server, put);
-            case 9 -> propose(server, rareCommand(key), result -> {});
+            case 9 -> deleteOrCompact(server, key);
+            case 10, 11, 12 -> askWhatIsUnchanged(server, key);
             default -> propose(server, put, result -> onPut(put, result));
         }
     }
@@ -99,10 +103,78 @@ final class RememberingClient {
                 new KeyValue(put.key(), created, done.revision(), version, put.value(), 0));
     }
 
-    private Command rareCommand(Key key) {
-        return choice.happens(0.05)
-                ? new Compact(drawSeenRevision())
-                : DeleteRange.of(KeyRange.of(key));
+    private void deleteOrCompact(SimServer server, Key key) {
+        if (!choice.happens(0.15)) {
+            propose(server, DeleteRange.of(KeyRange.of(key)), _ -> {});
+            return;
+        }
+        long seen = drawSeenRevision();
+        fleet.memory.noteCompaction(seen);
+        propose(
+                server,
+                new Compact(seen),
+                result -> {
+                    if (result instanceof Result.CompactResult) {
+                        fleet.memory.checkCompacted(server.store().compactRevision());
+                    }
+                });
+    }
+
+    /** Every key that the answer calls unchanged since the client's list must be in its cache. */
+    private void askWhatIsUnchanged(SimServer server, Key key) {
+        long seen = revision;
+        List<KeyValue> cached = List.copyOf(cache.values());
+        KeyRange one = KeyRange.of(key);
+        List<Operation> readAll = List.of(Range.of(KeyRange.ALL));
+        List<Operation> readOne = List.of(Range.of(one));
+        Range changed = Range.of(KeyRange.ALL).filter(new Range.Filter(seen + 1, 0, 0, 0));
+        Range unchanged = Range.of(KeyRange.ALL).filter(new Range.Filter(0, seen, 0, 0));
+        Txn question =
+                switch (choice.below(4)) {
+                    case 0 ->
+                            new Txn(
+                                    compareMod(KeyRange.ALL, Compare.Relation.LESS, seen + 1),
+                                    readAll,
+                                    List.of());
+                    case 1 ->
+                            new Txn(
+                                    compareMod(one, Compare.Relation.GREATER, seen),
+                                    List.of(),
+                                    readOne);
+                    case 2 -> new Txn(List.of(), List.of(unchanged), List.of());
+                    default -> new Txn(List.of(), List.of(readAll.getFirst(), changed), List.of());
+                };
+        propose(
+                server,
+                question,
+                result -> {
+                    if (!(result instanceof Result.TxnResult txn) || txn.results().isEmpty()) {
+                        fleet.count("question refused or guard failed");
+                        return;
+                    }
+                    List<KeyValue> claimed = new ArrayList<>(keysOf(txn.results().getFirst()));
+                    txn.results().stream().skip(1).forEach(each -> claimed.removeAll(keysOf(each)));
+                    fleet.require(
+                            cached.containsAll(claimed) || fleet.memory.isExcused(seen),
+                            "FK7",
+                            () ->
+                                    "%s had %s at revision %d, but %s calls %s unchanged in %s"
+                                            .formatted(
+                                                    this,
+                                                    cached,
+                                                    seen,
+                                                    server.cluster,
+                                                    claimed,
+                                                    question));
+                });
+    }
+
+    private static List<Compare> compareMod(KeyRange keys, Compare.Relation relation, long number) {
+        return List.of(Compare.of(keys, Compare.Target.MOD, relation, number));
+    }
+
+    private static List<KeyValue> keysOf(Result range) {
+        return ((Result.RangeResult) range).kvs();
     }
 
     private long drawSeenRevision() {
@@ -110,7 +182,21 @@ final class RememberingClient {
         return seenRevisions.get(size - (int) choice.spread(1, size + 1));
     }
 
+    /** Guards the command as the server does. */
     private void propose(SimServer server, Command command, Consumer<Result> then) {
+        if (lostRevisions(server.store()).areNamedBy(command)) {
+            fleet.count("request with a lost revision");
+            read(server, () -> submit(server, lostRevisions(server.store()).guard(command), then));
+        } else {
+            submit(server, command, then);
+        }
+    }
+
+    private static LostRevisions lostRevisions(Store store) {
+        return new LostRevisions(store.histories(), store.revision());
+    }
+
+    private void submit(SimServer server, Command command, Consumer<Result> then) {
         long request = requests;
         server.propose(
                 Caller.ANONYMOUS,
@@ -173,15 +259,11 @@ final class RememberingClient {
         if (cached == null) {
             return;
         }
-        Compare isUnchanged =
-                Compare.of(
-                        KeyRange.of(put.key()),
-                        Compare.Target.MOD,
-                        Compare.Relation.EQUAL,
-                        cached.modRevision());
+        List<Compare> isUnchanged =
+                compareMod(KeyRange.of(put.key()), Compare.Relation.EQUAL, cached.modRevision());
         propose(
                 server,
-                new Txn(List.of(isUnchanged), List.of(put), List.of()),
+                new Txn(isUnchanged, List.of(put), List.of()),
                 result -> {
                     if (result instanceof Result.TxnResult txn && txn.succeeded()) {
                         fleet.count("compare succeeded");

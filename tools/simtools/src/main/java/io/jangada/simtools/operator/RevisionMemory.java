@@ -8,12 +8,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** What each revision has meant to any client, in any cluster. Checks FK1. */
+/**
+ * What each revision has meant to any client, in any cluster. Checks FK1, and FK7 for compactions.
+ */
 final class RevisionMemory {
     private final Fleet fleet;
     private final Map<Long, List<KeyValue>> states = new HashMap<>();
     private final Map<Long, KeyValue> writes = new HashMap<>();
     private final Set<Long> excused = new HashSet<>();
+    private final Set<Long> compactions = new HashSet<>();
 
     RevisionMemory(Fleet fleet) {
         this.fleet = fleet;
@@ -26,6 +29,20 @@ final class RevisionMemory {
 
     boolean isExcused(long revision) {
         return excused.contains(revision);
+    }
+
+    void noteCompaction(long revision) {
+        compactions.add(revision);
+    }
+
+    /**
+     * A compaction that succeeds at a lost revision discards more than any client has asked for.
+     */
+    void checkCompacted(long compactRevision) {
+        fleet.require(
+                compactions.contains(compactRevision),
+                "FK7",
+                () -> "no client has asked for the compaction at " + compactRevision);
     }
 
     /** Takes all keys as of a revision. */

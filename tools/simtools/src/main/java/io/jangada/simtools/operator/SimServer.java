@@ -69,10 +69,13 @@ final class SimServer implements EngineDatabase.Checker, TimerHost {
         HistoryStarter.Environment environment =
                 new HistoryStarter.Environment(
                         started::clockNanos,
-                        () -> START_OF_RUN.plusNanos(cluster.fleet.nowNanos() + skewNanos),
+                        () ->
+                                START_OF_RUN
+                                        .plus(cluster.clockError)
+                                        .plusNanos(cluster.fleet.nowNanos() + skewNanos),
                         choice::bits,
-                        started.member()::clusterVersion,
-                        () -> 0,
+                        () -> Math.min(cluster.allowedVersion, started.member().clusterVersion()),
+                        () -> cluster.allowedVersion,
                         gate::isOpen);
         HistoryStarter part = new HistoryStarter(this, environment, fork);
         starter = part;

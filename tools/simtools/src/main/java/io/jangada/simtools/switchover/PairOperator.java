@@ -1,8 +1,8 @@
 package io.jangada.simtools.switchover;
 
-import io.jangada.node.ClusterVersion;
 import io.jangada.database.Commands;
 import io.jangada.database.ForkRequest;
+import io.jangada.node.ClusterVersion;
 import io.jangada.raft.Bytes;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.check.ViolationError;
@@ -56,7 +56,8 @@ final class PairOperator {
         primary.startAll();
         Bytes founding =
                 Commands.encode(
-                        ForkRequest.FOUNDING.toCommand(choice.bits() | 1, 1, ClusterVersion.LATEST), Long.MAX_VALUE);
+                        ForkRequest.FOUNDING.toCommand(choice.bits() | 1, 1, ClusterVersion.LATEST),
+                        Long.MAX_VALUE);
         await(
                 "the primary is founded",
                 () -> {

@@ -26,6 +26,7 @@ final class OperatorSimulationTest {
                                 "two clusters under one name",
                                 "lost entries kept",
                                 "compare succeeded",
+                                "request with a lost revision",
                                 "watch compacted across a fork",
                                 "watch resumed across a fork"))
                 .allMatch(count -> total.of(count) > 0);

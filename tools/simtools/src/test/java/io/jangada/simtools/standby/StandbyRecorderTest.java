@@ -39,7 +39,8 @@ import java.util.List;
 /** What the continuous backup records where it cannot, or need not, repeat a command. */
 final class StandbyRecorderTest {
     private static final Command PUT = Put.of(Key.of("k"), Value.of("v"));
-    private static final Command FOUNDING = new Fork(1, 0, History.Cause.FOUNDED, 0, Fork.Jump.NONE, 0);
+    private static final Command FOUNDING =
+            new Fork(1, 0, History.Cause.FOUNDED, 0, Fork.Jump.NONE, 0);
 
     private final DurableDatabase database =
             new DurableDatabase(new MemoryEngineDirectory(), 1 << 20);

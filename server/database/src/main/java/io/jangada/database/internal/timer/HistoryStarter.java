@@ -87,7 +87,8 @@ public final class HistoryStarter implements Agent {
         if (due == null
                 || !hasWork()
                 || now - nextAttemptNanos < 0
-                || (request != null && (awaitsShortJump() || !environment.mayFork().getAsBoolean()))) {
+                || (request != null
+                        && (awaitsShortJump() || !environment.mayFork().getAsBoolean()))) {
             return false;
         }
         nextAttemptNanos = now + RETRY_NANOS;
@@ -95,7 +96,10 @@ public final class HistoryStarter implements Agent {
         long id = environment.random().getAsLong() | 1;
         host.propose(
                 Caller.ANONYMOUS,
-                due.toCommand(id, environment.wallClock().millis(), environment.clusterVersion().getAsInt()),
+                due.toCommand(
+                        id,
+                        environment.wallClock().millis(),
+                        environment.clusterVersion().getAsInt()),
                 outcome -> inFlight = false);
         return false;
     }
@@ -103,7 +107,8 @@ public final class HistoryStarter implements Agent {
     /** A jump before the imminent rise of the version would lift the revisions for good. */
     private boolean awaitsShortJump() {
         return environment.clusterVersion().getAsInt() < ForkRequest.SHORT_JUMP_CLUSTER_VERSION
-                && environment.allowedVersion().getAsInt() >= ForkRequest.SHORT_JUMP_CLUSTER_VERSION;
+                && environment.allowedVersion().getAsInt()
+                        >= ForkRequest.SHORT_JUMP_CLUSTER_VERSION;
     }
 
     @Override

@@ -2,8 +2,8 @@ package io.jangada.database.internal.timer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.kv.History;
 import io.jangada.kv.Histories;
+import io.jangada.kv.History;
 
 import org.junit.jupiter.api.Test;
 
@@ -31,7 +31,8 @@ final class RetentionTrackerTest {
     @Test
     void skipsASampleThatAForkHasLost() {
         RetentionTracker hour = new RetentionTracker(new AutoCompaction.Time(Duration.ofHours(1)));
-        Histories forked = Histories.NONE.with(new History(1, 0, 1, 40, 900, History.Cause.FORCED, 0));
+        Histories forked =
+                Histories.NONE.with(new History(1, 0, 1, 40, 900, History.Cause.FORCED, 0));
 
         assertThat(hour.nextCompactRevision(0, 41, -1, Histories.NONE)).isZero();
         assertThat(hour.nextCompactRevision(60 * MINUTE, 901, -1, forked)).isZero();

@@ -130,8 +130,9 @@ public final class KvService implements KVGrpc.AsyncService {
             boolean serializable, Operation operation, StreamObserver<? extends Message> out) {
         KvResponder responder = new KvResponder(executor, out);
         Runnable read =
-                () -> new KvRead(responder, executor.lostRevisions().guardOperation(operation))
-                        .start();
+                () ->
+                        new KvRead(responder, executor.lostRevisions().guardOperation(operation))
+                                .start();
         if (serializable && !executor.lostRevisions().areNamedBy(operation)) {
             read.run();
         } else {

@@ -77,7 +77,8 @@ final class StoreHasher {
             if (hashRevision > store.revision()) {
                 throw EtcdError.FUTURE_REVISION.exception();
             }
-            if (hashRevision < store.compactRevision() || store.histories().gapAt(hashRevision) != null) {
+            if (hashRevision < store.compactRevision()
+                    || store.histories().gapAt(hashRevision) != null) {
                 throw EtcdError.COMPACTED.exception();
             }
             int hash = store.hash(hashRevision, () -> requireNotCancelled(out));

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
-import io.jangada.kv.Fork;
 import io.jangada.api.etcdserverpb.WatchCreateRequest;
 import io.jangada.api.etcdserverpb.WatchRequest;
 import io.jangada.api.etcdserverpb.WatchResponse;
@@ -14,6 +13,7 @@ import io.jangada.frontend.memory.BatchedReservation;
 import io.jangada.frontend.memory.MemoryKind;
 import io.jangada.frontend.streaming.MessageBatch;
 import io.jangada.kv.Event;
+import io.jangada.kv.Fork;
 import io.jangada.kv.Key;
 import io.jangada.kv.KeyRange;
 import io.jangada.kv.Refusal;
