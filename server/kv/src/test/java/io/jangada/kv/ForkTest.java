@@ -308,7 +308,7 @@ class ForkTest {
                                             step,
                                             Cause.FORCED,
                                             NOW + step,
-                                            Jump.values()[random.nextInt(3)],
+                                            List.of(Jump.values()).get(random.nextInt(3)),
                                             0));
                     case 1 ->
                             apply(

@@ -1,5 +1,8 @@
 package io.jangada.server.member;
 
+import java.util.Map;
+import io.jangada.raft.ServerId;
+import io.jangada.node.VersionSupport;
 import io.jangada.database.internal.timer.AutoCompaction;
 import io.jangada.database.internal.timer.HistoryStarter;
 import io.jangada.database.internal.timer.LeaseTimer;
@@ -8,7 +11,6 @@ import io.jangada.frontend.http.EventLoops;
 import io.jangada.kubernetes.PodMember;
 import io.jangada.kubernetes.StatefulSetConfig;
 import io.jangada.node.Stop;
-import io.jangada.node.VersionSupport;
 import io.jangada.node.internal.boot.ForkGate;
 import io.jangada.node.internal.member.NodeRuntime;
 import io.jangada.node.internal.runtime.Agent;
@@ -89,7 +91,8 @@ final class Housekeeping implements AutoCloseable {
                                 new SecureRandom()::nextLong,
                                 node::clusterVersion,
                                 this::findAllowedVersion,
-                                forkGate::isOpen),
+                                // Only then is the cluster version settled.
+() -> forkGate.isOpen() && node.hasCaughtUp()),
                         replica.forkRequest());
         state.applied.connect(() -> {
             if (history.hasWork()) {
@@ -109,12 +112,10 @@ final class Housekeeping implements AutoCloseable {
 
     /** Returns 0 while a member has not connected. */
     private int findAllowedVersion() {
-        var advertised = node.memberVersions();
+        Map<ServerId, VersionSupport> advertised = node.memberVersions();
         return node.members().all().stream()
-                .mapToInt(member ->
-                        advertised.get(member) instanceof VersionSupport support
-                                ? support.allowed()
-                                : 0)
+                .map(advertised::get)
+                .mapToInt(support -> support == null ? 0 : support.allowed())
                 .min()
                 .orElse(0);
     }
