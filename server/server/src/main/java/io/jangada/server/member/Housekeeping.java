@@ -1,8 +1,5 @@
 package io.jangada.server.member;
 
-import java.util.Map;
-import io.jangada.raft.ServerId;
-import io.jangada.node.VersionSupport;
 import io.jangada.database.internal.timer.AutoCompaction;
 import io.jangada.database.internal.timer.HistoryStarter;
 import io.jangada.database.internal.timer.LeaseTimer;
@@ -11,10 +8,12 @@ import io.jangada.frontend.http.EventLoops;
 import io.jangada.kubernetes.PodMember;
 import io.jangada.kubernetes.StatefulSetConfig;
 import io.jangada.node.Stop;
+import io.jangada.node.VersionSupport;
 import io.jangada.node.internal.boot.ForkGate;
 import io.jangada.node.internal.member.NodeRuntime;
 import io.jangada.node.internal.runtime.Agent;
 import io.jangada.node.internal.runtime.Clock;
+import io.jangada.raft.ServerId;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.datadir.PodDirectory;
 import io.jangada.server.datadir.RootPasswordFile;
@@ -26,6 +25,7 @@ import io.jangada.standby.source.Source;
 
 import java.security.SecureRandom;
 import java.time.InstantSource;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -92,7 +92,7 @@ final class Housekeeping implements AutoCloseable {
                                 node::clusterVersion,
                                 this::findAllowedVersion,
                                 // Only then is the cluster version settled.
-() -> forkGate.isOpen() && node.hasCaughtUp()),
+                                () -> forkGate.isOpen() && node.hasCaughtUp()),
                         replica.forkRequest());
         state.applied.connect(() -> {
             if (history.hasWork()) {

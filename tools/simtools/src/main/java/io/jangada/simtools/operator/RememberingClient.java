@@ -210,7 +210,7 @@ final class RememberingClient {
 
     private void read(SimServer server, Runnable then) {
         long request = requests;
-        var unused =
+        var _ =
                 server.member()
                         .read(ReadMode.READ_INDEX)
                         .thenAccept(outcome -> {

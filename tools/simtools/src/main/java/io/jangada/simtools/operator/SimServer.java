@@ -76,7 +76,7 @@ final class SimServer implements EngineDatabase.Checker, TimerHost {
                         choice::bits,
                         () -> Math.min(cluster.allowedVersion, started.member().clusterVersion()),
                         () -> cluster.allowedVersion,
-                        gate::isOpen);
+                        () -> gate.isOpen() && started.member().hasCaughtUp());
         HistoryStarter part = new HistoryStarter(this, environment, fork);
         starter = part;
         starterThread =
@@ -171,7 +171,7 @@ final class SimServer implements EngineDatabase.Checker, TimerHost {
                                 .allMatch(until -> until <= cluster.fleet.nowNanos()),
                 "FK4",
                 () -> cluster + " forks while the leader of another cluster calls it");
-        var unused =
+        var _ =
                 member().propose(Commands.encode(caller, command, Long.MAX_VALUE))
                         .thenAccept(callback);
     }
@@ -183,7 +183,7 @@ final class SimServer implements EngineDatabase.Checker, TimerHost {
 
     @Override
     public void confirmLeadership(Consumer<Boolean> callback) {
-        var unused = member().confirmLeadership().thenAccept(callback);
+        var _ = member().confirmLeadership().thenAccept(callback);
     }
 
     @Override
