@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The commands that start the packaged program, and its exit statuses. */
@@ -92,7 +93,20 @@ public final class JangadaCommand {
         return java(files, options, files.classPath(), "io.jangada.server.Main", arguments);
     }
 
-    private static List<String> java(
+    /**
+     * Returns the command that runs a program of the tests, with {@code jars} ahead of this JVM's
+     * class path.
+     */
+    public static List<String> application(List<Path> jars, Class<?> main, List<String> arguments) {
+        String classPath =
+                jars.stream().map(jar -> jar + ":").collect(Collectors.joining())
+                        + System.getProperty("java.class.path");
+        Path java = Path.of(System.getProperty("java.home"), "bin", "java");
+        Installation files = new Installation(java, classPath, List.of(), List.of());
+        return java(files, List.of(), classPath, main.getName(), arguments.toArray(String[]::new));
+    }
+
+    static List<String> java(
             Installation files,
             List<String> options,
             String classPath,

@@ -27,7 +27,7 @@ final class OlderReleaseIT {
     private final EndToEndCluster cluster = EndToEndCluster.withShortTimeouts();
 
     @ParameterizedTest
-    @EnumSource(names = {"V0_4_0", "V0_5_0", "V0_6_0"})
+    @EnumSource(names = {"V0_4_0", "V0_5_0", "V0_6_0", "V0_7_0"})
     void refusesToMixAndUpgradesOnceAllMembersHaveStopped(PreviousRelease older) throws Exception {
         try {
             cluster.startAll(older.command("server"));
@@ -37,7 +37,7 @@ final class OlderReleaseIT {
             startNew(0);
             killOnceTheStoreIsInPlace(0);
             startNew(0);
-            cluster.member(0).awaitLine("is older than 0.7.0; upgrade all members to 0.7.0 first");
+            cluster.member(0).awaitLine("is older than 0.8.0; upgrade all members to 0.8.0 first");
 
             for (int member = 0; member < EndToEndCluster.MEMBERS; member++) {
                 cluster.kill(member);

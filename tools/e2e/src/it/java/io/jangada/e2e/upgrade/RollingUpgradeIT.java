@@ -1,6 +1,6 @@
 package io.jangada.e2e.upgrade;
 
-import static io.jangada.e2e.support.PreviousRelease.V0_7_0;
+import static io.jangada.e2e.support.PreviousRelease.V0_8_0;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -43,28 +43,27 @@ final class RollingUpgradeIT {
     private final Client client = cluster.client().withTimeout(Await.TIMEOUT);
 
     @Test
-    void upgradesFrom070AndGoesBack() throws Throwable {
-        upgradeAndGoBack(V0_7_0);
+    void upgradesFrom080AndGoesBack() throws Throwable {
+        upgradeAndGoBack(V0_8_0);
     }
 
     private void upgradeAndGoBack(PreviousRelease previous) throws Throwable {
         runUnderLoad(
                 previous,
                 workload -> {
-                    awaitStoresOnDisk();
+                    awaitClusterVersion(4);
                     joinByImportAndLeave(workload);
                     mixReleases(previous, workload);
                     stop(2);
-                    startNew(2, "--max-cluster-version=2");
+                    startNew(2, "--max-cluster-version=4");
                     goBackTo(previous, workload);
                     stop(1);
                     startNew(1);
-                    assertClusterVersion(2);
+                    assertClusterVersion(4);
                     stop(2);
                     startNew(2);
-                    Await.sparingly("the version rises", () -> status(1).clusterVersion() == 4);
-                    cluster.member(1).awaitLine("the store's values are now in key order");
-                    assertRefusesTheMigratedStore(previous);
+                    awaitClusterVersion(5);
+                    assertRefusesTheRaisedDirectory(previous);
                     workload.sendOtherCommands(1);
                     workload.assertSameHashes();
                 });
@@ -171,27 +170,25 @@ final class RollingUpgradeIT {
         workload.assertSameHashes();
     }
 
-    private void assertRefusesTheMigratedStore(PreviousRelease previous) {
+    private void assertRefusesTheRaisedDirectory(PreviousRelease previous) {
         stop(1);
         TestProcess.ExitResult refused =
                 TestProcess.run(
                         cluster.directory(),
                         cluster.command(1, cluster.data(1), previous.command("server")));
         assertThat(refused.status()).as(refused.out()).isNotZero();
+        assertThat(refused.out()).contains("too old");
         assertThat(cluster.data(1).resolve("member/store"))
                 .isDirectoryContaining("glob:**/engine-*");
         assertThat(cluster.data(1).resolve("member/store/corrupt")).doesNotExist();
         startNew(1);
     }
 
-    private void awaitStoresOnDisk() {
+    private void awaitClusterVersion(int version) {
         for (int member = 0; member < EndToEndCluster.MEMBERS; member++) {
             int i = member;
-            Await.sparingly("the version rises on m" + i, () -> status(i).clusterVersion() == 2);
-
             Await.sparingly(
-                    "the store of m" + i + " is on disk",
-                    () -> metric(i, "jangada_store_on_disk") == 1);
+                    "the version rises on m" + i, () -> status(i).clusterVersion() == version);
         }
     }
 

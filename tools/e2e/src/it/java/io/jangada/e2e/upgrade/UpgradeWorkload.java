@@ -36,8 +36,8 @@ final class UpgradeWorkload implements AutoCloseable {
     private static final long KEPT_TTL_SECONDS = 60;
     private static final String KEPT_KEY = "kept-alive";
 
-    /** A value of this size moves when the cluster reaches version 4. */
-    private static final String MIGRATED_VALUE = "v".repeat(1000);
+    /** The store keeps a value of this size in key order. */
+    private static final String ORDERED_VALUE = "v".repeat(1000);
 
     private static final String EXPIRING_PREFIX = "expiring/";
 
@@ -88,7 +88,7 @@ final class UpgradeWorkload implements AutoCloseable {
                                 Operation.Put.of(name + "/d2", "v"),
                                 Operation.Put.of(name + "/a", "v").lease(revoked),
                                 Operation.Put.of(name + "/d1", "v"),
-                                Operation.Put.of(name + "/m", MIGRATED_VALUE)));
+                                Operation.Put.of(name + "/m", ORDERED_VALUE)));
         through.revokeLease(revoked);
         through.delete(Operation.Delete.of(Range.prefix(name + "/d")));
 
