@@ -36,20 +36,14 @@ public record ForkRequest(Cause cause, long token, boolean jumps, long unconfirm
     }
 
     /**
-     * Returns the request of a survivor that is forced.
+     * Returns this request with the unconfirmed revisions that an earlier one has yet to move.
      *
-     * @param unconfirmed how many of its last entries the others may have replaced
      * @param earlier the request that the directory had, if any
      * @param stored the histories of its store
      */
-    public static ForkRequest forced(
-            long token,
-            boolean jumps,
-            long unconfirmed,
-            @Nullable ForkRequest earlier,
-            Histories stored) {
+    public ForkRequest replacing(@Nullable ForkRequest earlier, Histories stored) {
         long inherited = earlier == null || earlier.isFulfilledBy(stored) ? 0 : earlier.unconfirmed;
-        return new ForkRequest(Cause.FORCED, token, jumps, unconfirmed + inherited);
+        return new ForkRequest(cause, token, jumps, unconfirmed + inherited);
     }
 
     public boolean isFulfilledBy(Histories histories) {

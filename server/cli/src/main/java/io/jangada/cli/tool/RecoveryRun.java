@@ -171,10 +171,14 @@ public final class RecoveryRun {
         KeptDirectory kept = KeptDirectory.in(directory, Instant.now());
         kept.copy();
         System.out.println("Kept a copy in " + kept.path() + "; delete it when the cluster works.");
+        // Damage may hide a peer. The repair then leaves a member that only a force revives.
+        boolean isAlone =
+                way == Advice.Way.REPAIR
+                        && new ServerVerifier(directory, false).report().isOnlyMember();
         if (survivor.state() != Copy.State.SOUND) {
             repair(survivor.name());
         }
-        if (way == Advice.Way.REPAIR) {
+        if (isAlone) {
             // The repair has asked for a fork if it may have lost writes.
             VerifiedDirectory repaired =
                     new ServerVerifier(directory, false).reportFindings().directory();

@@ -3,13 +3,12 @@ package io.jangada.cli.tool;
 import io.jangada.api.internal.ProgressLine;
 import io.jangada.backup.archive.spool.ChangeSpool;
 import io.jangada.backup.archive.spool.SpoolDirectory;
-import io.jangada.database.ForkRequest;
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.host.ClusterRecord.Mode;
 import io.jangada.embedded.internal.offline.Diagnosis;
-import io.jangada.kv.History;
 import io.jangada.kv.engine.EngineException;
 import io.jangada.node.DurableStateMachine.Position;
+import io.jangada.node.internal.offline.UnconfirmedTail;
 import io.jangada.node.internal.storage.ReadOnlyDisk;
 import io.jangada.node.internal.storage.Repair;
 import io.jangada.node.storage.Disk;
@@ -17,13 +16,13 @@ import io.jangada.node.storage.FileDisk;
 import io.jangada.node.storage.Finding;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.DirectoryRebuild;
+import io.jangada.server.datadir.ForkRequests;
 import io.jangada.server.datadir.ServerDirectory;
 import io.jangada.server.datadir.StoreInspection;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.Objects;
 
@@ -92,7 +91,7 @@ final class RepairCommand {
         DirectoryContents contents = report.contents();
         if (contents != null && canRebuild(report) && (!canCut || plan.kept() < contents.index())) {
             printRebuild(report, contents);
-            return yes ? rebuild(report) : endDryRun();
+            return yes ? rebuild(report, contents.index()) : endDryRun();
         }
         print(plan, report);
         if (!canCut) {
@@ -126,18 +125,26 @@ final class RepairCommand {
         contents.omissions().forEach(line -> System.out.println("  lost           " + line));
     }
 
-    private int rebuild(ServerVerifier.Report report) throws StartupException {
+    private int rebuild(ServerVerifier.Report report, long lastIndex) throws StartupException {
         ClusterRecord record = Objects.requireNonNull(report.directory().record());
         Path kept;
         try (Disk disk = FileDisk.open(directory.resolve("member"))) {
             markBackupSpool();
-            kept =
-                    new DirectoryRebuild(directory)
-                            .run(
-                                    disk,
-                                    report.isOnlyMember()
-                                            ? withFork(record)
-                                            : allowingForce(record));
+            // The snapshot that replaces the log no longer shows which entries were committed.
+            long unconfirmed =
+                    report.isOnlyMember()
+                            ? 0
+                            : UnconfirmedTail.read(disk)
+                                    .count(
+                                            report.directory().storage(),
+                                            positionAfterRepair(report).index(),
+                                            lastIndex);
+            ClusterRecord next =
+                    withFork(
+                            report,
+                            report.isOnlyMember() ? record : allowingForce(record),
+                            unconfirmed);
+            kept = new DirectoryRebuild(directory).run(disk, next);
         } catch (IOException | UncheckedIOException | EngineException failed) {
             throw cannotWrite(failed);
         }
@@ -176,13 +183,10 @@ final class RepairCommand {
     }
 
     /** Nothing proves that no entry is lost, and clients may have seen the revisions of those. */
-    private ClusterRecord withFork(ClusterRecord record) {
-        long token = new SecureRandom().nextLong();
-        ForkRequest request =
-                keepRevisions
-                        ? ForkRequest.keep(History.Cause.REPAIRED, token)
-                        : ForkRequest.jump(History.Cause.REPAIRED, token);
-        return record.withFork(request.encode());
+    private ClusterRecord withFork(
+            ServerVerifier.Report report, ClusterRecord record, long unconfirmed) {
+        return ForkRequests.afterLoss(
+                record, !keepRevisions, unconfirmed, report.store().histories());
     }
 
     /** A start ignores the flag while the record says that it was just applied. */
@@ -304,7 +308,7 @@ final class RepairCommand {
         }
         try (Disk disk = FileDisk.open(directory.resolve("member"))) {
             disk.lock("a repair");
-            new ServerDirectory(directory).writeRecord(withFork(record));
+            new ServerDirectory(directory).writeRecord(withFork(report, record, 0));
         } catch (IOException failed) {
             throw cannotWrite(failed);
         }
@@ -345,6 +349,12 @@ final class RepairCommand {
                 "REPAIRED; THE ENTRIES LISTED ABOVE ARE LOST. The discarded data is saved in "
                         + directory.resolve("member")
                         + ", in files named cut-…; you can now start the server");
+        if (!isStep && !report.isOnlyMember()) {
+            System.out.println(
+                    "The member votes again only after \"jangada member readmit\" against a"
+                            + " majority of the others. If that is lost, run: jangada recover "
+                            + directory);
+        }
         return 0;
     }
 

@@ -5,6 +5,7 @@ import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.offline.ForcedCluster;
 import io.jangada.kv.Histories;
 import io.jangada.kv.History;
+import io.jangada.node.internal.runtime.RandomSource;
 import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.raft.ServerId;
 import io.jangada.server.config.ServerConfig;
@@ -55,7 +56,23 @@ public final class ForkRequests {
                 survivor.withClusterId(storage.identity().clusterId())
                         .withMode(ClusterRecord.Mode.FORCED, List.of(alone));
         return forced.withFork(
-                ForkRequest.forced(forced.clusterId(), jumps, unconfirmed, of(survivor), stored)
+                new ForkRequest(History.Cause.FORCED, forced.clusterId(), jumps, unconfirmed)
+                        .replacing(of(survivor), stored)
+                        .encode());
+    }
+
+    /**
+     * Returns the record of a member that has lost entries, whose revisions clients may have seen.
+     *
+     * @param unconfirmed see {@link ForkRequest#unconfirmed}
+     * @param stored the histories of its store
+     */
+    public static ClusterRecord afterLoss(
+            ClusterRecord record, boolean jumps, long unconfirmed, Histories stored) {
+        long token = RandomSource.system().bits();
+        return record.withFork(
+                new ForkRequest(History.Cause.REPAIRED, token, jumps, unconfirmed)
+                        .replacing(of(record), stored)
                         .encode());
     }
 

@@ -2,11 +2,9 @@ package io.jangada.server.datadir;
 
 import com.google.common.base.Suppliers;
 
-import io.jangada.database.EngineInspection;
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.host.RecoveryPlan;
 import io.jangada.embedded.internal.offline.ForcedCluster;
-import io.jangada.kv.Histories;
 import io.jangada.kv.engine.EngineException;
 import io.jangada.node.internal.offline.UnconfirmedTail;
 import io.jangada.node.internal.runtime.RandomSource;
@@ -40,13 +38,12 @@ public record OfflineForce(Path path) {
             List<String> peerUrls = List.of();
             Disk disk = directory.openMemberDisk();
             NewCluster alone = new ForcedCluster(record, peerUrls).create();
-            UnconfirmedTail tail = UnconfirmedTail.readBeforeForcing(disk);
+            UnconfirmedTail tail = UnconfirmedTail.read(disk);
             Supplier<StoreInspection> store = Suppliers.memoize(() -> inspectStore(disk));
             RecoveryResult.Recovered storage =
                     new RecoveryPlan(disk, directory.limits(), () -> store.get().position(), alone)
                             .run(record, RandomSource.system());
             try {
-                EngineInspection contents = store.get().contents();
                 long unconfirmed =
                         tail.count(
                                 storage,
@@ -60,7 +57,7 @@ public record OfflineForce(Path path) {
                                 peerUrls,
                                 jumps,
                                 unconfirmed,
-                                contents == null ? Histories.NONE : contents.histories()));
+                                store.get().histories()));
             } finally {
                 storage.wal().close();
             }

@@ -1,5 +1,6 @@
 package io.jangada.server.datadir;
 
+import io.jangada.database.ForkRequest;
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.host.ClusterRecord.Mode;
 import io.jangada.embedded.internal.host.DataDirectory;
@@ -14,11 +15,13 @@ import io.jangada.frontend.memory.RaftShare;
 import io.jangada.kubernetes.EntryDecision;
 import io.jangada.kubernetes.PodVolume;
 import io.jangada.kubernetes.StatefulSetConfig;
+import io.jangada.kv.Histories;
 import io.jangada.node.internal.advice.StartRefusal;
 import io.jangada.node.internal.offline.UnconfirmedTail;
 import io.jangada.node.internal.storage.NewCluster;
 import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.storage.Limits;
+import io.jangada.raft.Malformed;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.server.config.MemberUrl;
@@ -37,6 +40,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
@@ -50,15 +56,11 @@ public final class ServerBootstrap implements MemberApplication<StartupException
     /** How long a joining member waits for its peers, which may be starting as well. */
     private static final Duration PEER_START_TIMEOUT = Duration.ofSeconds(10);
 
-    private static final String FORCED_AGAIN_WARNING =
-            "--force-new-cluster has no effect: it was already applied, and the member has not been"
-                + " started without it since; remove the flag. If the quorum is lost a second time,"
-                + " stop the member and run: jangada recover ";
-
     private final ServerConfig config;
     private final MemoryBudget budget;
     private final Limits logLimits;
     private final StoreDirectory store;
+    private final LifecycleEnvironment environment;
     private final Path path;
     private final List<String> ownUrls;
     private final ServerDirectory directory;
@@ -72,13 +74,14 @@ public final class ServerBootstrap implements MemberApplication<StartupException
     private ServerBootstrap(
             ServerConfig config,
             MemoryBudget budget,
-            Limits logLimits,
+            ServerEnvironment server,
             StoreDirectory store,
             @Nullable ClusterRecord admitted) {
         this.admitted = admitted;
         this.config = config;
         this.budget = budget;
-        this.logLimits = logLimits;
+        this.logLimits = server.logLimits();
+        this.environment = server.host();
         this.store = store;
         this.path = config.dataDir();
         this.ownUrls = MemberUrl.texts(config.advertisePeerUrls());
@@ -95,13 +98,11 @@ public final class ServerBootstrap implements MemberApplication<StartupException
             StoreDirectory store,
             ServerEnvironment server)
             throws StartupException {
-        LifecycleEnvironment environment = server.host();
-        Limits log = server.logLimits();
         StatefulSetConfig set = config.statefulSet();
         if (set == null) {
-            return open(new ServerBootstrap(config, budget, log, store, null), environment);
+            return open(new ServerBootstrap(config, budget, server, store, null));
         }
-        PodLifecycle lifecycle = new PodLifecycle(set, config, environment);
+        PodLifecycle lifecycle = new PodLifecycle(set, config, server.host());
         PodDirectory pod = new PodDirectory(config);
         PodVolume volume = pod.read();
         EntryDecision decision =
@@ -112,7 +113,7 @@ public final class ServerBootstrap implements MemberApplication<StartupException
             admitted = join.record();
         }
         MemberLifecycle<?> host =
-                open(new ServerBootstrap(config, budget, log, store, admitted), environment);
+                open(new ServerBootstrap(config, budget, server, store, admitted));
         if (decision instanceof EntryDecision.Found) {
             try {
                 PodVolume.Data opened = pod.readOpened();
@@ -126,13 +127,12 @@ public final class ServerBootstrap implements MemberApplication<StartupException
         return host;
     }
 
-    private static MemberLifecycle<?> open(
-            ServerBootstrap bootstrap, LifecycleEnvironment environment) throws StartupException {
+    private static MemberLifecycle<?> open(ServerBootstrap bootstrap) throws StartupException {
         ServerConfig config = bootstrap.config;
         MemberLifecycle<StartupException> host =
                 new MemberLifecycle<>(
                         bootstrap.directory,
-                        environment,
+                        bootstrap.environment,
                         config.cluster().token(),
                         config.security().peers());
         try {
@@ -285,9 +285,6 @@ public final class ServerBootstrap implements MemberApplication<StartupException
         if (!forceNow) {
             RemovalMarker.check(path, record);
         }
-        if (config.forceNewCluster() && !forceNow) {
-            LOG.log(Level.WARNING, FORCED_AGAIN_WARNING + path);
-        }
 
         MonitoredDisk disk =
                 new MonitoredDisk(
@@ -295,9 +292,7 @@ public final class ServerBootstrap implements MemberApplication<StartupException
                         store::headroomBytes,
                         store.engines()::releaseReserve);
         recovering = disk;
-        if (forceNow) {
-            tail = UnconfirmedTail.readBeforeForcing(disk);
-        }
+        tail = UnconfirmedTail.read(disk);
         NewCluster forced = forceNow ? new ForcedCluster(record, ownUrls).create() : null;
         return new RecoveryPlan(disk, walLimits(), () -> store.open(disk, !forceNow), forced);
     }
@@ -395,8 +390,11 @@ public final class ServerBootstrap implements MemberApplication<StartupException
     }
 
     /** Forcing a new cluster rewrites the identity first, so another cluster ID there shows it. */
-    private ClusterRecord afterRecovery(ClusterRecord record, RecoveryResult.Recovered storage) {
+    private ClusterRecord afterRecovery(ClusterRecord record, RecoveryResult.Recovered storage)
+            throws StartupException {
         long clusterId = storage.identity().clusterId();
+        long machineIndex = store.database().position().index();
+        Histories stored = store.database().store().histories();
         if (clusterId != record.clusterId()) {
             return ForkRequests.afterForce(
                     record,
@@ -404,14 +402,54 @@ public final class ServerBootstrap implements MemberApplication<StartupException
                     config.name(),
                     ownUrls,
                     !config.keepRevisions(),
-                    tail.count(
-                            storage,
-                            record.initialConfiguration(),
-                            store.database().position().index()),
-                    store.database().store().histories());
+                    tail.count(storage, record.initialConfiguration(), machineIndex),
+                    stored);
         }
-        return record.mode() == Mode.FORCED && !config.forceNewCluster()
-                ? record.withMode(Mode.KEPT, record.knownMembers())
-                : record;
+        ClusterRecord current = record;
+        if (record.mode() == Mode.FORCED && !config.forceNewCluster()) {
+            current = record.withMode(Mode.KEPT, record.knownMembers());
+        } else if (config.forceNewCluster()) {
+            requireRunningPeer(record, storage);
+        }
+        // A sole member truncates a corrupt last write. A repair may have asked to keep the
+        // revisions.
+        ForkRequest request = ForkRequests.of(record);
+        return tail.isCommitLost(storage, machineIndex)
+                        && record.latestMembers(storage).voters().equals(Set.of(record.memberId()))
+                        && (request == null || request.jumps() || request.isFulfilledBy(stored))
+                ? ForkRequests.afterLoss(current, true, 0, stored)
+                : current;
+    }
+
+    /**
+     * The flag may have stayed in a unit file, or the quorum may be lost a second time. Forcing
+     * would drop peers that are only down, so the operator has to decide unless a peer runs.
+     */
+    private void requireRunningPeer(ClusterRecord record, RecoveryResult.Recovered storage)
+            throws StartupException {
+        Members members = record.latestMembers(storage);
+        SortedMap<ServerId, List<String>> peers;
+        try {
+            peers = new TreeMap<>(Addresses.of(members).urls());
+        } catch (Malformed unreadable) {
+            throw new StartupException("the latest configuration has malformed URLs", unreadable);
+        }
+        peers.keySet().removeIf(id -> id.equals(record.memberId()) || !members.isVoter(id));
+        List<String> urls = peers.values().stream().flatMap(List::stream).toList();
+        SeedClient seeds =
+                new SeedClient(environment, config.cluster().token(), config.security().peers());
+        var anyPeer = new SeedClient.Query(record.clusterId(), _ -> true, CALL_TIMEOUT);
+        if (!urls.isEmpty()
+                && seeds.discover(urls, anyPeer, PEER_START_TIMEOUT)
+                        instanceof SeedClient.NoResponse) {
+            throw new StartupException(
+                    "--force-new-cluster was already applied, and none of the members that were"
+                            + " added since responds. If they will return, remove the flag. If they"
+                            + " are lost, run: jangada recover "
+                            + path);
+        }
+        LOG.log(
+                Level.WARNING,
+                "--force-new-cluster has no effect: it was already applied; remove the flag");
     }
 }

@@ -1,6 +1,7 @@
 package io.jangada.server.datadir;
 
 import io.jangada.database.EngineInspection;
+import io.jangada.kv.Histories;
 import io.jangada.kv.engine.EngineException;
 import io.jangada.kv.engine.StorageEngine;
 import io.jangada.node.DurableStateMachine.Position;
@@ -95,6 +96,10 @@ public record StoreInspection(
     /** The position that a start would find. */
     public Position position() {
         return contents == null ? Position.NONE : contents.position();
+    }
+
+    public Histories histories() {
+        return contents == null ? Histories.NONE : contents.histories();
     }
 
     /** Throws what a start would, if the engine belongs to another data directory. */

@@ -82,7 +82,7 @@ record DirectoryCopy(SimDisk disk, MemoryEngineDirectory engines, @Nullable Fork
         NewCluster alone = new NewCluster(clusterId, latest -> Members.of(identity.memberId()));
         while (true) {
             try (DurableDatabase database = new DurableDatabase(engines.copy(), 1 << 16)) {
-                UnconfirmedTail tail = UnconfirmedTail.readBeforeForcing(forced);
+                UnconfirmedTail tail = UnconfirmedTail.read(forced);
                 RecoveryResult recovery =
                         Recovery.forceNewCluster(forced, identity, alone, limits, database::open);
                 ViolationError.require(
@@ -97,8 +97,8 @@ record DirectoryCopy(SimDisk disk, MemoryEngineDirectory engines, @Nullable Fork
                 return new DirectoryCopy(
                         forced.copy(),
                         engines,
-                        ForkRequest.forced(
-                                clusterId, true, unconfirmed, fork, database.store().histories()));
+                        new ForkRequest(History.Cause.FORCED, clusterId, true, unconfirmed)
+                                .replacing(fork, database.store().histories()));
             } catch (PowerCut cut) {
                 forced.powerCut(choice, false);
             }

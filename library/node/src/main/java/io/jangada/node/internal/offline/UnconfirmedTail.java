@@ -1,92 +1,106 @@
 package io.jangada.node.internal.offline;
 
 import io.jangada.node.boot.LogPosition;
-import io.jangada.node.internal.disk.FindingCollector;
-import io.jangada.node.internal.disk.MetadataBlock;
-import io.jangada.node.internal.disk.RecoveryException;
 import io.jangada.node.internal.driver.CommitHint;
-import io.jangada.node.internal.recovery.RecoveryReader;
+import io.jangada.node.internal.lineage.BootFile;
+import io.jangada.node.internal.protocol.admission.BootState;
 import io.jangada.node.internal.snapshotfile.Manifest;
+import io.jangada.node.internal.storage.Inspection;
+import io.jangada.node.internal.storage.Recovery;
 import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Entries;
 import io.jangada.raft.Members;
-import io.jangada.raft.ServerId;
-import io.jangada.raft.internal.HardState;
 
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.SortedMap;
 
 /**
- * Counts the last entries of a forced survivor that a later leader of its old cluster may have
- * replaced. Forcing commits them all the same.
+ * Counts the last entries of a survivor in whose place its old cluster may have committed others.
+ * Forcing or rebuilding the survivor commits them all the same.
  *
- * @param hint the survivor's {@link CommitHint} before it was forced, if it had one
- * @param vote its term and vote then, if they are known
+ * @param hint the survivor's {@link CommitHint}, or {@link LogPosition#START}
+ * @param isDiverged whether its cluster has replaced committed entries, of which it cannot tell the
+ *     first
  */
-public record UnconfirmedTail(@Nullable LogPosition hint, @Nullable HardState vote) {
+public record UnconfirmedTail(LogPosition hint, boolean isDiverged) {
 
     /** Takes every entry that the state machine lacks for unconfirmed. */
-    public static final UnconfirmedTail UNKNOWN = new UnconfirmedTail(null, null);
+    public static final UnconfirmedTail UNKNOWN = new UnconfirmedTail(LogPosition.START, false);
 
-    /** Reads what forcing is about to overwrite. Recovery reports any damage. */
-    public static UnconfirmedTail readBeforeForcing(Disk disk) {
+    /** Reads what a recovery or a tool is about to overwrite. They report any damage. */
+    public static UnconfirmedTail read(Disk disk) {
         try {
-            RecoveryReader reader = new RecoveryReader(disk, disk.list(), new FindingCollector());
-            Identity identity = reader.readIdentity().content().identity();
-            reader.readVote();
-            return new UnconfirmedTail(new CommitHint(disk, identity).read(), reader.hardState());
-        } catch (IOException | RecoveryException | MetadataBlock.NewerFormatException unusable) {
+            Identity identity = Recovery.readIdentity(disk);
+            LogPosition hint = new CommitHint(disk, identity).read();
+            ByteBuffer body = BootFile.open(disk, identity).body();
+            BootState boots = body == null ? null : BootState.decode(body);
+            return new UnconfirmedTail(
+                    hint == null ? LogPosition.START : hint,
+                    boots != null
+                            && boots.clusterId() == identity.clusterId()
+                            && boots.divergence() != null);
+        } catch (IOException _) {
             return UNKNOWN;
         }
     }
 
     /**
-     * @param forced the storage after it was forced
+     * Counts the entries of a survivor that was forced.
+     *
      * @param founders the configuration before any that the storage holds
      * @param machineIndex the last entry that the durable state machine has stored
      */
     public long count(RecoveryResult.Recovered forced, Members founders, long machineIndex) {
         Entries log = forced.log();
         Manifest snapshot = forced.snapshot();
-        long committed =
-                Math.max(machineIndex, snapshot == null ? log.first() - 1 : snapshot.index());
-        if (hint != null
-                && hint.index() >= log.first()
-                && hint.index() <= log.last()
-                && log.term(hint.index()) == hint.term()) {
-            committed = Math.max(committed, hint.index());
-        }
-        if (committed >= log.last()) {
-            return 0;
-        }
-        SortedMap<Long, Members> earlier = log.configurations().headMap(committed + 1);
+        long confirmed = lastConfirmed(log, snapshot, machineIndex);
+        SortedMap<Long, Members> earlier = log.configurations().headMap(confirmed + 1);
         Members members =
                 !earlier.isEmpty()
                         ? earlier.lastEntry().getValue()
                         : snapshot == null ? founders : Payload.members(snapshot.members());
-        long configurations = log.configurations().tailMap(committed + 1).size();
-        // Forcing has appended one configuration.
-        return configurations == 1
-                        && hasMajority(
-                                members, forced.identity().memberId(), log.term(committed + 1))
+        // Forcing has appended one configuration. Two voters elect no leader without this one.
+        long configurations = log.configurations().tailMap(confirmed + 1).size();
+        boolean isIndispensable =
+                configurations == 1
+                        && members.isVoter(forced.identity().memberId())
+                        && !members.isJoint()
+                        && members.voters().size() <= 2;
+        return isIndispensable && !isDiverged
                 ? 0
-                : log.last() - committed - configurations;
+                : Math.max(0, Math.max(log.last(), machineIndex) - confirmed - configurations);
     }
 
-    /**
-     * Two voters elect no leader without this one. Of three, a follower and the leader that sent it
-     * the entries are a majority, unless the leader lost power before its own fsync.
-     */
-    private boolean hasMajority(Members members, ServerId self, long firstTerm) {
-        boolean isFollowerOfThatTerm =
-                vote != null && vote.currentTerm() == firstTerm && !self.equals(vote.votedFor());
-        return members.isVoter(self)
-                && !members.isJoint()
-                && members.voters().size() <= (isFollowerOfThatTerm ? 3 : 2);
+    /** Counts the entries of a survivor that is about to be rebuilt up to {@code lastIndex}. */
+    public long count(Inspection damaged, long machineIndex, long lastIndex) {
+        List<Manifest> snapshots = damaged.snapshots();
+        Manifest snapshot = snapshots.isEmpty() ? null : snapshots.getLast();
+        return Math.max(0, lastIndex - lastConfirmed(damaged.log(), snapshot, machineIndex));
+    }
+
+    private long lastConfirmed(
+            @Nullable Entries log, @Nullable Manifest snapshot, long machineIndex) {
+        if (isDiverged) {
+            return 0;
+        }
+        boolean holdsHint =
+                log != null
+                        && hint.index() >= log.first()
+                        && hint.index() <= log.last()
+                        && log.term(hint.index()) == hint.term();
+        long stored = Math.max(machineIndex, snapshot == null ? 0 : snapshot.index());
+        return Math.max(stored, holdsHint ? hint.index() : 0);
+    }
+
+    /** Whether recovery has truncated an entry that the member knew to be committed. */
+    public boolean isCommitLost(RecoveryResult.Recovered storage, long machineIndex) {
+        return hint.index() > Math.max(storage.log().last(), machineIndex);
     }
 }

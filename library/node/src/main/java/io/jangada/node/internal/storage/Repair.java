@@ -6,6 +6,7 @@ import io.jangada.node.internal.disk.FindingCollector;
 import io.jangada.node.internal.disk.MetadataBlock;
 import io.jangada.node.internal.disk.RecoveryException;
 import io.jangada.node.internal.lineage.BootFile;
+import io.jangada.node.internal.protocol.admission.BootState;
 import io.jangada.node.internal.recovery.LostRecordScanner;
 import io.jangada.node.internal.recovery.RecoveryReader;
 import io.jangada.node.internal.recovery.WalSegmentScan;
@@ -32,7 +33,7 @@ import java.util.List;
  * Offline repair that discards corrupt data so that a member can start on the rest; for a member
  * whose data no peer has. It truncates the log after the last intact entry, or drops the whole log
  * in favour of the newest intact snapshot. No data is deleted: discarded files are kept under names
- * that start with {@code cut-}.
+ * that start with {@code cut-}. A member with peers then waits to be re-admitted or forced.
  *
  * <p>The repair first writes what it keeps, then renames what it discards, and lowers the
  * watermarks in the vote and identity files last. After a crash in between, the member still
@@ -213,9 +214,16 @@ public final class Repair {
     }
 
     private void carryOut() throws IOException {
-        if (alone && files.contains(BootFile.FILE)) {
+        Identity identity = reader.identity().content().identity();
+        if (!alone) {
+            // It forgets what it has acknowledged, so its vote could elect a leader without that.
+            BootFile boots = BootFile.open(disk, identity);
+            BootState state =
+                    BootState.afterBoot(boots.body(), identity.clusterId(), identity.incarnation());
+            boots.write(state.asRefused().encode());
+        } else if (files.contains(BootFile.FILE)) {
             // It may demand a discarded entry before the member votes, and no peer can send that.
-            BootFile.liftRestrictions(disk, reader.identity().content().identity());
+            BootFile.liftRestrictions(disk, identity);
         }
         String prefix =
                 FileLayout.DISCARDED_PREFIX
