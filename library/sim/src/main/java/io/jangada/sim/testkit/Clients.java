@@ -134,8 +134,13 @@ final class Clients implements Workload<CheckedResult> {
         final void next() {
             if (stopped) {
                 running--;
+            return;
+            }
+            Bytes command = history.watch(List.of(), commands::next);
+            if (history.watch(List.of(), () -> history.reference.instance.accepts(command))) {
+                send(command);
             } else {
-                send(history.watch(List.of(), commands::next));
+                cluster.after(random.between(1, PAUSE_MAX_NANOS), this::next);
             }
         }
 

@@ -78,7 +78,8 @@ record CrashExperiments(
 
     /** Restores the last state over the one after half of the commands. */
     @Nullable Defect inRestore() {
-        Bytes snapshot = baseline.states.lastEntry().getValue().snapshot();
+        SoloReplay.State last = baseline.states.lastEntry().getValue();
+ Bytes snapshot = last.snapshot();
         if (snapshot == null || commands.isEmpty()) {
             return null;
         }
@@ -92,9 +93,8 @@ record CrashExperiments(
                             storage.flush();
                             storage.onRestore();
                             Runnable kill = () -> kills.add(storage.remains());
-                            restore(each.instance, snapshot, kill);
+                            each.restore(baseline.index, last, instance -> restore(instance, snapshot, last.clusterVersion(), kill));
                             kill.run();
-                            each.index = baseline.index;
                             each.endBatch(index -> false);
                             kill.run();
                         });
@@ -103,13 +103,12 @@ record CrashExperiments(
                 : restartEach(kills, Problem.RESTORE_NOT_ATOMIC, "in a restore");
     }
 
-    private void restore(Instance instance, Bytes snapshot, Runnable halfway) {
+    private void restore(Instance instance, Bytes snapshot, int version, Runnable halfway) {
         if (!(instance.machine instanceof StreamingStateMachine<?> streaming)) {
-            instance.restore(baseline.index, snapshot, Instance.CHUNK_BYTES);
+            instance.restore(baseline.index, version, snapshot, Instance.CHUNK_BYTES);
             return;
         }
-        instance.run(
-                "readSnapshot",
+        instance.restore(baseline.index, snapshot,
                 () -> {
                     try {
                         streaming.readSnapshot(new HalfwayStream(snapshot, halfway));

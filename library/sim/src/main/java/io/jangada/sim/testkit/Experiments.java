@@ -72,10 +72,16 @@ final class Experiments {
         }
         cuts.add(size / 8);
         for (long suspect : suspects) {
-            cuts.add((int) commands.stream().filter(each -> each.index() <= suspect).count());
+            cuts.add(countUpTo(suspect));
         }
         cuts.forEach(count -> checkpoints.add(indexAfter(count)));
         baseline = replay(size, checkpoints::contains);
+        // A state machine may have a snapshot only now and then.
+        baseline.states.reversed().entrySet().stream().filter(state -> state.getValue().snapshot() != null).findFirst().ifPresent(state -> cuts.add(countUpTo(state.getKey())));
+    }
+
+    private int countUpTo(long index) {
+        return (int) commands.stream().filter(each -> each.index() <= index).count();
     }
 
     /** Returns the commands that the baseline began: all, unless it failed. */
@@ -380,9 +386,10 @@ final class Experiments {
 
     private SoloReplay restored(int old, int cut, Bytes snapshot, int chunkBytes) {
         SoloReplay replay = old == 0 ? new SoloReplay(subject) : replay(old, Experiments::never);
-        SoloReplay.State state = Objects.requireNonNull(baseline.states.get(indexAfter(cut)));
+        long index = indexAfter(cut);
+SoloReplay.State state = Objects.requireNonNull(baseline.states.get(index));
         return replay.then(each -> {
-            each.restore(indexAfter(cut), snapshot, state, chunkBytes);
+            each.restore(index, state, instance -> instance.restore(index, state.clusterVersion(), snapshot, chunkBytes));
             each.endBatch(checkpoints::contains);
         });
     }

@@ -22,6 +22,9 @@ final class History {
 
     final List<CommittedCommand> commands = new ArrayList<>();
     final SoloReplay reference;
+    /** Whether a durable member got no snapshot for a follower, which then waits for half a minute. */
+    boolean lackedSnapshot;
+
     private final Subject subject;
     private final TreeMap<Long, Bytes> snapshots = new TreeMap<>();
     private @Nullable Defect defect;

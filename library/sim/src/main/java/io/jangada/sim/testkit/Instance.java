@@ -1,5 +1,9 @@
 package io.jangada.sim.testkit;
 
+import java.util.stream.Stream;
+import io.jangada.node.DurableStateMachine;
+import io.jangada.node.RaftCodec;
+import io.jangada.node.TypedStateMachine;
 import io.jangada.node.ClusterVersion;
 import io.jangada.node.Image;
 import io.jangada.node.Loader;
@@ -87,6 +91,28 @@ final class Instance {
         call(method, returningTrue(code));
     }
 
+    /** Like {@link #run(String, Runnable)}, for a method with an argument. */
+    void run(String method, Object input, Runnable code) {
+        guard(Problem.MACHINE_THROWS, subject.name() + "." + method, () -> "The call for " + input + " " + place, returningTrue(code));
+    }
+
+    void onOpened(long index) {
+        place = index == 0 ? place : "after opening the stored state of index " + index;
+    }
+
+    /** Whether a member would take the command: it rejects what a typed machine cannot decode. */
+    boolean accepts(Bytes command) {
+        if (machine instanceof TypedStateMachine<?, ?> typed) {
+            RaftCodec<?> commands = call("commandCodec", typed::commandCodec);
+            try {
+                var _ = commands.decode(command);
+            } catch (IllegalArgumentException _) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     static Supplier<Boolean> returningTrue(Runnable code) {
         return () -> {
             code.run();
@@ -101,7 +127,7 @@ final class Instance {
     void raiseClusterVersion(int version) {
         if (version > clusterVersion) {
             clusterVersion = version;
-            run("clusterVersionRaised", () -> machine.clusterVersionRaised(version));
+            run("clusterVersionRaised", "version " + version, () -> machine.clusterVersionRaised(version));
         }
     }
 
@@ -120,14 +146,23 @@ final class Instance {
                 returningTrue(() -> machine.applyWithoutResult(command.index(), command.bytes())));
     }
 
-    /** Runs {@code firing}, which calls {@link TimedStateMachine#onTimer} for {@code entry}. */
-    void fire(CommittedCommand entry, Runnable firing) {
+    /** Fires the timers that are due at {@code entry}, as a member does. */
+    void fireDue(CommittedCommand entry) {
+        fire(entry, () -> timers.advance(entry.index(), entry.millis()), calls::lastFailedCall);
+    }
+
+    /** Fires one timer that the instance's member has found due. */
+    void fire(CommittedCommand entry, long id) {
+        fire(entry, () -> ((TimedStateMachine<?>) machine).onTimer(entry.index(), id), () -> "onTimer for timer " + id);
+    }
+
+    private void fire(CommittedCommand entry, Runnable firing, Supplier<String> call) {
         raiseClusterVersion(entry.clusterVersion());
         place = "after the timers at index " + entry.index();
         guard(
                 Problem.APPLY_THROWS,
                 subject.name() + ".onTimer",
-                () -> "Firing a timer at index " + entry.index(),
+                () -> "At index " + entry.index() + ", " + call.get(),
                 returningTrue(firing));
     }
 
@@ -228,24 +263,33 @@ final class Instance {
     }
 
     /** Restores the snapshot of {@code index}. The cluster version is raised afterwards. */
-    void restore(long index, Bytes snapshot, int chunkBytes) {
-        guard(
-                Problem.MACHINE_THROWS,
-                subject.name() + (isStreaming() ? ".readSnapshot" : ".restorer"),
-                () -> "Restoring the snapshot " + Printable.of(snapshot) + " of index " + index,
-                returningTrue(() -> {
-                    Loader loader = machine.restorer();
+    void restore(long index, int version, Bytes snapshot, int chunkBytes) {
+        restore(index, snapshot, () -> {
+                    Loader loader = machine instanceof DurableStateMachine<?> durable ? durable.restorer(version) : machine.restorer();
                     for (int at = 0; at < snapshot.size(); at += chunkBytes) {
                         loader.take(snapshot.slice(at, Math.min(snapshot.size(), at + chunkBytes)));
                     }
                     loader.end();
-                }));
+                });
+    }
+
+    /** Restores the snapshot with {@code load}, which passes it to the state machine. */
+    void restore(long index, Bytes snapshot, Runnable load) {
+        guard(
+                Problem.MACHINE_THROWS,
+                subject.name() + (isStreaming() ? ".readSnapshot" : ".restorer"),
+                () -> "Restoring the snapshot " + Printable.of(snapshot) + " of index " + index,
+                returningTrue(load));
         clusterVersion = ClusterVersion.INITIAL;
         place = "after restoring the snapshot of index " + index;
     }
 
     private String snapshotMethod() {
-        return isStreaming() ? "writeSnapshot" : "snapshot";
+        if (!isStreaming()) {
+ return "snapshot";
+ }
+ boolean captures = Stream.of(machine.getClass().getMethods()).anyMatch(method -> method.getName().equals("captureSnapshot") && method.getDeclaringClass() != StreamingStateMachine.class);
+ return captures ? "captureSnapshot" : "writeSnapshot";
     }
 
     private boolean isStreaming() {

@@ -80,8 +80,7 @@ class MemberMachine implements TimerForwarder<CheckedResult> {
             if (firing == null || firing.index() != index) {
                 firing = next(index, Bytes.EMPTY, /* firesTimers= */ true);
             }
-            instance.fire(
-                    firing, () -> ((TimedStateMachine<?>) instance.machine).onTimer(index, id));
+            instance.fire(firing, id);
         });
     }
 
@@ -180,17 +179,21 @@ class MemberMachine implements TimerForwarder<CheckedResult> {
 
     @Override
     public Loader restorer() {
+        return loader(instance.clusterVersion());
+    }
+
+    final Loader loader(int version) {
         return HeaderSplitter.of(
                 header -> {
                     lastRestore = List.of(appliedIndex, header.buffer().getLong());
                     appliedIndex = lastRestore.getLast();
                 },
-                Loader.whole(snapshot -> watch(() -> restore(snapshot))));
+                Loader.whole(snapshot -> watch(() -> restore(snapshot, version))));
     }
 
-    private void restore(Bytes snapshot) {
+    private void restore(Bytes snapshot, int version) {
         position = history.onRestore(appliedIndex, snapshot);
-        instance.restore(appliedIndex, snapshot, Instance.CHUNK_BYTES);
+        instance.restore(appliedIndex, version, snapshot, Instance.CHUNK_BYTES);
         restored = snapshot;
         activity.restores++;
     }

@@ -1,5 +1,6 @@
 package io.jangada.sim.testkit;
 
+import io.jangada.node.Image;
 import io.jangada.node.DurableStateMachine;
 import io.jangada.node.Loader;
 import io.jangada.node.internal.timer.TimerApplier;
@@ -113,10 +114,17 @@ final class MemberStorage implements MachineStorage<CheckedResult> {
         }
 
         @Override
-        public Loader restorer() {
+        public @Nullable Image snapshotForFollower() {
+            Image image = snapshot();
+            history.lackedSnapshot |= image == null;
+            return image;
+        }
+
+        @Override
+        public Loader restorer(int clusterVersion) {
             storage.onRestore();
             host.onStateDropped();
-            return super.restorer();
+            return loader(clusterVersion);
         }
 
         @Override
@@ -124,14 +132,14 @@ final class MemberStorage implements MachineStorage<CheckedResult> {
             results.put(index, result);
             watch(() ->
                     storage.instance.run(
-                            "saveResult", () -> storage.machine.saveResult(index, result)));
+                            "saveResult", "index " + index, () -> storage.machine.saveResult(index, result)));
         }
 
         @Override
         public void discardResults(long index) {
             watch(() ->
                     storage.instance.run(
-                            "discardResults", () -> storage.machine.discardResults(index)));
+                            "discardResults", "index " + index, () -> storage.machine.discardResults(index)));
         }
 
         @Override

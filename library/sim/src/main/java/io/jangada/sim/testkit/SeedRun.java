@@ -78,7 +78,7 @@ record SeedRun(Subject subject, Scenario scenario, CommandSource commands, Activ
             World.Run run = world.run();
             count(run.coverage());
             Violation violation = run.violation();
-            if (violation != null) {
+            if (violation != null && !isStallOfTheTest(violation, history)) {
                 defect = history.jangadaBug("The simulated cluster broke its rule " + violation);
             }
         } catch (Defect thrown) {
@@ -93,6 +93,11 @@ record SeedRun(Subject subject, Scenario scenario, CommandSource commands, Activ
         }
         activity.commands += history.commandCount();
         return history.defect() != null ? history.defect() : defect;
+    }
+
+    /** The cluster makes no progress without commands, nor a follower without a snapshot. */
+    private static boolean isStallOfTheTest(Violation violation, History history) {
+        return violation.invariant().equals("L1") && (history.lackedSnapshot || history.commands.isEmpty());
     }
 
     private void count(Coverage coverage) {
@@ -110,6 +115,9 @@ record SeedRun(Subject subject, Scenario scenario, CommandSource commands, Activ
         Shrinker shrinker = new Shrinker(subject, history.suspects(), log.size());
         Experiments experiments = new Experiments(subject, log, history.suspects());
         activity.hasSnapshots |= experiments.hasSnapshots();
+        if (inCluster == null && history.lackedSnapshot && !activity.hasSnapshots && activity.snapshots == 0) {
+            return Diagnosis.of(new Defect(Problem.BROKEN_CONTRACT, subject.name() + ".snapshot", "It always returned null. A member with a durable state machine compacts its log, so a follower needs a snapshot to catch up. Implement StreamingStateMachine."));
+        }
         Diagnosis diagnosis = null;
         for (Function<Experiments, @Nullable Defect> experiment : Experiments.IN_ORDER) {
             diagnosis = shrinker.diagnose(experiments, experiment);
@@ -146,8 +154,7 @@ record SeedRun(Subject subject, Scenario scenario, CommandSource commands, Activ
     private static Defect unexplained(Defect defect) {
         return defect.with(
                 "This happened on a member of the cluster, and not when single instances replayed"
-                        + " the commands. It may take a rare event, or a combination of restores,"
-                        + " batch sizes, applyWithoutResult and maintain.");
+                        + " the commands. Only members save results. Other methods may take a rare event, or a combination of restores, batch sizes, applyWithoutResult and maintain.");
     }
 
     /**

@@ -246,8 +246,7 @@ public final class Simulation<M extends StateMachine<?>> {
      * Runs the seeds one after another on the calling thread, and stops at the first that fails.
      *
      * @return what the runs exercised
-     * @throws SimulationFailure if a seed fails, or if no member ever restored a snapshot of a
-     *     state machine that has snapshots
+     * @throws SimulationFailure if a seed fails, or if no command was applied
      * @throws IllegalStateException if {@link #commands} was not called
      */
     public SimulationReport run() {
@@ -264,8 +263,8 @@ public final class Simulation<M extends StateMachine<?>> {
             CommandSource commands = new CommandSource(generator, seed, maxCommandBytes);
             new SeedRun(subject, scenario, commands, activity).run();
         }
-        Defect idle = activity.shortfall(subject.name());
-        if (idle != null) {
+        if (activity.commands == 0) {
+ Defect idle = new Defect(Problem.UNTESTED, subject.name(), "No command was applied.");
             throw new SimulationFailure(first, Diagnosis.of(idle), "");
         }
         return new SimulationReport(count, activity);

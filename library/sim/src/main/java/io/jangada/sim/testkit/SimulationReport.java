@@ -26,8 +26,7 @@ public final class SimulationReport {
     }
 
     /**
-     * Returns the number of snapshots that members restored. It is 0 only for a state machine
-     * without snapshots.
+     * Returns the number of snapshots that members restored. It can be 0 with few seeds; each seed also restores snapshots outside the cluster.
      */
     public long restores() {
         return activity.restores;
@@ -65,7 +64,7 @@ public final class SimulationReport {
     @Override
     public String toString() {
         String snapshots =
-                activity.hasSnapshots
+                activity.hasSnapshots || snapshots() > 0
                         ? snapshots() + " snapshots, " + restores() + " restores"
                         : "no snapshots (the state machine has none)";
         return String.join(

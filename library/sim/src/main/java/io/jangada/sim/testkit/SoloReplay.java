@@ -61,7 +61,7 @@ final class SoloReplay {
     private void execute(CommittedCommand command, Runnable apply) {
         index = command.index();
         if (command.firesTimers()) {
-            instance.fire(command, () -> instance.timers.advance(index, command.millis()));
+            instance.fireDue(command);
             return;
         }
         instance.timers.table().advanceTo(command.millis());
@@ -104,10 +104,11 @@ final class SoloReplay {
         return Objects.requireNonNull(instance.storage);
     }
 
-    void restore(long at, Bytes snapshot, State state, int chunkBytes) {
+    /** Does a member's part of a restore, around {@code restore}, which does the instance's. */
+    void restore(long at, State state, Consumer<Instance> restore) {
         index = at;
         instance.timers.table().restore(state.timers());
-        instance.restore(at, snapshot, chunkBytes);
+        restore.accept(instance);
         instance.raiseClusterVersion(state.clusterVersion());
     }
 

@@ -65,11 +65,12 @@ final class Storage {
                     "It returned %s, but must return %s.".formatted(found, expected));
         }
         positions.removeIf(lost -> lost.index() > found.index());
+        instance.onOpened(found.index());
         return found;
     }
 
     void commit(Position position) {
-        instance.run("commit", () -> machine.commit(position));
+        instance.run("commit", position, () -> machine.commit(position));
         if (!positions.getLast().equals(position)) {
             positions.add(position);
         }
@@ -103,12 +104,13 @@ final class Storage {
     }
 
     void requireSavedResult(long index, Bytes saved) {
-        if (!instance.call("savedResult", () -> saved.equals(machine.savedResult(index)))) {
+        instance.run("savedResult", "index " + index, () -> {
+        if (!saved.equals(machine.savedResult(index))) {
             throw new Defect(
                     Problem.STORAGE_OMITS_STATE,
                     instance.name(),
                     "savedResult(" + index + ") does not return what saveResult was given.");
-        }
+        }});
     }
 
     /** Returns what would remain if the process were killed now. */

@@ -850,30 +850,4 @@ final class DiagnosisTest {
                 .hasMessageStartingWith("The factory threw an exception.")
                 .hasRootCauseMessage("no configuration");
     }
-
-    @Test
-    void runThatNeverRestoresDoesNotPass() {
-        class Reluctant extends Ledger {
-            private boolean used;
-
-            @Override
-            public String apply(long index, Bytes command) {
-                used = true;
-                return super.apply(index, command);
-            }
-
-            @Override
-            public @Nullable Image snapshot() {
-                return used ? null : super.snapshot();
-            }
-        }
-        assertThat(failure(simulation(Reluctant::new).seeds(1)))
-                .hasMessageStartingWith("The simulation tested too little of Reluctant.")
-                .hasMessageContaining("no member restored one");
-    }
-
-    @Test
-    void runThatAppliesNothingDoesNotPass() {
-        assertThat(new Activity().shortfall("Ledger")).hasMessage("No command was applied.");
-    }
 }

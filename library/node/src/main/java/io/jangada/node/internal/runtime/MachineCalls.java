@@ -38,6 +38,10 @@ public final class MachineCalls {
         }
     }
 
+    public String lastFailedCall() {
+        return failedCall;
+    }
+
     /** Returns the call that has thrown {@code thrown}, or null if the member's own code has. */
     public @Nullable String origin(Throwable thrown) {
         return thrown.equals(failure) ? failedCall : null;
