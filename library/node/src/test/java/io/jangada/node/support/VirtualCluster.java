@@ -1,5 +1,6 @@
 package io.jangada.node.support;
 
+import io.jangada.node.internal.protocol.placement.LeaderPreference;
 import io.jangada.node.Config;
 import io.jangada.node.Frame;
 import io.jangada.node.Outcome;
@@ -391,6 +392,9 @@ public final class VirtualCluster {
     public BiFunction<VirtualMember, StateMachine<Long>, StateMachine<Long>> decorator =
             (_, machine) -> machine;
 
+    /** If set, members that start take it in place of {@link #priorities}. */
+    public @Nullable LeaderPreference hostPreference;
+
     /** Leadership priorities; 0 for an absent member. */
     public final TreeMap<ServerId, Integer> priorities = new TreeMap<>();
 
@@ -497,7 +501,7 @@ public final class VirtualCluster {
     private Config config(ServerId id) {
         Members first = members.isVoter(id) ? members : Members.NONE;
         Config defaults =
-                config(id, first, core).withSnapshots(snapshots).withPriority(this::priority);
+                config(id, first, core).withSnapshots(snapshots).withPriority(hostPreference == null ? this::priority : hostPreference);
         if (commandBytesMax > 0) {
             defaults = defaults.withCommandBytesMax(commandBytesMax);
         }

@@ -56,20 +56,11 @@ public record TransferForwarder(
         }
         firstLeader.compareAndSet(null, leader);
         if (to == null ? !leader.equals(firstLeader.get()) : leader.equals(to)) {
-            return CompletableFuture.completedFuture(leader.value());
+            return confirm(leader, status.currentTerm());
         }
         checkTarget(node.members(), leader, to);
         loop.beginWrite();
-        CompletableFuture<Bytes> answered = new CompletableFuture<>();
-        Consumer<@Nullable Bytes> onResponse =
-                response -> answered.complete(response == null ? ENDED : response);
-        Bytes request = new TransferRequest(status.currentTerm(), to).encode();
-        if (leader.equals(status.self())) {
-            answer(leader, request, onResponse);
-        } else {
-            transport.ask(leader, request, timeout, onResponse);
-        }
-        return answered.thenApply(response -> {
+        return ask(leader, new TransferRequest(status.currentTerm(), to)).thenApply(response -> {
             RaftException failure =
                     RaftExceptions.of(
                             FailureReason.TIMED_OUT,
@@ -77,15 +68,39 @@ public record TransferForwarder(
                                     .formatted(
                                             leader.value(),
                                             to == null ? "another voter" : "member " + to.value(),
-                                            response.equals(BEHIND)
+                                            BEHIND.equals(response)
                                                     ? ", which is behind in applying"
                                                     : ""),
                             true);
-            if (response.equals(FAILED)) {
+            if (FAILED.equals(response)) {
                 loop.fail(failure); // Every further attempt would hold up writes again.
             }
             throw failure;
         });
+    }
+
+    /** Names the leader as its own target, so that the balancing of a host leaves it in place. */
+    private CompletableFuture<Long> confirm(ServerId leader, long term) {
+        return ask(leader, new TransferRequest(term, leader))
+                .thenApply(response -> {
+                    if (response == null) {
+                        throw RaftExceptions.of(
+                                FailureReason.NO_LEADER,
+                                "member " + leader.value() + " has not confirmed that it leads");
+                    }
+                    return leader.value();
+                });
+    }
+
+    /** Completes with null if the leader does not respond, or its term is ending. */
+    private CompletableFuture<@Nullable Bytes> ask(ServerId leader, TransferRequest request) {
+        CompletableFuture<@Nullable Bytes> answered = new CompletableFuture<>();
+        if (leader.equals(node.status().self())) {
+            answer(leader, request.encode(), answered::complete);
+        } else {
+            transport.ask(leader, request.encode(), timeout, answered::complete);
+        }
+        return answered;
     }
 
     private static void checkTarget(Members members, ServerId leader, @Nullable ServerId to) {
@@ -109,18 +124,22 @@ public record TransferForwarder(
             callback.accept(null);
             return;
         }
-        var unused =
+        var _ =
                 node.transferLeadership(transfer.to())
                         .thenApply(TransferForwarder::response)
                         .thenAccept(callback);
     }
 
-    private static Bytes response(TransferOutcome outcome) {
+    private static @Nullable Bytes response(TransferOutcome outcome) {
         return switch (outcome) {
-            case TransferOutcome.Transferred ignored -> ENDED;
+            case TransferOutcome.Transferred _ -> ENDED;
             case TransferOutcome.Refused(Refusal why) ->
-                    why == Refusal.NOT_CAUGHT_UP ? BEHIND : ENDED;
-            case TransferOutcome.Failed ignored -> FAILED;
+                    switch (why) {
+ case NOT_CAUGHT_UP -> BEHIND;
+ case NOT_LEADER, TRANSFERRING -> null;
+ default -> ENDED;
+ };
+            case TransferOutcome.Failed _ -> FAILED;
         };
     }
 }

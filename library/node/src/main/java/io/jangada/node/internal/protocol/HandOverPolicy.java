@@ -1,5 +1,6 @@
 package io.jangada.node.internal.protocol;
 
+import io.jangada.node.internal.protocol.placement.LeaderPreference;
 import io.jangada.node.internal.protocol.LeadershipTransfers.Motive;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Standing;
@@ -21,6 +22,9 @@ final class HandOverPolicy {
     private static final long BACKOFF_MIN_NANOS = 10_000_000_000L;
 
     private static final long BACKOFF_MAX_NANOS = 320_000_000_000L;
+
+    /** A backoff that only the member's next term as the leader replaces. */
+    private static final long WHOLE_TERM_NANOS = Long.MAX_VALUE / 4;
 
     /** How far a preferred member may lag. Writes wait while the target catches up. */
     private static final long TARGET_LAG_ENTRIES_MAX = 1_000;
@@ -143,6 +147,15 @@ final class HandOverPolicy {
                 unfitBackoffNanos = doubled(unfitBackoffNanos);
             }
             state.timers.start(RuleTimer.UNFIT_BACKOFF, unfitBackoffNanos - waitedNanos);
+        }
+    }
+
+    /** A host's priorities only spread the load. Configured ones override the application. */
+    void onAppointed() {
+        if (priority instanceof LeaderPreference) {
+            wasLeader = true;
+ state.timers.start(RuleTimer.PRIORITY_BACKOFF, WHOLE_TERM_NANOS);
+            transfers.withdrawPriorityOffer();
         }
     }
 

@@ -54,9 +54,13 @@ final class LeadershipTransfers {
 
     /**
      * Begins a requested transfer, in place of any offer that still waits. Without a target, it
-     * prefers the responsive voter with the longest log.
+     * prefers the responsive voter with the longest log. A request that names the leader itself is
+     * refused, and ends the balancing of its host for this term.
      */
     void request(long id, @Nullable ServerId to) {
+        if (state.isLeader() && raft.status().self().equals(to)) {
+            state.handOvers.onAppointed();
+        }
         List<ServerId> targets = byLog(to == null ? respondingVoters() : List.of(to));
         Refusal why = check(targets);
         if (why == null) {
@@ -146,6 +150,13 @@ final class LeadershipTransfers {
         return candidates.stream().anyMatch(id -> reports.hasResponded(id, barrier))
                 ? new TransferOutcome.Refused(Refusal.NOT_CAUGHT_UP)
                 : new TransferOutcome.Failed(Reason.TIMED_OUT);
+    }
+
+    /** Withdraws an offer to a higher priority that still waits. */
+    void withdrawPriorityOffer() {
+        if (motive == Motive.PRIORITY) {
+            candidates = List.of();
+        }
     }
 
     boolean isBusy() {

@@ -1,5 +1,7 @@
 package io.jangada.node.internal.protocol;
 
+import io.jangada.node.support.VirtualCluster.VirtualMember;
+import io.jangada.node.support.VirtualCluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.node.internal.observe.Observer;
@@ -25,6 +27,7 @@ import java.util.function.ToIntFunction;
 class LeaderPreferenceTest {
     private static final ServerId SELF = new ServerId(1);
     private static final ServerId OTHER = new ServerId(2);
+    private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
     private static final ProtocolInput POLL = new ProtocolInput.TimersPolled();
 
     private record Preference(ServerId preferred, boolean declinesLeadership, boolean isStarting)
@@ -85,6 +88,28 @@ class LeaderPreferenceTest {
                             sent(member, 0, new ProtocolInput.Received(OTHER, preVote))
                                     .contains(granted))
                     .isEqualTo(term == 0);
+        }
+    }
+
+    @Test
+    void leaderThatIsNamedAsItsOwnTargetStaysForItsTerm() {
+        VirtualCluster cluster = new VirtualCluster(1, 3);
+        cluster.hostPreference = new Preference(SELF, false);
+        cluster.all().forEach(cluster::restart);
+        VirtualMember preferred = cluster.get(1);
+        VirtualMember chosen = cluster.get(2);
+        cluster.until(preferred::isLeader);
+        for (boolean confirmed : List.of(true, false)) {
+            cluster.run(SECOND);
+            cluster.await(preferred.member.transferLeadership(OTHER));
+            cluster.until(chosen::isLeader);
+            if (confirmed) {
+                cluster.await(chosen.member.transferLeadership(OTHER));
+            }
+            cluster.run(45 * SECOND);
+            assertThat(chosen.isLeader()).isEqualTo(confirmed);
+            cluster.await(chosen.member.transferLeadership(SELF));
+            cluster.until(preferred::isLeader);
         }
     }
 
