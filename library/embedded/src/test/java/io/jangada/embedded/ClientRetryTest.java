@@ -1,5 +1,6 @@
 package io.jangada.embedded;
 
+import io.jangada.embedded.internal.remote.PollResponse;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.embedded.internal.PeerUrls;
@@ -133,6 +134,26 @@ final class ClientRetryTest {
                     client.awaitChange(WordCounts.COUNT, "", 0L),
                     FailureReason.UNSUPPORTED,
                     first + " runs a release without subscriptions");
+        }
+    }
+
+    @Test
+    void waitingQueryOutlastsAnOutageThatFailsAQuery() throws IOException {
+        var position = new RaftPosition(1, 5, Integer.MAX_VALUE);
+        var answer = new Positioned<>(RaftCodec.ofLong().encode(3L), position);
+        AtomicBoolean isDown = new AtomicBoolean(true);
+        try (var _ =
+                        serve(
+                                first,
+                                _ -> isDown.get()
+                                        ? new ClientResponse.Failure(FailureReason.NO_LEADER, "none", false)
+                                        : success(new PollResponse(position, List.of(answer)).encode()));
+                var client = WordCounts.client(first).requestTimeout(Duration.ofMillis(100)).build()) {
+            var changed = client.awaitChange(WordCounts.COUNT, "", 0L);
+            ClusterTestBase.assertFails(
+                    client.queryWithPosition(WordCounts.COUNT, ""), FailureReason.NO_LEADER, "none");
+            isDown.set(false);
+            assertThat(changed.join()).isEqualTo(3);
         }
     }
 

@@ -90,26 +90,33 @@ public final class RemotePolls {
         }
     }
 
-    /** Polls a query until a response has its answer, or the caller completes {@code result}. */
+    /**
+     * Polls a query until a response has its answer, or the caller completes {@code result}.
+     *
+     * @param outlastsOutage whether to keep polling while no member serves the query
+     */
     public CompletableFuture<PollResponse> awaitAnswer(
-            ClientRequest request, CompletableFuture<PollResponse> result) {
+            ClientRequest request, boolean outlastsOutage, CompletableFuture<PollResponse> result) {
         admit(result, request.payload().size());
-        repeat(request, true, result);
+        repeat(request, true, outlastsOutage, result);
         return result;
     }
 
     private void repeat(
-            ClientRequest request, boolean first, CompletableFuture<PollResponse> result) {
+            ClientRequest request, boolean first, boolean outlastsOutage, CompletableFuture<PollResponse> result) {
+        failIfStopped(result);
         if (result.isDone()) {
             return;
         }
         var unused =
                 poll(request, first)
                         .whenComplete((response, failure) -> {
-                            if (failure != null) {
+                            if (failure != null && outlastsOutage && policy.isTransient(RetryLoop.unwrap(failure))) {
+ repeat(request, first, true, result);
+ } else if (failure != null) {
                                 result.completeExceptionally(failure);
                             } else if (response.values().isEmpty()) {
-                                repeat(request, false, result);
+                                repeat(request, false, outlastsOutage, result);
                             } else {
                                 result.complete(response);
                             }
