@@ -52,6 +52,7 @@ final class HostEvents<R> implements ReplicaObserver<R> {
             publish(
                     group,
                     Kind.RUNNING,
+                    "onReplicaStarted",
                     listener -> listener.onReplicaStarted(group, RaftNode.of(member)));
         }
         member.events().addListener(replica);
@@ -61,13 +62,21 @@ final class HostEvents<R> implements ReplicaObserver<R> {
     @Override
     public synchronized void onOpenFailed(long group, String reason, Throwable cause) {
         endRunning(group);
-        publish(group, Kind.FAILED, listener -> listener.onReplicaFailed(group, reason, cause));
+        publish(
+                group,
+                Kind.FAILED,
+                "onReplicaFailed",
+                listener -> listener.onReplicaFailed(group, reason, cause));
     }
 
     @Override
     public synchronized void onRemoved(long group) {
         endRunning(group);
-        publish(group, Kind.REMOVED, listener -> listener.onReplicaRemoved(group));
+        publish(
+                group,
+                Kind.REMOVED,
+                "onReplicaRemoved",
+                listener -> listener.onReplicaRemoved(group));
     }
 
     private void endRunning(long group) {
@@ -77,9 +86,10 @@ final class HostEvents<R> implements ReplicaObserver<R> {
         }
     }
 
-    private void publish(long group, Kind kind, Consumer<RaftHostListener<R>> call) {
+    private void publish(long group, Kind kind, String method, Consumer<RaftHostListener<R>> call) {
         if (queue != null) {
-            queue.add(new Event<>(new GroupKind(group, kind), call));
+            queue.add(
+                    new Event<>(new GroupKind(group, kind), method + " for group " + group, call));
         }
     }
 
@@ -104,6 +114,7 @@ final class HostEvents<R> implements ReplicaObserver<R> {
                     publish(
                             group,
                             Kind.LEADING,
+                            "onLeadershipGained",
                             listener ->
                                     listener.onLeadershipGained(group, RaftNode.of(member), term));
                 }
@@ -120,28 +131,35 @@ final class HostEvents<R> implements ReplicaObserver<R> {
             synchronized (HostEvents.this) {
                 if (leads) {
                     leads = false;
-                    publish(group, Kind.LEADING, listener -> listener.onLeadershipLost(group));
+                    publish(
+                            group,
+                            Kind.LEADING,
+                            "onLeadershipLost",
+                            listener -> listener.onLeadershipLost(group));
                 }
             }
         }
 
         @Override
         public void onFailed(String reason, @Nullable Throwable cause) {
-            end(Kind.FAILED, listener -> listener.onReplicaFailed(group, reason, cause));
+            end(
+                    Kind.FAILED,
+                    "onReplicaFailed",
+                    listener -> listener.onReplicaFailed(group, reason, cause));
         }
 
         /** The host closes a failed member, and that may overtake the member's own event. */
         void onClosed() {
             if (!member.events().replayFailure(this)) {
-                end(Kind.RUNNING, listener -> listener.onReplicaStopped(group));
+                end(Kind.RUNNING, "onReplicaStopped", listener -> listener.onReplicaStopped(group));
             }
         }
 
-        private void end(Kind kind, Consumer<RaftHostListener<R>> call) {
+        private void end(Kind kind, String method, Consumer<RaftHostListener<R>> call) {
             synchronized (HostEvents.this) {
                 if (running.remove(group, this)) {
                     onNoLeader();
-                    publish(group, kind, call);
+                    publish(group, kind, method, call);
                 }
             }
         }

@@ -168,8 +168,8 @@ public final class RaftClient<C, R> implements AutoCloseable {
 
     /**
      * Like {@link #query(RaftQuery, Object)}, but waits until the answer's encoding differs from
-     * that of {@code known}. It may miss a change that is undone soon. It
-     * has no timeout, and outlasts an outage; cancelling or completing the future ends the wait.
+     * that of {@code known}. It may miss a change that is undone soon. It has no timeout, and
+     * outlasts an outage; cancelling or completing the future ends the wait.
      */
     public <Q, A> CompletableFuture<A> awaitChange(RaftQuery<Q, A> query, Q argument, A known) {
         return pollQuery(
@@ -268,7 +268,8 @@ public final class RaftClient<C, R> implements AutoCloseable {
                         CompletableFuture.completedFuture(encoded)
                                 .thenAccept(payload ->
                                         ClientRequests.requireSize("the request", payload))
-                                .thenCompose(fits -> polls.awaitAnswer(request, known != null, response))
+                                .thenCompose(
+                                        fits -> polls.awaitAnswer(request, known != null, response))
                                 .thenApply(changed ->
                                         result.apply(
                                                 decode(

@@ -3,10 +3,13 @@ package io.jangada.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import io.jangada.node.TimedStateMachine;
+import io.jangada.node.Timers;
 import io.jangada.node.session.RequestId;
 import io.jangada.raft.Bytes;
 import io.jangada.testing.Await;
 
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -76,6 +79,62 @@ final class ApplyFailureTest extends ClusterTestBase {
                                         instanceof RaftOutcome.Applied<Long> applied
                                 && applied.index() == failure.index()
                                 && applied.result() == -1);
+    }
+
+    private static final class Alarm extends Counter implements TimedStateMachine<Long> {
+        private final Timers timers = Timers.create();
+        private final boolean isFixed;
+        private long rung;
+
+        Alarm(boolean isFixed) {
+            this.isFixed = isFixed;
+        }
+
+        @Override
+        public Timers timers() {
+            return timers;
+        }
+
+        @Override
+        public Long apply(long index, Bytes command) {
+            timers.schedule(41, timers.now());
+            return index;
+        }
+
+        @Override
+        public void onTimer(long index, long id) {
+            if (!isFixed) {
+                throw new AssertionError("no such alarm");
+            }
+            rung = id;
+        }
+    }
+
+    @Test
+    void reportNamesTheTimerOnWhichOnTimerThrows() throws IOException {
+        RaftNode<Long> node =
+                cluster.start(cluster.withFounders(cluster.builder(1, new Alarm(false)), 1));
+        CompletableFuture<String> report = new CompletableFuture<>();
+        node.addListener(
+                new RaftListener() {
+                    @Override
+                    public void onFailed(String reason, @Nullable Throwable cause) {
+                        report.complete(reason);
+                    }
+                });
+        var _ = node.propose(BAD_COMMAND);
+        long index = firstFailureOf(node).join().index();
+        assertThat(report.join())
+                .contains("applying index " + index + " failed in onTimer for timer 41");
+        cluster.stop(1);
+
+        Alarm fixed = new Alarm(true);
+        RaftNode<Long> again = cluster.start(cluster.withFounders(cluster.builder(1, fixed), 1));
+        Await.until(() -> again.read(() -> fixed.rung).join() == 41);
+        cluster.stop(1);
+        assertThatIOException()
+                .isThrownBy(() -> OfflineTools.readCommand(cluster.directory(1), index))
+                .withMessageContaining("calls onTimer");
     }
 
     @Test

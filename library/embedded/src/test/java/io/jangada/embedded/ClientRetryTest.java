@@ -1,11 +1,11 @@
 package io.jangada.embedded;
 
-import io.jangada.embedded.internal.remote.PollResponse;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.embedded.internal.PeerUrls;
 import io.jangada.embedded.internal.remote.ClientRequest;
 import io.jangada.embedded.internal.remote.ClientResponse;
+import io.jangada.embedded.internal.remote.PollResponse;
 import io.jangada.node.RaftCodec;
 import io.jangada.node.session.RequestId;
 import io.jangada.node.session.SessionId;
@@ -145,13 +145,20 @@ final class ClientRetryTest {
         try (var _ =
                         serve(
                                 first,
-                                _ -> isDown.get()
-                                        ? new ClientResponse.Failure(FailureReason.NO_LEADER, "none", false)
-                                        : success(new PollResponse(position, List.of(answer)).encode()));
-                var client = WordCounts.client(first).requestTimeout(Duration.ofMillis(100)).build()) {
+                                _ ->
+                                        isDown.get()
+                                                ? new ClientResponse.Failure(
+                                                        FailureReason.NO_LEADER, "none", false)
+                                                : success(
+                                                        new PollResponse(position, List.of(answer))
+                                                                .encode()));
+                var client =
+                        WordCounts.client(first).requestTimeout(Duration.ofMillis(100)).build()) {
             var changed = client.awaitChange(WordCounts.COUNT, "", 0L);
             ClusterTestBase.assertFails(
-                    client.queryWithPosition(WordCounts.COUNT, ""), FailureReason.NO_LEADER, "none");
+                    client.queryWithPosition(WordCounts.COUNT, ""),
+                    FailureReason.NO_LEADER,
+                    "none");
             isDown.set(false);
             assertThat(changed.join()).isEqualTo(3);
         }

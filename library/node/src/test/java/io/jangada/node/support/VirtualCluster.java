@@ -1,6 +1,5 @@
 package io.jangada.node.support;
 
-import io.jangada.node.internal.protocol.placement.LeaderPreference;
 import io.jangada.node.Config;
 import io.jangada.node.Frame;
 import io.jangada.node.Outcome;
@@ -13,6 +12,7 @@ import io.jangada.node.internal.boot.BootGuard;
 import io.jangada.node.internal.budget.HostBudget;
 import io.jangada.node.internal.member.Member;
 import io.jangada.node.internal.observe.Instruments;
+import io.jangada.node.internal.protocol.placement.LeaderPreference;
 import io.jangada.node.internal.runtime.Clock;
 import io.jangada.node.internal.runtime.RandomSource;
 import io.jangada.node.internal.storage.NewCluster;
@@ -501,7 +501,9 @@ public final class VirtualCluster {
     private Config config(ServerId id) {
         Members first = members.isVoter(id) ? members : Members.NONE;
         Config defaults =
-                config(id, first, core).withSnapshots(snapshots).withPriority(hostPreference == null ? this::priority : hostPreference);
+                config(id, first, core)
+                        .withSnapshots(snapshots)
+                        .withPriority(hostPreference == null ? this::priority : hostPreference);
         if (commandBytesMax > 0) {
             defaults = defaults.withCommandBytesMax(commandBytesMax);
         }

@@ -134,7 +134,7 @@ final class Clients implements Workload<CheckedResult> {
         final void next() {
             if (stopped) {
                 running--;
-            return;
+                return;
             }
             Bytes command = history.watch(List.of(), commands::next);
             if (history.watch(List.of(), () -> history.reference.instance.accepts(command))) {

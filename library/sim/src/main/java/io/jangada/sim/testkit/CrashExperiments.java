@@ -79,7 +79,7 @@ record CrashExperiments(
     /** Restores the last state over the one after half of the commands. */
     @Nullable Defect inRestore() {
         SoloReplay.State last = baseline.states.lastEntry().getValue();
- Bytes snapshot = last.snapshot();
+        Bytes snapshot = last.snapshot();
         if (snapshot == null || commands.isEmpty()) {
             return null;
         }
@@ -93,7 +93,15 @@ record CrashExperiments(
                             storage.flush();
                             storage.onRestore();
                             Runnable kill = () -> kills.add(storage.remains());
-                            each.restore(baseline.index, last, instance -> restore(instance, snapshot, last.clusterVersion(), kill));
+                            each.restore(
+                                    baseline.index,
+                                    last,
+                                    instance ->
+                                            restore(
+                                                    instance,
+                                                    snapshot,
+                                                    last.clusterVersion(),
+                                                    kill));
                             kill.run();
                             each.endBatch(index -> false);
                             kill.run();
@@ -108,7 +116,9 @@ record CrashExperiments(
             instance.restore(baseline.index, version, snapshot, Instance.CHUNK_BYTES);
             return;
         }
-        instance.restore(baseline.index, snapshot,
+        instance.restore(
+                baseline.index,
+                snapshot,
                 () -> {
                     try {
                         streaming.readSnapshot(new HalfwayStream(snapshot, halfway));

@@ -77,7 +77,10 @@ final class Experiments {
         cuts.forEach(count -> checkpoints.add(indexAfter(count)));
         baseline = replay(size, checkpoints::contains);
         // A state machine may have a snapshot only now and then.
-        baseline.states.reversed().entrySet().stream().filter(state -> state.getValue().snapshot() != null).findFirst().ifPresent(state -> cuts.add(countUpTo(state.getKey())));
+        baseline.states.reversed().entrySet().stream()
+                .filter(state -> state.getValue().snapshot() != null)
+                .findFirst()
+                .ifPresent(state -> cuts.add(countUpTo(state.getKey())));
     }
 
     private int countUpTo(long index) {
@@ -387,9 +390,13 @@ final class Experiments {
     private SoloReplay restored(int old, int cut, Bytes snapshot, int chunkBytes) {
         SoloReplay replay = old == 0 ? new SoloReplay(subject) : replay(old, Experiments::never);
         long index = indexAfter(cut);
-SoloReplay.State state = Objects.requireNonNull(baseline.states.get(index));
+        SoloReplay.State state = Objects.requireNonNull(baseline.states.get(index));
         return replay.then(each -> {
-            each.restore(index, state, instance -> instance.restore(index, state.clusterVersion(), snapshot, chunkBytes));
+            each.restore(
+                    index,
+                    state,
+                    instance ->
+                            instance.restore(index, state.clusterVersion(), snapshot, chunkBytes));
             each.endBatch(checkpoints::contains);
         });
     }

@@ -22,7 +22,10 @@ final class History {
 
     final List<CommittedCommand> commands = new ArrayList<>();
     final SoloReplay reference;
-    /** Whether a durable member got no snapshot for a follower, which then waits for half a minute. */
+
+    /**
+     * Whether a durable member got no snapshot for a follower, which then waits for half a minute.
+     */
     boolean lackedSnapshot;
 
     private final Subject subject;

@@ -1,15 +1,14 @@
 package io.jangada.sim.testkit;
 
-import java.util.stream.Stream;
-import io.jangada.node.DurableStateMachine;
-import io.jangada.node.RaftCodec;
-import io.jangada.node.TypedStateMachine;
 import io.jangada.node.ClusterVersion;
+import io.jangada.node.DurableStateMachine;
 import io.jangada.node.Image;
 import io.jangada.node.Loader;
+import io.jangada.node.RaftCodec;
 import io.jangada.node.StateMachine;
 import io.jangada.node.StreamingStateMachine;
 import io.jangada.node.TimedStateMachine;
+import io.jangada.node.TypedStateMachine;
 import io.jangada.node.VersionSupport;
 import io.jangada.node.internal.runtime.MachineCalls;
 import io.jangada.node.internal.timer.TimerApplier;
@@ -20,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.ByteArrayOutputStream;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * One instance of the state machine under test. Every call into the application goes through this
@@ -93,7 +93,11 @@ final class Instance {
 
     /** Like {@link #run(String, Runnable)}, for a method with an argument. */
     void run(String method, Object input, Runnable code) {
-        guard(Problem.MACHINE_THROWS, subject.name() + "." + method, () -> "The call for " + input + " " + place, returningTrue(code));
+        guard(
+                Problem.MACHINE_THROWS,
+                subject.name() + "." + method,
+                () -> "The call for " + input + " " + place,
+                returningTrue(code));
     }
 
     void onOpened(long index) {
@@ -127,7 +131,10 @@ final class Instance {
     void raiseClusterVersion(int version) {
         if (version > clusterVersion) {
             clusterVersion = version;
-            run("clusterVersionRaised", "version " + version, () -> machine.clusterVersionRaised(version));
+            run(
+                    "clusterVersionRaised",
+                    "version " + version,
+                    () -> machine.clusterVersionRaised(version));
         }
     }
 
@@ -153,7 +160,10 @@ final class Instance {
 
     /** Fires one timer that the instance's member has found due. */
     void fire(CommittedCommand entry, long id) {
-        fire(entry, () -> ((TimedStateMachine<?>) machine).onTimer(entry.index(), id), () -> "onTimer for timer " + id);
+        fire(
+                entry,
+                () -> ((TimedStateMachine<?>) machine).onTimer(entry.index(), id),
+                () -> "onTimer for timer " + id);
     }
 
     private void fire(CommittedCommand entry, Runnable firing, Supplier<String> call) {
@@ -264,8 +274,14 @@ final class Instance {
 
     /** Restores the snapshot of {@code index}. The cluster version is raised afterwards. */
     void restore(long index, int version, Bytes snapshot, int chunkBytes) {
-        restore(index, snapshot, () -> {
-                    Loader loader = machine instanceof DurableStateMachine<?> durable ? durable.restorer(version) : machine.restorer();
+        restore(
+                index,
+                snapshot,
+                () -> {
+                    Loader loader =
+                            machine instanceof DurableStateMachine<?> durable
+                                    ? durable.restorer(version)
+                                    : machine.restorer();
                     for (int at = 0; at < snapshot.size(); at += chunkBytes) {
                         loader.take(snapshot.slice(at, Math.min(snapshot.size(), at + chunkBytes)));
                     }
@@ -286,10 +302,15 @@ final class Instance {
 
     private String snapshotMethod() {
         if (!isStreaming()) {
- return "snapshot";
- }
- boolean captures = Stream.of(machine.getClass().getMethods()).anyMatch(method -> method.getName().equals("captureSnapshot") && method.getDeclaringClass() != StreamingStateMachine.class);
- return captures ? "captureSnapshot" : "writeSnapshot";
+            return "snapshot";
+        }
+        boolean captures =
+                Stream.of(machine.getClass().getMethods())
+                        .anyMatch(method ->
+                                method.getName().equals("captureSnapshot")
+                                        && method.getDeclaringClass()
+                                                != StreamingStateMachine.class);
+        return captures ? "captureSnapshot" : "writeSnapshot";
     }
 
     private boolean isStreaming() {

@@ -2,7 +2,6 @@ package io.jangada.sim.testkit;
 
 import io.jangada.node.Image;
 import io.jangada.node.Loader;
-import io.jangada.node.TimedStateMachine;
 import io.jangada.node.Timers;
 import io.jangada.node.internal.buffer.HeaderSplitter;
 import io.jangada.node.internal.buffer.PrefixedImage;

@@ -1,7 +1,7 @@
 package io.jangada.sim.testkit;
 
-import io.jangada.node.Image;
 import io.jangada.node.DurableStateMachine;
+import io.jangada.node.Image;
 import io.jangada.node.Loader;
 import io.jangada.node.internal.timer.TimerApplier;
 import io.jangada.raft.Bytes;
@@ -132,14 +132,18 @@ final class MemberStorage implements MachineStorage<CheckedResult> {
             results.put(index, result);
             watch(() ->
                     storage.instance.run(
-                            "saveResult", "index " + index, () -> storage.machine.saveResult(index, result)));
+                            "saveResult",
+                            "index " + index,
+                            () -> storage.machine.saveResult(index, result)));
         }
 
         @Override
         public void discardResults(long index) {
             watch(() ->
                     storage.instance.run(
-                            "discardResults", "index " + index, () -> storage.machine.discardResults(index)));
+                            "discardResults",
+                            "index " + index,
+                            () -> storage.machine.discardResults(index)));
         }
 
         @Override

@@ -97,7 +97,8 @@ record SeedRun(Subject subject, Scenario scenario, CommandSource commands, Activ
 
     /** The cluster makes no progress without commands, nor a follower without a snapshot. */
     private static boolean isStallOfTheTest(Violation violation, History history) {
-        return violation.invariant().equals("L1") && (history.lackedSnapshot || history.commands.isEmpty());
+        return violation.invariant().equals("L1")
+                && (history.lackedSnapshot || history.commands.isEmpty());
     }
 
     private void count(Coverage coverage) {
@@ -115,8 +116,17 @@ record SeedRun(Subject subject, Scenario scenario, CommandSource commands, Activ
         Shrinker shrinker = new Shrinker(subject, history.suspects(), log.size());
         Experiments experiments = new Experiments(subject, log, history.suspects());
         activity.hasSnapshots |= experiments.hasSnapshots();
-        if (inCluster == null && history.lackedSnapshot && !activity.hasSnapshots && activity.snapshots == 0) {
-            return Diagnosis.of(new Defect(Problem.BROKEN_CONTRACT, subject.name() + ".snapshot", "It always returned null. A member with a durable state machine compacts its log, so a follower needs a snapshot to catch up. Implement StreamingStateMachine."));
+        if (inCluster == null
+                && history.lackedSnapshot
+                && !activity.hasSnapshots
+                && activity.snapshots == 0) {
+            return Diagnosis.of(
+                    new Defect(
+                            Problem.BROKEN_CONTRACT,
+                            subject.name() + ".snapshot",
+                            "It always returned null. A member with a durable state machine"
+                                + " compacts its log, so a follower needs a snapshot to catch up."
+                                + " Implement StreamingStateMachine."));
         }
         Diagnosis diagnosis = null;
         for (Function<Experiments, @Nullable Defect> experiment : Experiments.IN_ORDER) {
@@ -154,7 +164,9 @@ record SeedRun(Subject subject, Scenario scenario, CommandSource commands, Activ
     private static Defect unexplained(Defect defect) {
         return defect.with(
                 "This happened on a member of the cluster, and not when single instances replayed"
-                        + " the commands. Only members save results. Other methods may take a rare event, or a combination of restores, batch sizes, applyWithoutResult and maintain.");
+                    + " the commands. Only members save results. Other methods may take a rare"
+                    + " event, or a combination of restores, batch sizes, applyWithoutResult and"
+                    + " maintain.");
     }
 
     /**

@@ -264,7 +264,7 @@ public final class Simulation<M extends StateMachine<?>> {
             new SeedRun(subject, scenario, commands, activity).run();
         }
         if (activity.commands == 0) {
- Defect idle = new Defect(Problem.UNTESTED, subject.name(), "No command was applied.");
+            Defect idle = new Defect(Problem.UNTESTED, subject.name(), "No command was applied.");
             throw new SimulationFailure(first, Diagnosis.of(idle), "");
         }
         return new SimulationReport(count, activity);

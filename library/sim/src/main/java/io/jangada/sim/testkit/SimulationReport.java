@@ -26,7 +26,8 @@ public final class SimulationReport {
     }
 
     /**
-     * Returns the number of snapshots that members restored. It can be 0 with few seeds; each seed also restores snapshots outside the cluster.
+     * Returns the number of snapshots that members restored. It can be 0 with few seeds; each seed
+     * also restores snapshots outside the cluster.
      */
     public long restores() {
         return activity.restores;

@@ -104,13 +104,19 @@ final class Storage {
     }
 
     void requireSavedResult(long index, Bytes saved) {
-        instance.run("savedResult", "index " + index, () -> {
-        if (!saved.equals(machine.savedResult(index))) {
-            throw new Defect(
-                    Problem.STORAGE_OMITS_STATE,
-                    instance.name(),
-                    "savedResult(" + index + ") does not return what saveResult was given.");
-        }});
+        instance.run(
+                "savedResult",
+                "index " + index,
+                () -> {
+                    if (!saved.equals(machine.savedResult(index))) {
+                        throw new Defect(
+                                Problem.STORAGE_OMITS_STATE,
+                                instance.name(),
+                                "savedResult("
+                                        + index
+                                        + ") does not return what saveResult was given.");
+                    }
+                });
     }
 
     /** Returns what would remain if the process were killed now. */

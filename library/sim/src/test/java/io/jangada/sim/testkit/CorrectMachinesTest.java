@@ -294,7 +294,8 @@ class CorrectMachinesTest {
     void typedMachineGetsNoCommandThatAMemberWouldReject() {
         assertPasses(
                 Simulation.of(Seats::new)
-                        .commands(random -> random.nextBoolean() ? LONG.encode(1L) : Bytes.utf8("x")));
+                        .commands(random ->
+                                random.nextBoolean() ? LONG.encode(1L) : Bytes.utf8("x")));
     }
 
     @Test

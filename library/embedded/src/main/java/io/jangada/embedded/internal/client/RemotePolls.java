@@ -103,7 +103,10 @@ public final class RemotePolls {
     }
 
     private void repeat(
-            ClientRequest request, boolean first, boolean outlastsOutage, CompletableFuture<PollResponse> result) {
+            ClientRequest request,
+            boolean first,
+            boolean outlastsOutage,
+            CompletableFuture<PollResponse> result) {
         failIfStopped(result);
         if (result.isDone()) {
             return;
@@ -111,9 +114,11 @@ public final class RemotePolls {
         var unused =
                 poll(request, first)
                         .whenComplete((response, failure) -> {
-                            if (failure != null && outlastsOutage && policy.isTransient(RetryLoop.unwrap(failure))) {
- repeat(request, first, true, result);
- } else if (failure != null) {
+                            if (failure != null
+                                    && outlastsOutage
+                                    && policy.isTransient(RetryLoop.unwrap(failure))) {
+                                repeat(request, first, true, result);
+                            } else if (failure != null) {
                                 result.completeExceptionally(failure);
                             } else if (response.values().isEmpty()) {
                                 repeat(request, false, outlastsOutage, result);

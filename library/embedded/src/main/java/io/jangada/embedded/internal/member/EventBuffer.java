@@ -35,6 +35,14 @@ public final class EventBuffer<E> {
             return ORDER.compare(this, other);
         }
 
+        String describe() {
+            return switch (ordinal) {
+                case -1 -> "the start of index " + index;
+                case Integer.MAX_VALUE -> "the end of index " + index;
+                default -> "ordinal " + ordinal + " of index " + index;
+            };
+        }
+
         RaftPosition in(long clusterId) {
             return new RaftPosition(clusterId, index, ordinal);
         }
@@ -134,11 +142,11 @@ public final class EventBuffer<E> {
         if (from.compareTo(complete) < 0) {
             throw RaftExceptions.of(
                     FailureReason.EVENTS_LOST,
-                    "the subscriber of topic %s is at index %d, but the member has all events only after index %d, where %s"
+                    "the subscriber of topic %s is at %s, but the member has all events only after %s, where %s"
                             .formatted(
                                     topic,
-                                    after.index(),
-                                    complete.index,
+                                    from.describe(),
+                                    complete.describe(),
                                     complete.equals(dropped)
                                             ? dropCause
                                             : "it has loaded a snapshot or its stored state"));

@@ -12,8 +12,12 @@ import java.util.function.Consumer;
 public final class EventQueue<L> {
     static final int CAPACITY = 1024;
 
-    /** An event supersedes the earlier ones of its kind. */
-    public record Event<L>(Object kind, Consumer<L> call) {}
+    /**
+     * An event supersedes the earlier ones of its kind.
+     *
+     * @param name the listener's method with its input, for the log
+     */
+    public record Event<L>(Object kind, String name, Consumer<L> call) {}
 
     private final L listener;
     private final Executor executor;
@@ -77,7 +81,11 @@ public final class EventQueue<L> {
             try {
                 event.call().accept(listener);
             } catch (Throwable thrown) { // Even after an Error, the later events must arrive.
-                log.log(Level.WARNING, "a listener threw an exception", thrown);
+                log.log(
+                        Level.WARNING,
+                        "the listener %s threw in %s"
+                                .formatted(listener.getClass().getName(), event.name()),
+                        thrown);
             }
         }
     }

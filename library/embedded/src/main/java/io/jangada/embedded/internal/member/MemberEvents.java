@@ -31,7 +31,7 @@ public final class MemberEvents implements NodeListener, Stop {
 
     private static final System.Logger LOG = System.getLogger(LoggerNames.MEMBER);
     private static final Event<RaftListener> NO_LEADER =
-            new Event<>(Kind.ROLE, RaftListener::onNoLeader);
+            new Event<>(Kind.ROLE, "onNoLeader", RaftListener::onNoLeader);
 
     /** A listener that is added later gets the latest events in this order. */
     enum Kind {
@@ -95,12 +95,20 @@ public final class MemberEvents implements NodeListener, Stop {
 
     @Override
     public void leading(long term) {
-        publishRole(new Event<>(Kind.ROLE, listener -> listener.onLeading(term)));
+        publishRole(
+                new Event<>(
+                        Kind.ROLE,
+                        "onLeading for term " + term,
+                        listener -> listener.onLeading(term)));
     }
 
     @Override
     public void following(ServerId leader, long term) {
-        publishRole(new Event<>(Kind.ROLE, listener -> listener.onFollowing(leader.value(), term)));
+        publishRole(
+                new Event<>(
+                        Kind.ROLE,
+                        "onFollowing for term " + term,
+                        listener -> listener.onFollowing(leader.value(), term)));
     }
 
     @Override
@@ -115,13 +123,21 @@ public final class MemberEvents implements NodeListener, Stop {
         committed = members;
         if (!next.equals(published) && !next.voters().isEmpty()) {
             published = next;
-            publish(new Event<>(Kind.MEMBERSHIP, listener -> listener.onMembershipChanged(next)));
+            publish(
+                    new Event<>(
+                            Kind.MEMBERSHIP,
+                            "onMembershipChanged for " + next,
+                            listener -> listener.onMembershipChanged(next)));
         }
     }
 
     @Override
     public void applyFailed(long index, Throwable cause) {
-        publish(new Event<>(Kind.APPLY_FAILED, listener -> listener.onApplyFailed(index, cause)));
+        publish(
+                new Event<>(
+                        Kind.APPLY_FAILED,
+                        "onApplyFailed for index " + index,
+                        listener -> listener.onApplyFailed(index, cause)));
     }
 
     @Override
@@ -129,7 +145,9 @@ public final class MemberEvents implements NodeListener, Stop {
         String line = "member " + self.value() + " has failed: " + reason;
         synchronized (this) {
             markStopped(line);
-            publish(new Event<>(Kind.FAILED, listener -> listener.onFailed(line, cause)));
+            publish(
+                    new Event<>(
+                            Kind.FAILED, "onFailed", listener -> listener.onFailed(line, cause)));
         }
         log.log(Level.ERROR, line, cause);
     }
@@ -139,7 +157,7 @@ public final class MemberEvents implements NodeListener, Stop {
         removed.complete(null); // First, or a pending removal of this member would fail as stopped.
         synchronized (this) {
             markStopped("member " + self.value() + " was removed from the cluster");
-            publish(new Event<>(Kind.REMOVED, RaftListener::onRemoved));
+            publish(new Event<>(Kind.REMOVED, "onRemoved", RaftListener::onRemoved));
         }
     }
 

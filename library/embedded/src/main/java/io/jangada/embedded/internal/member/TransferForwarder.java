@@ -60,23 +60,26 @@ public record TransferForwarder(
         }
         checkTarget(node.members(), leader, to);
         loop.beginWrite();
-        return ask(leader, new TransferRequest(status.currentTerm(), to)).thenApply(response -> {
-            RaftException failure =
-                    RaftExceptions.of(
-                            FailureReason.TIMED_OUT,
-                            "member %d has not handed its leadership over to %s%s"
-                                    .formatted(
-                                            leader.value(),
-                                            to == null ? "another voter" : "member " + to.value(),
-                                            BEHIND.equals(response)
-                                                    ? ", which is behind in applying"
-                                                    : ""),
-                            true);
-            if (FAILED.equals(response)) {
-                loop.fail(failure); // Every further attempt would hold up writes again.
-            }
-            throw failure;
-        });
+        return ask(leader, new TransferRequest(status.currentTerm(), to))
+                .thenApply(response -> {
+                    RaftException failure =
+                            RaftExceptions.of(
+                                    FailureReason.TIMED_OUT,
+                                    "member %d has not handed its leadership over to %s%s"
+                                            .formatted(
+                                                    leader.value(),
+                                                    to == null
+                                                            ? "another voter"
+                                                            : "member " + to.value(),
+                                                    BEHIND.equals(response)
+                                                            ? ", which is behind in applying"
+                                                            : ""),
+                                    true);
+                    if (FAILED.equals(response)) {
+                        loop.fail(failure); // Every further attempt would hold up writes again.
+                    }
+                    throw failure;
+                });
     }
 
     /** Names the leader as its own target, so that the balancing of a host leaves it in place. */
@@ -135,10 +138,10 @@ public record TransferForwarder(
             case TransferOutcome.Transferred _ -> ENDED;
             case TransferOutcome.Refused(Refusal why) ->
                     switch (why) {
- case NOT_CAUGHT_UP -> BEHIND;
- case NOT_LEADER, TRANSFERRING -> null;
- default -> ENDED;
- };
+                        case NOT_CAUGHT_UP -> BEHIND;
+                        case NOT_LEADER, TRANSFERRING -> null;
+                        default -> ENDED;
+                    };
             case TransferOutcome.Failed _ -> FAILED;
         };
     }

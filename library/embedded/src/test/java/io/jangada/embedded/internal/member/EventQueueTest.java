@@ -24,7 +24,7 @@ class EventQueueTest {
             new EventQueue<>(new RaftListener() {}, tasks::add, System.getLogger("test"));
 
     private void add(Kind kind, String name) {
-        queue.add(new Event<>(kind, _ -> seen.add(name)));
+        queue.add(new Event<>(kind, name, _ -> seen.add(name)));
     }
 
     @Test
@@ -33,6 +33,7 @@ class EventQueueTest {
         queue.add(
                 new Event<>(
                         Kind.ROLE,
+                        "failing",
                         _ -> {
                             throw new AssertionError("from the listener");
                         }));
@@ -68,7 +69,8 @@ class EventQueueTest {
     void keepsMoreKindsThanItsCapacityAndStaysBounded() {
         int kinds = 3 * EventQueue.CAPACITY;
         IntStream.range(0, 10 * kinds)
-                .forEach(each -> queue.add(new Event<>(each % kinds, _ -> seen.add("" + each))));
+                .forEach(each ->
+                        queue.add(new Event<>(each % kinds, "event", _ -> seen.add("" + each))));
         tasks.remove().run();
 
         assertThat(seen)

@@ -114,7 +114,7 @@ public final class ListenerNotifier {
     void announceNotReady() {
         for (Registration each : registrations) {
             if (each.listener instanceof ReadinessListener listener) {
-                call(each, listener::notReady);
+                call(each, "notReady", listener::notReady);
             }
         }
     }
@@ -152,26 +152,30 @@ public final class ListenerNotifier {
         NodeListener listener = registration.listener;
         if (!members.equals(registration.members)) {
             registration.members = members;
-            call(registration, () -> listener.membershipChanged(members));
+            call(
+                    registration,
+                    "membershipChanged for " + members,
+                    () -> listener.membershipChanged(members));
         }
         if (!leadership.equals(registration.leadership)) {
             registration.leadership = leadership;
-            call(registration, () -> announceLeadership(listener));
+            announceLeadership(registration);
         }
     }
 
-    private void announceLeadership(NodeListener listener) {
+    private void announceLeadership(Registration to) {
         ServerId leader = leadership.leader();
+        long term = leadership.term();
         if (leader == null) {
-            listener.noLeader();
+            call(to, "noLeader", to.listener::noLeader);
         } else if (leader.equals(self)) {
-            listener.leading(leadership.term());
+            call(to, "leading for term " + term, () -> to.listener.leading(term));
         } else {
-            listener.following(leader, leadership.term());
+            call(to, "following for term " + term, () -> to.listener.following(leader, term));
         }
     }
 
-    private static void call(Registration registration, Runnable event) {
+    private static void call(Registration registration, String method, Runnable event) {
         if (registration.removed) {
             return;
         }
@@ -179,7 +183,10 @@ public final class ListenerNotifier {
             event.run();
         } catch (Throwable thrown) {
             String name = registration.listener.getClass().getName();
-            LOG.log(Level.WARNING, "the listener " + name + " threw; the member continues", thrown);
+            LOG.log(
+                    Level.WARNING,
+                    "the listener %s threw in %s; the member continues".formatted(name, method),
+                    thrown);
         }
     }
 }

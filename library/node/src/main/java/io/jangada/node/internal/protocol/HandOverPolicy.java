@@ -1,7 +1,7 @@
 package io.jangada.node.internal.protocol;
 
-import io.jangada.node.internal.protocol.placement.LeaderPreference;
 import io.jangada.node.internal.protocol.LeadershipTransfers.Motive;
+import io.jangada.node.internal.protocol.placement.LeaderPreference;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Standing;
 import io.jangada.raft.Status;
@@ -154,7 +154,7 @@ final class HandOverPolicy {
     void onAppointed() {
         if (priority instanceof LeaderPreference) {
             wasLeader = true;
- state.timers.start(RuleTimer.PRIORITY_BACKOFF, WHOLE_TERM_NANOS);
+            state.timers.start(RuleTimer.PRIORITY_BACKOFF, WHOLE_TERM_NANOS);
             transfers.withdrawPriorityOffer();
         }
     }

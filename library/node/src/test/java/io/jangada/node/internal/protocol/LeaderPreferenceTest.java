@@ -1,13 +1,13 @@
 package io.jangada.node.internal.protocol;
 
-import io.jangada.node.support.VirtualCluster.VirtualMember;
-import io.jangada.node.support.VirtualCluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.node.internal.observe.Observer;
 import io.jangada.node.internal.protocol.placement.LeaderPreference;
 import io.jangada.node.internal.wire.PeerMessage;
 import io.jangada.node.internal.wire.ProgressMessage;
+import io.jangada.node.support.VirtualCluster;
+import io.jangada.node.support.VirtualCluster.VirtualMember;
 import io.jangada.raft.Entries;
 import io.jangada.raft.Members;
 import io.jangada.raft.Message;
