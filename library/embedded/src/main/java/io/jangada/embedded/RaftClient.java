@@ -276,7 +276,7 @@ public final class RaftClient<C, R> implements AutoCloseable {
                                                         query.answer,
                                                         changed.values().getFirst().value()),
                                                 changed.next())));
-        var unused = delivered.whenComplete((value, failure) -> response.cancel(false));
+        var _ = delivered.whenComplete((value, failure) -> response.cancel(false));
         return delivered;
     }
 

@@ -73,7 +73,7 @@ public final class Simulation<M extends StateMachine<?>> {
      */
     public static <M extends StateMachine<?>> Simulation<M> of(Supplier<? extends M> factory) {
         Objects.requireNonNull(factory, "factory must not be null");
-        return new Simulation<>(unused -> factory.get(), null);
+        return new Simulation<>(_ -> factory.get(), null);
     }
 
     /**
@@ -115,7 +115,7 @@ public final class Simulation<M extends StateMachine<?>> {
         Objects.requireNonNull(generator, "commands must not be null");
         return commands(random -> {
             Bytes command = codec.encode(generator.apply(random));
-            C unused = codec.decode(command);
+            var _ = codec.decode(command);
             return command;
         });
     }

@@ -70,7 +70,7 @@ public final class RemotePolls {
         }
         Runnable stopCheck = () -> failIfStopped(waiter);
         stopChecks.add(stopCheck);
-        var unused =
+        var _ =
                 waiter.whenComplete((value, failure) -> {
                     stopChecks.remove(stopCheck);
                     freeBytes.release(bytes);
@@ -111,7 +111,7 @@ public final class RemotePolls {
         if (result.isDone()) {
             return;
         }
-        var unused =
+        var _ =
                 poll(request, first)
                         .whenComplete((response, failure) -> {
                             if (failure != null
@@ -151,7 +151,7 @@ public final class RemotePolls {
         if (other != null) {
             return other;
         }
-        var unused =
+        var _ =
                 CompletableFuture.completedFuture(request)
                         .thenComposeAsync(
                                 queued ->
