@@ -109,7 +109,7 @@ public final class RaftClient<C, R> implements AutoCloseable {
                         callbacks,
                         () -> closed ? CLOSED : null);
         this.commandSettings =
-                new RemoteCommands.Settings(commands.name(), results.name(), requestTimeout, gate);
+                new RemoteCommands.Settings(commands, results.name(), requestTimeout, gate);
         this.polls = new RemotePolls(cluster, this::group, requestTimeout, gate);
     }
 

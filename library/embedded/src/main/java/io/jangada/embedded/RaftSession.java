@@ -136,7 +136,8 @@ public final class RaftSession<R> implements AutoCloseable {
 
         @Override
         public CompletableFuture<List<RaftOutcome<R>>> send(RequestId first, List<Bytes> commands) {
-            return proposals.attemptInOrder(first, commands, (position, outcome) -> outcome);
+            return proposals.attemptInOrder(
+                    first, commands, _ -> 1, (position, outcome) -> outcome);
         }
     }
 }

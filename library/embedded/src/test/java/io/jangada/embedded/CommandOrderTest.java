@@ -145,7 +145,7 @@ final class CommandOrderTest extends ClusterTestBase {
                     ClientRequest.ofBatch(
                             "test",
                             ClientRequest.NO_GROUP,
-                            "string",
+                            RaftCodec.ofString(),
                             "string",
                             early,
                             List.of(Bytes.utf8("a"), Bytes.utf8("b")));

@@ -319,8 +319,7 @@ final class SubscriptionTest extends ClusterTestBase {
                                 "",
                                 WORDS.codec.name(),
                                 null,
-                                PollRequests.ofTopic(after),
-                                null));
+                                PollRequests.ofTopic(after)));
     }
 
     @Test

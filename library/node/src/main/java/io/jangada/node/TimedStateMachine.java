@@ -5,10 +5,10 @@ package io.jangada.node;
  * {@link StreamingStateMachine} or {@link DurableStateMachine}. The member stores the time and the
  * timers in its snapshots and backups, so the state machine does not.
  *
- * <p>Commands wait until the cluster has {@linkplain ClusterVersion version} 4. Every member needs
- * a timed state machine: one without stops at the first entry or snapshot that holds a time. A
- * durable one must implement {@link DurableStateMachine#saveResult} and its two companions, through
- * which the member stores the changes of the timers since its last checkpoint.
+ * <p>The log gets its first time once every member is timed, and no command or query sees a timer
+ * that is due. A durable state machine must implement {@link DurableStateMachine#saveResult} and
+ * its two companions, through which the member stores the changes of the timers since its last
+ * checkpoint.
  *
  * @param <R> the result of a command, which is delivered to its proposer
  */
@@ -24,7 +24,7 @@ public interface TimedStateMachine<R> extends StateMachine<R> {
      * StateMachine#apply}. The timer is no longer pending, and may be scheduled again. Timers fire
      * in the order of their deadlines, and then of their ids.
      *
-     * @param index the log entry that fires the timer. One entry fires up to 1,000
+     * @param index the log entry that fires the timer. It may fire others, and hold a command
      */
     void onTimer(long index, long id);
 }

@@ -30,7 +30,7 @@ public interface Timers {
 
     /**
      * Sets the timer {@code id}, in place of a pending one with that id. It fires once, when {@link
-     * #now} has reached {@code deadline}, and as soon as possible if that has passed.
+     * #now} has reached {@code deadline}, and before the next command if it has already.
      *
      * @throws IllegalStateException outside {@code apply} and {@code onTimer}, in a command that
      *     has no {@linkplain #now time}, or if the timer is new and {@link #SIZE_MAX} are pending

@@ -9,7 +9,6 @@ import io.jangada.node.StateMachine;
 import io.jangada.node.StreamingStateMachine;
 import io.jangada.node.TimedStateMachine;
 import io.jangada.node.TypedStateMachine;
-import io.jangada.node.VersionSupport;
 import io.jangada.node.internal.runtime.MachineCalls;
 import io.jangada.node.internal.timer.TimerApplier;
 import io.jangada.node.session.ResultCodec;
@@ -54,11 +53,7 @@ final class Instance {
         ResultCodec<Object> own =
                 this.<@Nullable ResultCodec<Object>>call("resultCodec", machine::resultCodec);
         this.codec = own == null ? null : new CheckedCodec(own, subject.name());
-        run(
-                "timers",
-                () ->
-                        TimerApplier.requireUsable(
-                                machine, VersionSupport.of("", ClusterVersion.LATEST)));
+        run("timers", () -> TimerApplier.requireUsable(machine));
         this.timers = new TimerApplier(machine, null, calls);
     }
 
@@ -155,7 +150,20 @@ final class Instance {
 
     /** Fires the timers that are due at {@code entry}, as a member does. */
     void fireDue(CommittedCommand entry) {
-        fire(entry, () -> timers.advance(entry.index(), entry.millis()), calls::lastFailedCall);
+        fire(
+                entry,
+                () -> timers.advance(entry.index(), entry.millis(), entry.clusterVersion()),
+                calls::lastFailedCall);
+    }
+
+    /** Ends a command's entry, which fires the timers that the command has made due. */
+    void endCommand(CommittedCommand entry) {
+        Runnable end = () -> timers.endEntry(entry.index(), entry.clusterVersion());
+        if (timers.table().hasDueTimer()) {
+            fire(entry, end, calls::lastFailedCall);
+        } else {
+            end.run();
+        }
     }
 
     /** Fires one timer that the instance's member has found due. */

@@ -36,8 +36,8 @@ class MemberMachine implements TimerForwarder<CheckedResult> {
     /** The snapshot that was restored, from the end of the restore until {@link #applied}. */
     private @Nullable Bytes restored;
 
-    /** The last entry that has fired a timer. */
-    private @Nullable CommittedCommand firing;
+    /** The last entry that has applied a command or fired a timer. It may fire more. */
+    private @Nullable CommittedCommand current;
 
     MemberMachine(Instance instance, History history, Activity activity) {
         this.instance = instance;
@@ -65,6 +65,7 @@ class MemberMachine implements TimerForwarder<CheckedResult> {
         CommittedCommand command =
                 new CommittedCommand(index, bytes, instance.clusterVersion(), millis, firesTimers);
         history.onCommand(position++, command);
+        current = command;
         return command;
     }
 
@@ -76,10 +77,11 @@ class MemberMachine implements TimerForwarder<CheckedResult> {
     @Override
     public void onTimer(long index, long id) {
         watch(() -> {
-            if (firing == null || firing.index() != index) {
-                firing = next(index, Bytes.EMPTY, /* firesTimers= */ true);
+            CommittedCommand entry = current;
+            if (entry == null || entry.index() != index) {
+                entry = next(index, Bytes.EMPTY, /* firesTimers= */ true);
             }
-            instance.fire(firing, id);
+            instance.fire(entry, id);
         });
     }
 

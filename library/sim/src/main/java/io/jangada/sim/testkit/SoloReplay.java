@@ -67,7 +67,7 @@ final class SoloReplay {
         instance.timers.table().advanceTo(command.millis());
         instance.timers.beginEntry();
         apply.run();
-        instance.timers.endEntry(index);
+        instance.endCommand(command);
     }
 
     /** Applies each command as a batch of its own. */

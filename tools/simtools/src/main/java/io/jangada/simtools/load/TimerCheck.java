@@ -13,7 +13,7 @@ import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 
 /**
- * Checks TM1 to TM3. The first member to reach a command or a firing advances a model of the
+ * Checks TM1 to TM4. The first member to reach a command or a firing advances a model of the
  * timers, and every other member and every replay must see what that member saw.
  */
 final class TimerCheck {
@@ -33,15 +33,42 @@ final class TimerCheck {
         this.latestMillis = latestMillis;
     }
 
-    /** {@code deadline} is null for a command that cancels the timer. */
-    void onCommand(long index, long id, @Nullable Long deadline, TimerTable timers) {
-        if (isFirst(index, 0, id, timers)) {
-            deadlines.compute(id, (key, old) -> deadline);
+    /**
+     * @param deadline null for a command that cancels the timer
+     * @param earliestMillis the time that the command must have reached
+     * @param isOrdered whether the cluster version promises TM4
+     */
+    void onCommand(
+            long index,
+            long id,
+            @Nullable Long deadline,
+            TimerTable timers,
+            long earliestMillis,
+            boolean isOrdered) {
+        if (!isFirst(index, 0, id, timers)) {
+            return;
         }
+        if (millis < earliestMillis) {
+            report.accept(
+                    "TM3",
+                    "command %d has a time %d ms before it was sent"
+                            .formatted(index, earliestMillis - millis));
+        }
+        if (isOrdered && deadlines.values().stream().anyMatch(each -> each <= millis)) {
+            report.accept(
+                    "TM4",
+                    "command %d at %d overtook one of %s".formatted(index, millis, deadlines));
+        }
+        deadlines.compute(id, (key, old) -> deadline);
     }
 
-    /** {@code position} counts the earlier firings of the entry. Returns whether it is new. */
-    boolean onTimer(long index, int position, long id, TimerTable timers) {
+    /**
+     * Returns whether the firing is new.
+     *
+     * @param position counts the earlier calls of the entry
+     * @param next the deadline that the timer sets for {@code id + 1}, or null
+     */
+    boolean onTimer(long index, int position, long id, @Nullable Long next, TimerTable timers) {
         if (!isFirst(index, position, id, timers)) {
             return false;
         }
@@ -53,6 +80,9 @@ final class TimerCheck {
         Long deadline = deadlines.remove(id);
         if (deadline != null && deadline > millis) {
             report.accept("TM3", "timer %d for %d fired at %d".formatted(id, deadline, millis));
+        }
+        if (next != null) {
+            deadlines.put(id + 1, next);
         }
         return true;
     }

@@ -37,10 +37,10 @@ public final class TimerWorkload implements Workload<Result>, HealingGoal {
     private static final int TIMERS = 24;
     private static final long DELAY_MILLIS_MAX = 3000;
     private static final long ERROR_MILLIS_MAX = 100_000_000_000L;
-    private static final long CANCEL = -1;
+    private static final long CANCEL = Long.MIN_VALUE;
 
-    /** A leader continues readings for up to two seconds on a monotonic clock that runs fast. */
-    private static final long DRIFT_ALLOWANCE_MILLIS = 2000;
+    /** One timer in this many schedules the next for the past. */
+    private static final int CHAINING_TIMERS = 8;
 
     private final boolean drifts;
     private final boolean hasMinority;
@@ -55,6 +55,9 @@ public final class TimerWorkload implements Workload<Result>, HealingGoal {
     private long offsetMillis;
     private long highestOffsetMillis;
     private long errorMillis;
+
+    /** The commands before this one were sent before a clock last stepped back. */
+    private long firstAfterStepBack;
 
     private TimerWorkload(Setup setup, List<Fault> faults) {
         this.drifts = faults.stream().anyMatch(TimerWorkload::isDrift);
@@ -83,8 +86,7 @@ public final class TimerWorkload implements Workload<Result>, HealingGoal {
     }
 
     private long latestMillis() {
-        long allowance = drifts ? DRIFT_ALLOWANCE_MILLIS : 1;
-        return SimClock.START_MILLIS + cluster().now() / MS + highestOffsetMillis + allowance;
+        return SimClock.START_MILLIS + cluster().now() / MS + highestOffsetMillis + 1;
     }
 
     @Override
@@ -108,9 +110,16 @@ public final class TimerWorkload implements Workload<Result>, HealingGoal {
         if (stopped) {
             return;
         }
-        long delay = random.happens(0.2) ? CANCEL : random.spread(1, DELAY_MILLIS_MAX) - 1;
-        ByteBuffer command = ByteBuffer.allocate(3 * Long.BYTES);
+        long delay = random.happens(0.2) ? CANCEL : random.spread(1, DELAY_MILLIS_MAX) - 3;
+        ByteBuffer command = ByteBuffer.allocate(4 * Long.BYTES);
         command.putLong(random.below(TIMERS)).putLong(delay).putLong(sent++);
+        // While a voter is silent, the leader may have to take a slow clock's time.
+        command.putLong(
+                SimClock.START_MILLIS
+                        + cluster().now() / MS
+                        + offsetMillis
+                        + Math.min(errorMillis, 0)
+                        - 1);
         cluster()
                 .propose(
                         random.below(cluster().members()),
@@ -128,12 +137,14 @@ public final class TimerWorkload implements Workload<Result>, HealingGoal {
         long step = random.spread(1, ERROR_MILLIS_MAX) * (random.happens(0.5) ? 1 : -1);
         if (hasMinority && random.happens(0.8)) {
             cluster().stepWallClock(0, step - errorMillis);
+            firstAfterStepBack = step < errorMillis ? sent : firstAfterStepBack;
             errorMillis = step;
             cluster().count("one wall clock stepped");
         } else if (step > 0 || !drifts) { // After a step back, the monotonic clock is trusted.
             for (int member = 0; member < cluster().members(); member++) {
                 cluster().stepWallClock(member, step);
             }
+            firstAfterStepBack = step < 0 ? sent : firstAfterStepBack;
             offsetMillis += step;
             highestOffsetMillis = Math.max(highestOffsetMillis, offsetMillis);
             cluster().count("all wall clocks stepped");
@@ -180,8 +191,16 @@ public final class TimerWorkload implements Workload<Result>, HealingGoal {
     /** Has no state beside its timers. */
     private final class Machine implements TimedStateMachine<Result> {
         private final TimerTable timers = (TimerTable) Timers.create();
-        private long firingIndex;
-        private int firings;
+        private int clusterVersion;
+
+        // The last entry that has called this machine, and its number of earlier calls.
+        private long calledIndex;
+        private int position;
+
+        @Override
+        public void clusterVersionRaised(int version) {
+            clusterVersion = version;
+        }
 
         @Override
         public Timers timers() {
@@ -193,7 +212,19 @@ public final class TimerWorkload implements Workload<Result>, HealingGoal {
             long id = command.longAt(0);
             long delay = command.longAt(Long.BYTES);
             long now = timers.millis();
-            check.onCommand(index, id, delay == CANCEL ? null : now + delay, timers);
+            long earliest =
+                    command.longAt(2 * Long.BYTES) < firstAfterStepBack
+                            ? 0
+                            : command.longAt(3 * Long.BYTES);
+            calledIndex = index;
+            position = 0;
+            check.onCommand(
+                    index,
+                    id,
+                    delay == CANCEL ? null : now + delay,
+                    timers,
+                    earliest,
+                    clusterVersion >= 5);
             if (delay == CANCEL) {
                 timers.cancel(id);
             } else {
@@ -204,10 +235,14 @@ public final class TimerWorkload implements Workload<Result>, HealingGoal {
 
         @Override
         public void onTimer(long index, long id) {
-            firings = index == firingIndex ? firings + 1 : 0;
-            firingIndex = index;
-            if (check.onTimer(index, firings, id, timers)) {
+            position = index == calledIndex ? position + 1 : 0;
+            calledIndex = index;
+            Long next = id % CHAINING_TIMERS == 0 ? timers.millis() - 1 : null;
+            if (check.onTimer(index, position, id, next, timers)) {
                 cluster().count(FIRED);
+            }
+            if (next != null) {
+                timers.scheduleAtMillis(id + 1, next);
             }
         }
 
@@ -237,6 +272,12 @@ public final class TimerWorkload implements Workload<Result>, HealingGoal {
         @Override
         public Result apply(long index, Bytes command) {
             return logic.apply(index, command);
+        }
+
+        @Override
+        public void clusterVersionRaised(int version) {
+            super.clusterVersionRaised(version);
+            logic.clusterVersionRaised(version);
         }
 
         @Override

@@ -8,6 +8,7 @@ import io.jangada.embedded.internal.member.RaftExceptions;
 import io.jangada.embedded.internal.member.RequestGate;
 import io.jangada.embedded.internal.remote.ClientRequest;
 import io.jangada.embedded.internal.remote.ClientResponse;
+import io.jangada.node.RaftCodec;
 import io.jangada.node.session.RequestId;
 import io.jangada.node.session.SessionId;
 import io.jangada.raft.Bytes;
@@ -32,7 +33,10 @@ public final class RemoteCommands implements CommandPipeline.Link<Bytes> {
 
     /** What the groups of a client have in common. */
     public record Settings(
-            String commandCodec, String resultCodec, Duration requestTimeout, RequestGate gate) {}
+            RaftCodec<?> commandCodec,
+            String resultCodec,
+            Duration requestTimeout,
+            RequestGate gate) {}
 
     private final RemoteCluster cluster;
     private final RemoteGroup group;

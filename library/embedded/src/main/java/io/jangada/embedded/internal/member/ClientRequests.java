@@ -116,6 +116,7 @@ public record ClientRequests<R>(
                 .attemptInOrder(
                         first,
                         commands,
+                        request::versionAt,
                         (position, outcome) ->
                                 stream(position, respond(0, outcome, results), partial))
                 .thenApply(this::summarize);

@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.IntUnaryOperator;
 
 /** Passes commands to the node, and rejects those that do not fit its codec. Thread-safe. */
 public final class ProposalSubmitter<R> {
@@ -61,14 +62,19 @@ public final class ProposalSubmitter<R> {
      * NodeRuntime#proposeInOrder}. The result ends at the first command that the codec refuses,
      * because those behind it would be refused for being early.
      *
+     * @param versionAt the version of the codec that the command at a position needs, or 1
      * @param convert gets each command's position and outcome at once, on a thread of the member
      */
     public <T> CompletableFuture<List<T>> attemptInOrder(
-            RequestId first, List<Bytes> commands, BiFunction<Integer, RaftOutcome<R>, T> convert) {
+            RequestId first,
+            List<Bytes> commands,
+            IntUnaryOperator versionAt,
+            BiFunction<Integer, RaftOutcome<R>, T> convert) {
         int admitted = 0;
         RaftException refusal = null;
         while (admitted < commands.size()
-                && (refusal = findRefusal(commands.get(admitted))) == null) {
+                && (refusal = findRefusal(commands.get(admitted), versionAt.applyAsInt(admitted)))
+                        == null) {
             admitted++;
         }
         var outcomes = new OutcomeCollector<>(refusal == null ? admitted : admitted + 1, convert);
@@ -82,9 +88,9 @@ public final class ProposalSubmitter<R> {
         return outcomes.all;
     }
 
-    private @Nullable RaftException findRefusal(Bytes command) {
+    private @Nullable RaftException findRefusal(Bytes command, int version) {
         try {
-            return node.admits(command) ? null : RaftExceptions.ofWrite(Reason.NO_LEADER);
+            return node.admits(command, version) ? null : RaftExceptions.ofWrite(Reason.NO_LEADER);
         } catch (IllegalArgumentException undecodable) {
             return invalid(undecodable.getMessage());
         }
@@ -144,6 +150,9 @@ public final class ProposalSubmitter<R> {
         Bytes encoded;
         try {
             encoded = codec.encode(command);
+            if (!codecName.isEmpty() && codec.version() > node.codecs().own().version()) {
+                node.codecs().requireVersion(codec.versionOf(encoded));
+            }
         } catch (IllegalArgumentException unencodable) {
             return rejected(unencodable.getMessage());
         }

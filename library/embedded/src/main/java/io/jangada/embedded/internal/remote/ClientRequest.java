@@ -1,5 +1,6 @@
 package io.jangada.embedded.internal.remote;
 
+import io.jangada.node.RaftCodec;
 import io.jangada.node.session.RequestId;
 import io.jangada.node.session.SessionId;
 import io.jangada.node.session.SessionLimits;
@@ -20,6 +21,7 @@ import java.util.List;
  * @param id the place of a command in its session, or any id of the session to close
  * @param following the commands that follow the payload, with the next numbers. If it is not null,
  *     all are ordered, and the response is a batch
+ * @param versions the version of the codec that each command needs; empty if that codec has one
  */
 public record ClientRequest(
         Kind kind,
@@ -30,7 +32,8 @@ public record ClientRequest(
         String resultCodec,
         @Nullable RequestId id,
         Bytes payload,
-        @Nullable List<Bytes> following) {
+        @Nullable List<Bytes> following,
+        List<Long> versions) {
     public static final long NO_GROUP = -1;
 
     /** The names travel on the wire. */
@@ -58,7 +61,7 @@ public record ClientRequest(
             String resultCodec,
             @Nullable RequestId id,
             Bytes payload) {
-        this(kind, cluster, group, query, payloadCodec, resultCodec, id, payload, null);
+        this(kind, cluster, group, query, payloadCodec, resultCodec, id, payload, null, List.of());
     }
 
     public static ClientRequest of(Kind kind, String cluster, long group) {
@@ -67,14 +70,23 @@ public record ClientRequest(
 
     public ClientRequest withId(RequestId next) {
         return new ClientRequest(
-                kind, cluster, group, query, payloadCodec, resultCodec, next, payload, following);
+                kind,
+                cluster,
+                group,
+                query,
+                payloadCodec,
+                resultCodec,
+                next,
+                payload,
+                following,
+                versions);
     }
 
     /** Returns the request for ordered commands with consecutive numbers. */
     public static ClientRequest ofBatch(
             String cluster,
             long group,
-            String commandCodec,
+            RaftCodec<?> commandCodec,
             String resultCodec,
             RequestId first,
             List<Bytes> commands) {
@@ -83,11 +95,29 @@ public record ClientRequest(
                 cluster,
                 group,
                 "",
-                commandCodec,
+                commandCodec.name(),
                 resultCodec,
                 first,
                 commands.getFirst(),
-                commands.subList(1, commands.size()));
+                commands.subList(1, commands.size()),
+                commandCodec.version() == 1
+                        ? List.of()
+                        : commands.stream().map(each -> versionOf(commandCodec, each)).toList());
+    }
+
+    private static long versionOf(RaftCodec<?> codec, Bytes command) {
+        try {
+            return codec.versionOf(command);
+        } catch (IllegalArgumentException undecodable) {
+            return 1; // The member rejects it.
+        }
+    }
+
+    /** Returns the version that the command at {@code position} needs, or 1 if it is unknown. */
+    public int versionAt(int position) {
+        return position < versions.size()
+                ? Math.clamp(versions.get(position), 1, Integer.MAX_VALUE)
+                : 1;
     }
 
     /** Returns the size of the payload and of the commands that follow it. */
@@ -114,6 +144,7 @@ public record ClientRequest(
         if (following != null) {
             out.bool(11, true);
             following.forEach(command -> out.message(12, command));
+            out.repeatedFixed64(13, versions);
         }
         return out.toBytes();
     }
@@ -136,7 +167,8 @@ public record ClientRequest(
                     in.string(6),
                     id,
                     in.bytes(10),
-                    id != null && in.bool(11) ? in.repeatedBytes(12, roomAfter(id)) : null);
+                    id != null && in.bool(11) ? in.repeatedBytes(12, roomAfter(id)) : null,
+                    in.repeatedFixed64(13));
         } catch (IllegalArgumentException invalid) {
             throw new Malformed("its kind is unknown, or its request id is invalid");
         }

@@ -4,6 +4,7 @@ import io.jangada.node.ClusterVersion;
 import io.jangada.node.Reason;
 import io.jangada.node.SessionOutcome;
 import io.jangada.node.StateMachine;
+import io.jangada.node.TypedStateMachine;
 import io.jangada.node.internal.queue.PendingProposal;
 import io.jangada.node.internal.queue.PendingProposals;
 import io.jangada.node.internal.queue.ProposalCompletion;
@@ -121,7 +122,7 @@ public final class EntryApplier<R> {
             adapter.calls().onFailure("apply", thrown);
             throw thrown;
         }
-        timers.endEntry(index);
+        timers.endEntry(index, own.clusterVersion());
     }
 
     private void applyCommand(long index, ProposalId id, Bytes command) {
@@ -153,10 +154,25 @@ public final class EntryApplier<R> {
         int before = own.clusterVersion();
         own.apply(command);
         if (command instanceof NodeCommand.AdvanceTime time) {
-            timers.advance(index, time.millis());
+            timers.advance(index, time.millis(), own.clusterVersion());
+        } else if (command instanceof NodeCommand.UseCodec use) {
+            requireCodec(index, use.codecVersion());
         }
         if (own.clusterVersion() > before) {
             announceClusterVersion();
+        }
+    }
+
+    /** A durable machine skips the commands that it has stored, so it need not read them. */
+    private void requireCodec(long index, int needed) {
+        int version =
+                adapter.machine() instanceof TypedStateMachine<?, ?> typed
+                        ? typed.commandCodec().version()
+                        : 1;
+        if (version < needed && index > adapter.stored().index()) {
+            throw new IllegalStateException(
+                    "the commands after index %d need version %d of the command codec, but this member has version %d; start it with a release that has version %2$d"
+                            .formatted(index, needed, version));
         }
     }
 

@@ -5,6 +5,7 @@ import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.VersionSupport;
 import io.jangada.node.boot.LogPosition;
 import io.jangada.node.internal.buffer.ByteQueue;
+import io.jangada.node.internal.codec.CodecRecord;
 import io.jangada.node.internal.session.SessionTable;
 import io.jangada.node.internal.timer.table.TimerTable;
 import io.jangada.node.internal.wire.NodeCommand;
@@ -19,8 +20,8 @@ import java.util.TreeMap;
 /**
  * All that a member replicates beside its state machine: the deduplication table, incomplete
  * commands, the snapshot counters, the cluster version, and from version 2 on the removed members
- * and the client sessions, from version 4 on the timers, and from 5 on the terms. It depends only
- * on the log, and a {@link SnapshotEnvelope} holds it.
+ * and the client sessions, from version 4 on the timers, and from 5 on the terms and the codecs. It
+ * depends only on the log, and a {@link SnapshotEnvelope} holds it.
  *
  * <p>The apply thread owns it, and any thread may call the public methods.
  */
@@ -30,6 +31,7 @@ public final class NodeState {
     private static final int SESSIONS_SECTION = 3;
     private static final int TIMERS_SECTION = 4;
     private static final int TERMS_SECTION = 5;
+    private static final int CODECS_SECTION = 6;
 
     final SnapshotTrigger trigger;
     private volatile DeduplicationTable deduplication = new DeduplicationTable();
@@ -40,6 +42,7 @@ public final class NodeState {
     private final SessionTable sessions = new SessionTable();
     private TimerTable timers = new TimerTable();
     private volatile TermHistory terms = TermHistory.NONE;
+    private volatile CodecRecord codecs = CodecRecord.NONE;
 
     /** Creates the state before the first log entry, for a member with this support. */
     public NodeState(VersionSupport support, SnapshotPolicy policy) {
@@ -104,6 +107,9 @@ public final class NodeState {
             case NodeCommand.RaiseVersion raise -> raise(raise);
             case NodeCommand.ExpireSessions expiry -> sessions.expire(expiry);
             case NodeCommand.AdvanceTime ignored -> {} // The TimerApplier needs its index.
+            case NodeCommand.RecordCodecs next -> codecs = codecs().merge(next.record());
+            case NodeCommand.UseCodec use ->
+                    codecs = codecs().merge(new CodecRecord(Map.of(), use.codecVersion()));
             case NodeCommand.Unreadable unreadable ->
                     throw new IllegalArgumentException(unreadable.problem());
         }
@@ -129,6 +135,10 @@ public final class NodeState {
         boolean removes = !configuration.all().containsAll(removedMembers.members());
         removedMembers = removedMembers.after(configuration.all());
         return removes;
+    }
+
+    public CodecRecord codecs() {
+        return codecs;
     }
 
     public TermHistory terms() {
@@ -160,6 +170,9 @@ public final class NodeState {
         if (!terms.starts().isEmpty()) {
             sections.put(TERMS_SECTION, List.of(terms.encode()));
         }
+        if (!codecs.equals(CodecRecord.NONE)) {
+            sections.put(CODECS_SECTION, List.of(codecs.encode()));
+        }
         return sections;
     }
 
@@ -181,6 +194,8 @@ public final class NodeState {
         timers.restore(pending == null ? Bytes.EMPTY : pending.readAll());
         ByteQueue starts = unread.remove(TERMS_SECTION);
         terms = starts == null ? TermHistory.NONE : TermHistory.decode(starts.readAll());
+        ByteQueue record = unread.remove(CODECS_SECTION);
+        codecs = record == null ? CodecRecord.NONE : CodecRecord.decode(record.readAll());
         if (!unread.isEmpty()) {
             throw new IllegalArgumentException(
                     "the snapshot header has the unknown sections " + unread.keySet());

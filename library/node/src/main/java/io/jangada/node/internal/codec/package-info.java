@@ -1,4 +1,4 @@
-/** Compares the application's codecs between members. */
+/** Knows what each member's state machine can read. */
 @NullMarked
 package io.jangada.node.internal.codec;
 

@@ -661,7 +661,10 @@ public final class Driver<R> implements Agent, ProtocolRunner {
                 proposals.forwarder().onForwarded(sender.send(to, message));
             }
             case Message.InstallSnapshot offer -> {
-                Message full = snapshots.toOffer(to, offer, lastTickNanos);
+                Message full =
+                        membership.checkSnapshotReader(to)
+                                ? snapshots.toOffer(to, offer, lastTickNanos)
+                                : null;
                 if (full != null) {
                     sender.send(to, full, List.of());
                 }

@@ -11,7 +11,6 @@ import io.jangada.node.VersionSupport;
 import io.jangada.node.internal.advice.Advice;
 import io.jangada.node.internal.advice.Wording;
 import io.jangada.node.internal.boot.BootGuard;
-import io.jangada.node.internal.codec.PeerCodecs;
 import io.jangada.node.internal.handshake.Handshake;
 import io.jangada.node.internal.progress.Stall;
 import io.jangada.node.internal.protocol.admission.Divergence;
@@ -138,8 +137,7 @@ public record ReadinessRules(
     }
 
     private Readiness noLeader(String wait) {
-        PeerCodecs peers = codecs.codecs();
-        String conflict = peers == null ? null : peers.describeConflict(wording());
+        String conflict = codecs.codecs().describeConflict(wording());
         return Readiness.notReady(
                 Cause.NO_LEADER, conflict == null ? wait : conflict + "; " + wait);
     }

@@ -39,8 +39,7 @@ public final class Handshake {
 
         BootGuard bootGuard();
 
-        /** Null for a member that does not check commands. */
-        @Nullable PeerCodecs codecs();
+        PeerCodecs codecs();
     }
 
     /** A durable record of the incarnations of the peers whose hellos have no claim. */
@@ -221,7 +220,19 @@ public final class Handshake {
                     HandshakeErrors.mismatch(
                             "command codec", ownCodec().name(), hello.codec().name()));
         }
-        return judgeDirectory(hello, known, verified);
+        HelloRefusal refusal = judgeDirectory(hello, known, verified);
+        return refusal != null ? refusal : judgeJoiner(hello);
+    }
+
+    /** A member that has entries goes on until it meets one that it cannot read. */
+    private @Nullable HelloRefusal judgeJoiner(Hello hello) {
+        BootClaim claim = hello.claim();
+        if (codecs == null || claim == null || !claim.emptyLog()) {
+            return null;
+        }
+        String name = "member " + wording().id(hello.from());
+        String gap = codecs.checkJoiner(hello.from(), name, hello.codec());
+        return gap == null ? null : refusal("the cluster " + gap + "; upgrade that member");
     }
 
     private @Nullable HelloRefusal judgeDirectory(Hello hello, long known, boolean verified) {

@@ -2,11 +2,18 @@ package io.jangada.node.internal.member;
 
 import io.jangada.node.Config;
 import io.jangada.node.RaftCodec;
+import io.jangada.node.StateMachine;
+import io.jangada.node.TimedStateMachine;
+import io.jangada.node.TypedStateMachine;
 import io.jangada.node.internal.codec.CodecSupport;
 import io.jangada.node.internal.codec.PeerCodecs;
+import io.jangada.node.internal.queue.PendingProposal;
+import io.jangada.node.internal.wire.SessionCommand;
 import io.jangada.raft.Bytes;
 
 import org.jspecify.annotations.Nullable;
+
+import java.util.Objects;
 
 /** Keeps commands out of the log that this member or a peer cannot decode. Thread-safe. */
 final class CommandValidator {
@@ -14,36 +21,67 @@ final class CommandValidator {
     private final int commandBytesMax;
     private final PeerCodecs peers;
 
-    /** Also publishes the member's codecs for its transport. */
-    CommandValidator(@Nullable RaftCodec<?> codec, Member<?> member) {
-        Config config = member.context.config();
-        boolean sessions = member.context.applier().entries().sessions().hasCodec();
-        this.codec = codec;
+    CommandValidator(Config config, StateMachine<?> machine, PeerCodecs peers) {
+        this.codec = codecOf(machine);
         this.commandBytesMax = config.commandBytesMax();
-        this.peers = new PeerCodecs(config.self(), supportOf(codec, sessions), member::members);
-        member.context.inbox().publishCodecs(peers);
+        this.peers = peers;
     }
 
     /**
      * Returns false if too few peers have connected to tell. An oversized command is refused later,
      * without being parsed.
      *
+     * @param declaredVersion the version that the command needs by its sender's codec, or 1
      * @throws IllegalArgumentException if a member cannot decode the command
      */
-    boolean admit(Bytes command) {
-        return codec == null
-                || command.size() > commandBytesMax
-                || peers.admit(codec.versionOf(command));
+    boolean admit(Bytes command, int declaredVersion) {
+        if (codec == null || command.size() > commandBytesMax) {
+            return true;
+        }
+        if (declaredVersion > codec.version()) {
+            peers.requireVersion(declaredVersion);
+        }
+        int version;
+        try {
+            version = codec.versionOf(command);
+        } catch (IllegalArgumentException undecodable) {
+            throw new IllegalArgumentException(
+                    undecodable.getMessage() + peers.adviseUpgrade(), undecodable);
+        }
+        return peers.admit(version);
     }
 
-    PeerCodecs peers() {
-        return peers;
+    /** Returns the version of the codec that an admitted command needs. */
+    int versionOf(PendingProposal<?> pending) {
+        if (codec == null || codec.version() == 1) {
+            return 1;
+        }
+        Bytes command = commandOf(pending);
+        return command == null ? 1 : codec.versionOf(command);
     }
 
-    /** {@code codec} is null unless the state machine is typed. */
-    static CodecSupport supportOf(@Nullable RaftCodec<?> codec, boolean sessions) {
+    /** Returns the application's command, or null if the proposal opens or closes a session. */
+    static @Nullable Bytes commandOf(PendingProposal<?> pending) {
+        if (!pending.inSession) {
+            return pending.command;
+        }
+        return SessionCommand.decode(pending.command) instanceof SessionCommand.Request request
+                ? request.command()
+                : null;
+    }
+
+    /** Returns null unless the state machine is typed. */
+    private static @Nullable RaftCodec<?> codecOf(StateMachine<?> machine) {
+        return machine instanceof TypedStateMachine<?, ?> typed
+                ? Objects.requireNonNull(typed.commandCodec(), "commandCodec() returned null")
+                : null;
+    }
+
+    static CodecSupport supportOf(StateMachine<?> machine, boolean sessions) {
+        RaftCodec<?> codec = codecOf(machine);
+        boolean timers = machine instanceof TimedStateMachine;
         return codec == null
-                ? new CodecSupport("", 1, sessions)
-                : new CodecSupport(codec.name(), codec.version(), sessions);
+                ? new CodecSupport("", 1, sessions, timers)
+                : new CodecSupport(codec.name(), codec.version(), sessions, timers);
     }
 }

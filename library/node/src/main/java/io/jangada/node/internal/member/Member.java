@@ -35,6 +35,8 @@ import io.jangada.node.internal.boot.BootGuard;
 import io.jangada.node.internal.budget.HostBudget;
 import io.jangada.node.internal.budget.MemberBudget;
 import io.jangada.node.internal.buffer.ByteQueue;
+import io.jangada.node.internal.codec.CodecSupport;
+import io.jangada.node.internal.codec.PeerCodecs;
 import io.jangada.node.internal.context.MemberContext;
 import io.jangada.node.internal.driver.CatchUpWorker;
 import io.jangada.node.internal.driver.CommitHint;
@@ -65,7 +67,6 @@ import io.jangada.node.internal.storage.WriteAheadLog;
 import io.jangada.node.internal.timing.PhaseListeners;
 import io.jangada.node.internal.wal.Lane;
 import io.jangada.node.internal.wire.ProposalId;
-import io.jangada.node.internal.wire.SessionCommand;
 import io.jangada.node.session.RequestId;
 import io.jangada.node.session.SessionId;
 import io.jangada.node.session.SessionStats;
@@ -125,6 +126,8 @@ public final class Member<R> {
     // Node adds the agents that need real threads to these two.
     public final MemberContext<R> context;
     public final Driver<R> driver;
+
+    final CommandValidator commands;
 
     private final Config config;
     private final Clock clock;
@@ -199,6 +202,11 @@ public final class Member<R> {
                         clock,
                         turnNanos,
                         wakes.apply());
+        CodecSupport support =
+                CommandValidator.supportOf(machine, applier.entries().sessions().hasCodec());
+        inbox.publishCodecs(
+                new PeerCodecs(config.self(), support, new AppliedCluster(this, state)));
+        this.commands = new CommandValidator(config, machine, inbox.codecs());
         this.queries = new QueryRunner(applier, config.readsMax(), clock, turnNanos);
         this.indexWaiters = new IndexWaiters(applier, config.readsMax());
         LatencyReporter latencies = new LatencyReporter(clock);
@@ -383,6 +391,7 @@ public final class Member<R> {
             } else if (refused != null) {
                 pending.fail(refused);
             } else {
+                pending.codecVersion = commands.versionOf(pending);
                 admitted.add(pending);
             }
         }
@@ -398,12 +407,9 @@ public final class Member<R> {
 
     /** Whether a proposal may use the room that the log has left on a full disk. */
     private boolean mayUseReserve(PendingProposal<R> pending) {
-        Bytes command = pending.command;
-        if (pending.inSession) {
-            if (!(SessionCommand.decode(command) instanceof SessionCommand.Request request)) {
-                return false;
-            }
-            command = request.command();
+        Bytes command = CommandValidator.commandOf(pending);
+        if (command == null) {
+            return false;
         }
         return switch (applier.spaceEffect(command)) {
             case GROWS -> false;

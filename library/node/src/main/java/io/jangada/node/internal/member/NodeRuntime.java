@@ -13,7 +13,6 @@ import io.jangada.node.NodeMetrics;
 import io.jangada.node.OpenSessionOutcome;
 import io.jangada.node.Outcome;
 import io.jangada.node.QueryOutcome;
-import io.jangada.node.RaftCodec;
 import io.jangada.node.ReadMode;
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.Readiness;
@@ -25,7 +24,6 @@ import io.jangada.node.Stats;
 import io.jangada.node.Stop;
 import io.jangada.node.TransferOutcome;
 import io.jangada.node.Transport;
-import io.jangada.node.TypedStateMachine;
 import io.jangada.node.VersionSupport;
 import io.jangada.node.internal.advice.NodeWording;
 import io.jangada.node.internal.apply.StateDigests;
@@ -111,7 +109,6 @@ public final class NodeRuntime<R> extends Node<R> {
 
     private final Config config;
     private final Member<R> member;
-    private final CommandValidator commands;
     private final Transport transport;
     private final AgentRunner threads;
     private final System.Logger logger;
@@ -138,11 +135,6 @@ public final class NodeRuntime<R> extends Node<R> {
             VersionSupport versions) {
         this.config = config;
         this.transport = transport;
-        RaftCodec<?> commandCodec =
-                machine instanceof TypedStateMachine<?, ?> typed
-                        ? Objects.requireNonNull(
-                                typed.commandCodec(), "commandCodec() returned null")
-                        : null;
         WakeSignal logSignal = new WakeSignal();
         this.logger = scheduler.logger(LOG);
         this.log = new AsyncLogger(logger::log, logSignal);
@@ -169,7 +161,6 @@ public final class NodeRuntime<R> extends Node<R> {
                         new Instruments(Probes.NONE, events),
                         versions,
                         scheduler.budget());
-        this.commands = new CommandValidator(commandCodec, member);
         member.context.log().setWriter(log);
         member.context.log().setNaming(scheduler::logger);
         long idleNanos = member.context.budget().isShared() ? Long.MAX_VALUE : UNTIMED_IDLE_NANOS;
@@ -289,7 +280,7 @@ public final class NodeRuntime<R> extends Node<R> {
 
     /** What the member and its peers can decode. */
     public PeerCodecs codecs() {
-        return commands.peers();
+        return member.context.inbox().codecs();
     }
 
     /** See {@link Member#isOutpaced}. */
@@ -334,7 +325,7 @@ public final class NodeRuntime<R> extends Node<R> {
             VersionSupport versions)
             throws IOException {
         requireImplemented(versions);
-        TimerApplier.requireUsable(machine, versions);
+        TimerApplier.requireUsable(machine);
         Members members = config.members();
         AgentScheduler scheduler = System::nanoTime;
         RandomSource random = scheduler.newRandomSource();
@@ -393,7 +384,7 @@ public final class NodeRuntime<R> extends Node<R> {
             Function<ServerId, String> names,
             VersionSupport versions) {
         requireImplemented(versions);
-        TimerApplier.requireUsable(machine, versions);
+        TimerApplier.requireUsable(machine);
         NodeRuntime<R> node =
                 new NodeRuntime<>(
                         config, storage, guard, machine, transport, scheduler, stop, names,
@@ -428,9 +419,7 @@ public final class NodeRuntime<R> extends Node<R> {
 
     /** What a member with this state machine could decode. */
     public static CodecSupport codecSupportOf(StateMachine<?> machine) {
-        return CommandValidator.supportOf(
-                machine instanceof TypedStateMachine<?, ?> typed ? typed.commandCodec() : null,
-                machine.resultCodec() != null);
+        return CommandValidator.supportOf(machine, machine.resultCodec() != null);
     }
 
     @Override
@@ -449,7 +438,7 @@ public final class NodeRuntime<R> extends Node<R> {
 
     @Override
     public CompletableFuture<Outcome<R>> propose(Bytes command) {
-        return commands.admit(command)
+        return admits(command, 1)
                 ? watchdog.cover(member.propose(command))
                 : CompletableFuture.completedFuture(new Outcome.Refused<>(Reason.NO_LEADER));
     }
@@ -467,7 +456,7 @@ public final class NodeRuntime<R> extends Node<R> {
     @Override
     public CompletableFuture<SessionOutcome<R>> propose(
             RequestId id, Bytes command, Bytes identity) {
-        return commands.admit(command)
+        return admits(command, 1)
                 ? watchdog.cover(member.propose(id, command, identity))
                 : CompletableFuture.completedFuture(new SessionOutcome.Failed<>(Reason.NO_LEADER));
     }
@@ -488,8 +477,8 @@ public final class NodeRuntime<R> extends Node<R> {
     }
 
     /** See {@link CommandValidator#admit}. */
-    public boolean admits(Bytes command) {
-        return commands.admit(command);
+    public boolean admits(Bytes command, int declaredVersion) {
+        return member.commands.admit(command, declaredVersion);
     }
 
     @Override

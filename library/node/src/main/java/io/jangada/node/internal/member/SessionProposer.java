@@ -4,7 +4,6 @@ import io.jangada.node.CloseSessionOutcome;
 import io.jangada.node.OpenSessionOutcome;
 import io.jangada.node.Reason;
 import io.jangada.node.SessionOutcome;
-import io.jangada.node.internal.codec.PeerCodecs;
 import io.jangada.node.internal.queue.PendingProposal;
 import io.jangada.node.internal.session.ProposalReply;
 import io.jangada.node.internal.timing.PhaseListeners;
@@ -98,18 +97,10 @@ record SessionProposer<R>(Member<R> member, boolean hasCodec) {
 
     /** Returns whether a session command may be proposed. Otherwise this class answers it. */
     boolean tryAdmit(PendingProposal<R> pending) {
-        if (!hasCodec || wouldStopPeer()) {
+        if (!hasCodec || member.context.inbox().codecs().isResultCodecMissing()) {
             pending.answer(ProposalReply.rejected(SessionError.UNSUPPORTED));
             return false;
         }
         return true;
-    }
-
-    /** While sessions exist, a peer without a result codec stops whatever this member proposes. */
-    private boolean wouldStopPeer() {
-        PeerCodecs codecs = member.context.inbox().codecs();
-        return codecs != null
-                && member.sessionStats().sessions() == 0
-                && codecs.isResultCodecMissing();
     }
 }

@@ -16,7 +16,10 @@ import io.jangada.raft.internal.Raft;
 
 import org.jspecify.annotations.Nullable;
 
+import java.lang.System.Logger.Level;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -24,6 +27,9 @@ import java.util.concurrent.CompletableFuture;
  * cluster version. Owned by the driver.
  */
 public final class MembershipCoordinator {
+    private static final System.Logger LOG =
+            System.getLogger(MembershipCoordinator.class.getName());
+
     private final MemberContext<?> member;
     private final ProtocolRunner runner;
     private final Raft raft;
@@ -32,6 +38,9 @@ public final class MembershipCoordinator {
     private final MembershipTracker tracker;
     private final VersionTracker versions;
     private final ClusterVersionRaiser versionRaiser;
+
+    /** The members that this leader has warned of, because they cannot read its snapshot. */
+    private final Set<ServerId> refusedReaders = new HashSet<>();
 
     public MembershipCoordinator(
             MemberContext<?> member, ProtocolRunner runner, VersionTracker versions) {
@@ -112,6 +121,19 @@ public final class MembershipCoordinator {
                 : removedMembers.check(expected, next, isCaughtUpLeader());
     }
 
+    /** Returns whether {@code peer} can read a snapshot, and warns once if it cannot. */
+    public boolean checkSnapshotReader(ServerId peer) {
+        String name = "member " + member.inbox().bootGuard().wording().id(peer);
+        String gap = member.inbox().codecs().checkSnapshotReader(peer, name);
+        if (gap != null && refusedReaders.add(peer)) {
+            member.log().log(
+                    LOG,
+                    Level.WARNING,
+                    "a member gets no snapshot: the cluster " + gap + "; upgrade that member");
+        }
+        return gap == null;
+    }
+
     private void startReadRound() {
         var _ = member.reads().offerWithoutApply();
     }
@@ -136,6 +158,7 @@ public final class MembershipCoordinator {
     }
 
     public void onLeaderChanged() {
+        refusedReaders.clear();
         versionRaiser.onLeaderChanged(member.clock().now());
         member.transport().leader(runner.leader().id());
     }

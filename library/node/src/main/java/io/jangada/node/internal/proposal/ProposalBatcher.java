@@ -6,6 +6,7 @@ import io.jangada.raft.Message;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /**
  * Holds a leader's proposals while the previous batch is in flight, like Nagle's algorithm, so that
@@ -39,7 +40,7 @@ public final class ProposalBatcher {
     private long waitNanosMax;
 
     private boolean inFlight;
-    private boolean holdsAllForwards;
+    private BooleanSupplier holdsAllForwards = () -> false;
 
     /**
      * Whether the last check fell within a wait, so that the driver must check again at its end.
@@ -53,15 +54,19 @@ public final class ProposalBatcher {
     }
 
     /** Holds Forward messages also without a wait, so that the leader can read the time first. */
-    void setHoldsAllForwards(boolean holds) {
+    void setHoldsAllForwards(BooleanSupplier holds) {
         holdsAllForwards = holds;
+    }
+
+    boolean hasForwards() {
+        return !forwards.isEmpty();
     }
 
     /**
      * Holds a Forward message for the next batch while batching is active. Returns whether it did.
      */
     public boolean tryHold(DriverInbox.FrameReceived received) {
-        if ((waitNanosMax == 0 && !holdsAllForwards)
+        if ((waitNanosMax == 0 && !holdsAllForwards.getAsBoolean())
                 || !(received.frame().message() instanceof Message.Forward forward)) {
             return false;
         }

@@ -3,6 +3,10 @@ package io.jangada.node.internal.proposal;
 import io.jangada.node.Config;
 import io.jangada.node.Reason;
 import io.jangada.node.internal.apply.Applier;
+import io.jangada.node.internal.apply.NodeState;
+import io.jangada.node.internal.codec.CodecRecord;
+import io.jangada.node.internal.codec.CodecSupport;
+import io.jangada.node.internal.codec.PeerCodecs;
 import io.jangada.node.internal.context.KnownLeader;
 import io.jangada.node.internal.context.MemberContext;
 import io.jangada.node.internal.context.ProtocolRunner;
@@ -15,18 +19,24 @@ import io.jangada.node.internal.session.SessionExpirer;
 import io.jangada.node.internal.storage.WriteAheadLog;
 import io.jangada.node.internal.timing.Phase;
 import io.jangada.node.internal.wire.EntryCodec;
+import io.jangada.node.internal.wire.NodeCommand;
 import io.jangada.node.internal.wire.PeerMessage;
 import io.jangada.node.internal.wire.ProgressMessage.Probe;
 import io.jangada.node.internal.wire.ProposalId;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Message;
+import io.jangada.raft.ServerId;
 import io.jangada.raft.Sizes;
 import io.jangada.raft.Status;
 import io.jangada.raft.internal.Input;
 import io.jangada.raft.internal.Raft;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -51,6 +61,16 @@ public final class ProposalCoordinator<R> {
     private final SessionExpirer sessionExpirer;
     private final EntryPhaseTracker phases;
 
+    // The batch that waits for a round of the clocks: forwards, and own proposals up to a number.
+    private List<DriverInbox.FrameReceived> roundForwards = List.of();
+    private long roundSequence;
+
+    /** This member's proposals up to this number had arrived when the last whole round began. */
+    private long timedSequence;
+
+    /** The codecs that this leader has last recorded, or null until it has checked them. */
+    private @Nullable Map<ServerId, CodecSupport> recordedCodecs;
+
     /** {@code receive} takes the forwards that were held for a batch. */
     public ProposalCoordinator(
             MemberContext<R> member,
@@ -66,11 +86,11 @@ public final class ProposalCoordinator<R> {
         this.wal = member.wal();
         this.applier = member.applier();
         this.proposals = member.proposals();
-        this.time = new TimeProposer(member, runner, this::proposeNodeCommand);
-        this.forwarder =
-                new ProposalForwarder<>(
-                        member, commands -> step(time.stamp(commands)), this::maySend);
-        batcher.setHoldsAllForwards(time.isTimed());
+        this.forwarder = new ProposalForwarder<>(member, this::stepCommands, this::maySend);
+        this.time =
+                new TimeProposer(
+                        member, runner, this::proposeNodeCommand, forwarder::neededVersion);
+        batcher.setHoldsAllForwards(time::holdsForwards);
         this.phases = new EntryPhaseTracker(member);
         this.forwardTimeout = new ForwardTimeout(config.core().electionTimeoutMin());
         this.proposalLimit =
@@ -111,8 +131,16 @@ public final class ProposalCoordinator<R> {
         forwarder.collect();
         updateBatcher();
         boolean due = batcher.checkDue(now, forwarder.unsentCount(), proposals.completedSingles());
-        boolean proposed = time.poll(due);
-        proposed |= due && !time.holdsCommands() && propose(now);
+        boolean proposed = (ticked || recordedCodecs == null) && recordCodecs();
+        proposed |=
+                switch (time.updateMode()) {
+                    case PLAIN -> due && propose(now, batcher.release(now), Long.MAX_VALUE);
+                    case TIMED -> proposeWithTime(now, due);
+                    case WAIT -> due && ticked && time.onCommandsWaiting();
+                };
+        if (due && time.isOverdue()) {
+            var _ = batcher.release(now); // Their senders resend the forwards.
+        }
         if (proposed) {
             updateBatcher();
         }
@@ -149,11 +177,49 @@ public final class ProposalCoordinator<R> {
                 && proposals.pending() > forwarder.unsentCount();
     }
 
-    private boolean propose(long now) {
-
-        List<DriverInbox.FrameReceived> forwards = batcher.release(now);
+    private boolean propose(long now, List<DriverInbox.FrameReceived> forwards, long sequenceMax) {
         forwards.forEach(receive);
-        return forwarder.sendBatches(now) || !forwards.isEmpty();
+        return forwarder.sendBatches(now, sequenceMax) || !forwards.isEmpty();
+    }
+
+    /** Commands that arrive during a round wait for the next, or their timers would be short. */
+    private boolean proposeWithTime(long now, boolean due) {
+        long last = forwarder.lastUnsentSequence();
+        boolean hasBatch = due && (batcher.hasForwards() || last > timedSequence);
+        boolean started = time.tryStartRound(hasBatch);
+        if (started) {
+            roundForwards = hasBatch ? batcher.release(now) : List.of();
+            roundSequence = hasBatch ? last : 0;
+        }
+        if (!time.tryEndRound()) {
+            return (due && forwarder.sendBatches(now, timedSequence)) || started;
+        }
+        timedSequence = Math.max(timedSequence, roundSequence);
+        List<DriverInbox.FrameReceived> forwards = roundForwards;
+        roundForwards = List.of();
+        propose(now, forwards, timedSequence);
+        return true;
+    }
+
+    /** Appends what the members can read, if the log says otherwise. Returns whether it has. */
+    private boolean recordCodecs() {
+        NodeState state = applier.state();
+        if (!leader.isSelfAndCaughtUp(applier.lastApplied())
+                || state.clusterVersion() < PeerCodecs.CLUSTER_VERSION) {
+            return false;
+        }
+        recordedCodecs = Objects.requireNonNullElse(recordedCodecs, state.codecs().members());
+        Map<ServerId, CodecSupport> known = member.inbox().codecs().toRecord();
+        var entry =
+                new NodeCommand.RecordCodecs(PeerCodecs.CLUSTER_VERSION, new CodecRecord(known, 1));
+        if (known.isEmpty()
+                || known.equals(recordedCodecs)
+                || member.isDiskFull()
+                || !proposeNodeCommand(EntryCodec.encode(entry))) {
+            return false;
+        }
+        recordedCodecs = known;
+        return true;
     }
 
     private boolean maySend() {
@@ -212,6 +278,10 @@ public final class ProposalCoordinator<R> {
                         new ProposalId(member.config().self(), member.boot(), 0), content));
     }
 
+    private void stepCommands(List<Payload> commands) {
+        step(time.stamp(commands));
+    }
+
     private void step(List<Payload> commands) {
         runner.step(new ProtocolInput.Core(new Input.Propose(0, sizesOf(commands)), commands));
     }
@@ -249,6 +319,9 @@ public final class ProposalCoordinator<R> {
     /** Also called when the same leader starts a new term, which may lose proposals too. */
     public void onLeaderChanged() {
         time.onLeaderChanged();
+        roundForwards = List.of();
+        timedSequence = 0;
+        recordedCodecs = null;
         sessionExpirer.restartTimers();
         forwarder.unblock();
         if (leader.id() != null) {

@@ -2,6 +2,8 @@ package io.jangada.node.internal.proposal;
 
 import io.jangada.node.Config;
 import io.jangada.node.Reason;
+import io.jangada.node.internal.apply.NodeState;
+import io.jangada.node.internal.codec.PeerCodecs;
 import io.jangada.node.internal.context.MemberContext;
 import io.jangada.node.internal.queue.ForwardWindow;
 import io.jangada.node.internal.queue.PendingProposal;
@@ -9,6 +11,7 @@ import io.jangada.node.internal.queue.PendingProposals;
 import io.jangada.node.internal.timing.Phase;
 import io.jangada.node.internal.wire.EntryCodec;
 import io.jangada.node.internal.wire.Fragment;
+import io.jangada.node.internal.wire.NodeCommand;
 import io.jangada.node.internal.wire.ProposalId;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Refusal;
@@ -17,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -29,6 +33,7 @@ import java.util.function.Consumer;
 public final class ProposalForwarder<R> {
     private final Config config;
     private final long boot;
+    private final NodeState state;
     private final PendingProposals<R> proposals;
     private final Consumer<List<Payload>> propose;
     private final BooleanSupplier condition;
@@ -51,6 +56,7 @@ public final class ProposalForwarder<R> {
             MemberContext<R> member, Consumer<List<Payload>> propose, BooleanSupplier condition) {
         this.config = member.config();
         this.boot = member.boot();
+        this.state = member.applier().state();
         this.proposals = member.proposals();
         this.propose = propose;
         this.condition = condition;
@@ -107,6 +113,24 @@ public final class ProposalForwarder<R> {
         return unsentQueue.size();
     }
 
+    /** The sequence number of the newest unsent proposal, or 0. */
+    long lastUnsentSequence() {
+        return unsentQueue.isEmpty() ? 0 : unsentQueue.getLast().sequence;
+    }
+
+    /** The highest version of the codec that an unsent proposal needs. */
+    int neededVersion() {
+        return highestVersion(unsentQueue);
+    }
+
+    private int highestVersion(Collection<PendingProposal<R>> commands) {
+        int version = 1;
+        for (PendingProposal<R> pending : commands) {
+            version = Math.max(version, pending.codecVersion);
+        }
+        return version;
+    }
+
     /** Tells the listeners of the unsent proposals what holds them back. */
     void enterUnsent(Phase phase) {
         if (proposals.hasHadPhaseListener()) {
@@ -136,10 +160,15 @@ public final class ProposalForwarder<R> {
      * Sends the queued proposals while the condition holds. The driver stops sending while its own
      * disk is far behind: the other members can commit without that disk, so nothing else would
      * bound its queue.
+     *
+     * @param sequenceMax later proposals stay in the queue
      */
-    public boolean sendBatches(long now) {
+    boolean sendBatches(long now, long sequenceMax) {
         boolean worked = false;
-        while (!blocked && !unsentQueue.isEmpty() && condition.getAsBoolean()) {
+        while (!blocked
+                && !unsentQueue.isEmpty()
+                && unsentQueue.element().sequence <= sequenceMax
+                && condition.getAsBoolean()) {
             if (unsentQueue.element().fragmented) {
                 if (!sendFragment(now)) {
                     break;
@@ -151,7 +180,7 @@ public final class ProposalForwarder<R> {
             if (window.isFull()) {
                 break;
             }
-            List<PendingProposal<R>> batch = nextBatch();
+            List<PendingProposal<R>> batch = nextBatch(sequenceMax);
             if (batch.isEmpty()) {
                 break;
             }
@@ -161,7 +190,7 @@ public final class ProposalForwarder<R> {
             }
             rejection = null;
             sent = false;
-            propose.accept(payloads);
+            propose.accept(withVersion(highestVersion(batch), payloads));
             if (sent && forwarded) {
                 countInWindow(batch);
                 batch.forEach(pending -> pending.enter(Phase.QUORUM));
@@ -187,7 +216,7 @@ public final class ProposalForwarder<R> {
             return false;
         }
         sent = false;
-        propose.accept(List.of(EntryCodec.encode(fragment)));
+        propose.accept(withVersion(pending.codecVersion, List.of(EntryCodec.encode(fragment))));
         if (sent) {
             pending.everSent = true;
             fragments.onSent(fragment);
@@ -197,6 +226,18 @@ public final class ProposalForwarder<R> {
         }
         blocked = !sent;
         return sent;
+    }
+
+    /** An older codec may decode a newer command, so the log says which version it needs. */
+    private List<Payload> withVersion(int codecVersion, List<Payload> commands) {
+        if (codecVersion == 1 || state.clusterVersion() < PeerCodecs.CLUSTER_VERSION) {
+            return commands;
+        }
+        List<Payload> marked = new ArrayList<>(commands);
+        marked.addFirst(
+                EntryCodec.encode(
+                        new NodeCommand.UseCodec(PeerCodecs.CLUSTER_VERSION, codecVersion)));
+        return marked;
     }
 
     private void countInWindow(List<PendingProposal<R>> batch) {
@@ -242,13 +283,13 @@ public final class ProposalForwarder<R> {
     }
 
     /** Takes as many commands and bytes as fit into one message, but at least one command. */
-    private List<PendingProposal<R>> nextBatch() {
+    private List<PendingProposal<R>> nextBatch(long sequenceMax) {
         List<PendingProposal<R>> batch =
                 new ArrayList<>(Math.min(unsentQueue.size(), config.core().appendEntriesMax()));
         long bytes = 0;
         while (batch.size() < config.core().appendEntriesMax()) {
             PendingProposal<R> next = unsentQueue.peek();
-            if (next == null || next.fragmented) {
+            if (next == null || next.fragmented || next.sequence > sequenceMax) {
                 break;
             }
             if (next.expired) {

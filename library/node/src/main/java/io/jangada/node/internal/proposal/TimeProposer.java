@@ -1,5 +1,7 @@
 package io.jangada.node.internal.proposal;
 
+import io.jangada.node.ClusterVersion;
+import io.jangada.node.internal.codec.PeerCodecs;
 import io.jangada.node.internal.context.MemberContext;
 import io.jangada.node.internal.context.ProtocolRunner;
 import io.jangada.node.internal.timer.QuorumClock;
@@ -15,11 +17,13 @@ import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 
 /**
- * Writes the time into the leader's log: before each batch of commands, and when a timer is due. It
- * does nothing unless the state machine is timed. Owned by the driver.
+ * Writes the time into the leader's log: before each batch of commands, and when a timer is due.
+ * Each takes one round of the {@link QuorumClock}. The first time waits until every member has a
+ * timed state machine. Owned by the driver.
  */
 public final class TimeProposer {
     private static final System.Logger LOG = System.getLogger(TimeProposer.class.getName());
@@ -27,36 +31,59 @@ public final class TimeProposer {
     /** Keeps the driver's deadline from overflowing. */
     private static final long SLEEP_MILLIS_MAX = TimeUnit.DAYS.toMillis(365);
 
+    /** What this member does with commands. */
+    enum Mode {
+        /** Appends or forwards them as they are. */
+        PLAIN,
+        /** Appends them behind a time that it has read after their arrival. */
+        TIMED,
+        /** Holds them, since they may need a time that they would not get. */
+        WAIT
+    }
+
     private final MemberContext<?> member;
     private final ProtocolRunner runner;
     private final Predicate<Payload> propose;
+    private final IntSupplier neededVersion;
     private final boolean timed;
     private final TimerTable table;
+    private final PeerCodecs codecs;
     private final QuorumClock clock;
 
-    /** Whether commands or a timer wait in this turn, for the cluster version or for the clocks. */
-    private boolean waiting;
+    private Mode mode = Mode.PLAIN;
+    private boolean inRound;
 
-    private long waitingSinceNanos;
+    /** When the mode has changed, or the round has begun. */
+    private long sinceNanos;
+
     private boolean warned;
 
-    /** The time that the leader has last read, and when. */
-    private long millis;
+    /** The time that the leader has last read in its term, and when. */
+    private long millis = TimerTable.NO_TIME;
 
     private long readNanos;
 
     /** The leader's last entry for a due timer. */
     private long firedIndex;
 
-    /** The driver need not wake before this, since the last attempt has failed. */
+    /** No round for a timer begins before this, since the last one could not fire it. */
     private long retryNanos;
 
-    TimeProposer(MemberContext<?> member, ProtocolRunner runner, Predicate<Payload> propose) {
+    /**
+     * @param neededVersion the highest version of the codec that an unsent command needs
+     */
+    TimeProposer(
+            MemberContext<?> member,
+            ProtocolRunner runner,
+            Predicate<Payload> propose,
+            IntSupplier neededVersion) {
+        this.neededVersion = neededVersion;
         this.member = member;
         this.runner = runner;
         this.propose = propose;
         this.timed = member.applier().entries().timers().isTimed();
         this.table = member.applier().entries().timers().table();
+        this.codecs = member.inbox().codecs();
         this.retryNanos = timed ? member.clock().now() : 0;
         this.clock =
                 new QuorumClock(
@@ -67,63 +94,129 @@ public final class TimeProposer {
                         retryNanos);
     }
 
-    boolean isTimed() {
-        return timed;
+    /** Call it in each turn, before any command is appended. */
+    Mode updateMode() {
+        if (timed) {
+            clock.observeLogged(table.millis(), member.clock().now());
+        }
+        Mode next = chooseMode();
+        if (next != mode) {
+            mode = next;
+            inRound = false;
+            sinceNanos = member.clock().now();
+        }
+        return mode;
+    }
+
+    private Mode chooseMode() {
+        boolean leads = runner.leader().isSelf();
+        boolean replays = leads && !isCaughtUpLeader();
+        if (!timed) {
+            // If the log has a time, this member stops there. It must append nothing before that.
+            return replays && codecs.hasTimedPeer() ? Mode.WAIT : Mode.PLAIN;
+        }
+        if (table.millis() != TimerTable.NO_TIME || millis != TimerTable.NO_TIME) {
+            return leads ? Mode.TIMED : Mode.PLAIN;
+        }
+        if (replays || member.applier().state().clusterVersion() < ClusterVersion.MINIMUM) {
+            return Mode.WAIT;
+        }
+        ServerId untimed = codecs.findUntimed();
+        if (untimed == null && leads) {
+            return Mode.TIMED;
+        }
+        return codecs.mayNeedTime(untimed, neededVersion.getAsInt()) ? Mode.WAIT : Mode.PLAIN;
+    }
+
+    private boolean isCaughtUpLeader() {
+        return runner.leader().isSelfAndCaughtUp(member.applier().lastApplied());
+    }
+
+    /** Whether forwarded commands must pass {@link ProposalCoordinator#dispatch}. */
+    boolean holdsForwards() {
+        return timed || mode == Mode.WAIT;
+    }
+
+    /** Whether commands have waited for an election timeout. */
+    boolean isOverdue() {
+        return (inRound || mode == Mode.WAIT)
+                && member.clock().now() - sinceNanos >= member.electionTimeoutNanos();
     }
 
     /**
-     * Reads the time if commands or a timer need it, and fires the timer. Call it in each turn,
-     * before any command is appended. Returns whether it has sent anything.
+     * Called at each tick at which commands {@linkplain Mode#WAIT wait}. Returns whether it has
+     * sent anything.
      */
-    boolean poll(boolean hasCommands) {
-        if (!timed) {
+    boolean onCommandsWaiting() {
+        if (!timed
+                || runner.leader().id() == null
+                || member.applier().state().clusterVersion() < ClusterVersion.MINIMUM) {
             return false;
         }
-        long loggedMillis = table.millis();
-        long now = member.clock().now();
-        clock.observeLogged(loggedMillis, now);
-        boolean raised = isVersionRaised();
-        boolean needed =
-                runner.leader().isSelf()
-                        ? hasCommands || nanosUntilDeadline(now) <= 0
-                        : hasCommands && !raised;
-        if (!needed) {
-            waiting = false;
-            return false;
+        ServerId untimed = codecs.findUntimed();
+        if (untimed == null && !runner.leader().isSelf()) {
+            // The leader writes its first time before this entry, which has no effect.
+            var _ = propose.test(EntryCodec.emptyEntry(member.config().self(), member.boot()));
+            return true;
         }
-        waitingSinceNanos = waiting ? waitingSinceNanos : now;
-        waiting = true;
-        boolean sent = raised && readTime(now);
-        if (!waiting && millis >= table.nextDeadlineMillis() && mayFire()) {
-            sent |= !member.isDiskFull() && fire();
+        if (untimed != null && !warned && isOverdue()) {
+            warned = true;
+            member.log().log(
+                    LOG,
+                    Level.WARNING,
+                    "commands wait because they may use timers, and member %s has no TimedStateMachine or an older codec; upgrade or remove that member"
+                            .formatted(member.inbox().bootGuard().wording().id(untimed)));
         }
-        boolean failed = waiting || nanosUntilDeadline(now) <= 0;
-        retryNanos = failed ? now + member.config().tick() : now;
-        warnOfVersion();
-        return sent;
+        return false;
     }
 
-    private boolean readTime(long now) {
-        long wallMillis = member.clock().wallMillis();
+    /** Begins a round unless one is running, if a batch or a timer needs it. */
+    boolean tryStartRound(boolean hasBatch) {
+        long now = member.clock().now();
+        if (inRound || (!hasBatch && nanosUntilDue(now) > 0)) {
+            return false;
+        }
+        inRound = true;
+        sinceNanos = now;
+        clock.startRound(now, member.clock().wallMillis());
+        return true;
+    }
+
+    /** Ends the round if it has a result, and then fires the timers that are due. */
+    boolean tryEndRound() {
+        if (!inRound) {
+            return false;
+        }
+        long now = member.clock().now();
         Members members = runner.protocol().core().members();
-        millis = clock.read(members, now, wallMillis, table.nextDeadlineMillis());
-        boolean requested = clock.tryRequest(now, wallMillis);
-        if (requested) {
-            long term = runner.protocol().core().durableTerm();
-            for (ServerId peer : members.all()) {
-                if (!peer.equals(member.config().self())) {
-                    member.sender().send(peer, new PeerMessage.ClockRequest(term, clock.round()));
-                }
+        long read = clock.read(members, now, member.clock().wallMillis());
+        if (read == TimerTable.NO_TIME) {
+            if (clock.tryRequest(now)) {
+                requestClocks(members);
+            }
+            return false;
+        }
+        inRound = false;
+        millis = Math.max(read, table.millis());
+        readNanos = now;
+        // The time stands still while the clocks are behind the log.
+        long stillNanos = TimeUnit.MILLISECONDS.toNanos(millis - read);
+        boolean failed = millis >= table.nextDeadlineMillis() && mayFire() && !tryFire();
+        retryNanos = now + Math.min(failed ? Long.MAX_VALUE : stillNanos, member.config().tick());
+        return true;
+    }
+
+    private void requestClocks(Members members) {
+        long term = runner.protocol().core().durableTerm();
+        for (ServerId peer : members.all()) {
+            if (members.isVoter(peer) && !peer.equals(member.config().self())) {
+                member.sender().send(peer, new PeerMessage.ClockRequest(term, clock.round()));
             }
         }
-        readNanos = now;
-        waiting = millis == TimerTable.NO_TIME;
-        millis = waiting ? millis : Math.max(millis, table.millis());
-        return requested;
     }
 
-    private boolean fire() {
-        boolean appended = propose.test(timeEntry());
+    private boolean tryFire() {
+        boolean appended = !member.isDiskFull() && propose.test(timeEntry());
         if (appended) {
             firedIndex = runner.protocol().core().status().lastLogIndex();
         }
@@ -132,64 +225,34 @@ public final class TimeProposer {
 
     /** The table shows what is still due only once the earlier times are applied. */
     private boolean mayFire() {
-        long applied = member.applier().lastApplied();
-        return runner.leader().isSelfAndCaughtUp(applied) && applied >= firedIndex;
+        return isCaughtUpLeader() && member.applier().lastApplied() >= firedIndex;
     }
 
-    private long nanosUntilDeadline(long now) {
-        if (!mayFire() || table.nextDeadlineMillis() == Long.MAX_VALUE) {
+    /** The time until the driver must take a turn; {@link Long#MAX_VALUE} if never. */
+    public long nanosUntilDue(long now) {
+        if (inRound) {
+            return clock.nanosUntilRequest(now);
+        }
+        if (table.nextDeadlineMillis() == Long.MAX_VALUE || !mayFire()) {
             return Long.MAX_VALUE;
         }
         // A replay may have taken the log's time beyond the last reading.
-        if (millis < table.millis()
-                || clock.awaitsDeadline()
-                || clock.isOutdated(now, member.clock().wallMillis())) {
-            return 0;
+        if (millis < table.millis() || clock.hasStepped(now, member.clock().wallMillis())) {
+            return retryNanos - now;
         }
-        long sleepMillis = Math.min(table.nextDeadlineMillis() - millis, SLEEP_MILLIS_MAX);
-        return TimeUnit.MILLISECONDS.toNanos(Math.max(sleepMillis, 0)) - (now - readNanos);
-    }
-
-    /** The time until the driver must call {@link #poll}; {@link Long#MAX_VALUE} if never. */
-    public long nanosUntilDue(long now) {
-        return timed
-                ? Math.max(waiting ? 0 : nanosUntilDeadline(now), retryNanos - now)
-                : Long.MAX_VALUE;
-    }
-
-    private boolean isVersionRaised() {
-        return member.applier().state().clusterVersion() >= TimerTable.CLUSTER_VERSION;
+        long sleepMillis = Math.clamp(table.nextDeadlineMillis() - millis, 0, SLEEP_MILLIS_MAX);
+        return Math.max(
+                readNanos + TimeUnit.MILLISECONDS.toNanos(sleepMillis) - now, retryNanos - now);
     }
 
     /** Whether this member may append or forward commands. */
     boolean admitsCommands() {
-        return !timed || (isVersionRaised() && !waiting);
-    }
-
-    /** Whether forwarded commands should wait for the time. After that, they are dropped. */
-    boolean holdsCommands() {
-        return waiting && member.clock().now() - waitingSinceNanos < member.electionTimeoutNanos();
-    }
-
-    private void warnOfVersion() {
-        if (!warned
-                && !isVersionRaised()
-                && !holdsCommands()
-                && runner.leader().id() != null
-                && member.applier().lastApplied()
-                        >= runner.protocol().core().status().lastLogIndex()) {
-            warned = true;
-            member.log().log(
-                    LOG,
-                    Level.WARNING,
-                    "commands wait for cluster version 4, which a TimedStateMachine needs; start,"
-                            + " upgrade or remove the members that do not allow it");
-        }
+        return mode == Mode.PLAIN || (mode == Mode.TIMED && millis != TimerTable.NO_TIME);
     }
 
     /** Returns what a leader appends for {@code commands}. The core takes all of it or nothing. */
     List<Payload> stamp(List<Payload> commands) {
-        if (!timed || !runner.leader().isSelf()) {
+        if (mode != Mode.TIMED) {
             return commands;
         }
         List<Payload> stamped = new ArrayList<>(1 + commands.size());
@@ -199,7 +262,7 @@ public final class TimeProposer {
     }
 
     private Payload timeEntry() {
-        return EntryCodec.encode(new NodeCommand.AdvanceTime(TimerTable.CLUSTER_VERSION, millis));
+        return EntryCodec.encode(new NodeCommand.AdvanceTime(ClusterVersion.MINIMUM, millis));
     }
 
     public void onClockRequest(ServerId from, PeerMessage.ClockRequest request) {
@@ -209,12 +272,16 @@ public final class TimeProposer {
     }
 
     public void onClockResponse(ServerId from, PeerMessage.ClockResponse response) {
-        clock.onResponse(from, response.round(), response.millis(), member.clock().now());
+        if (response.term() == runner.protocol().core().durableTerm()) { // A start resets rounds.
+            clock.onResponse(from, response.round(), response.millis());
+        }
     }
 
     void onLeaderChanged() {
-        clock.endRound();
+        inRound = false;
+        millis = TimerTable.NO_TIME;
         firedIndex = 0;
         warned = false;
+        updateMode();
     }
 }

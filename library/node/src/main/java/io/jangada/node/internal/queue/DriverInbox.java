@@ -319,13 +319,14 @@ public final class DriverInbox implements Transport.Receiver, Handshake.Source {
         return Objects.requireNonNull(bootGuard);
     }
 
+    /** Call it before the inbox is shared. */
     public void publishCodecs(PeerCodecs published) {
         codecs = published;
     }
 
     @Override
-    public @Nullable PeerCodecs codecs() {
-        return codecs;
+    public PeerCodecs codecs() {
+        return Objects.requireNonNull(codecs);
     }
 
     @Override

@@ -55,6 +55,9 @@ public final class PendingProposal<R> {
     /** True if the command is split over several log entries. */
     public boolean fragmented;
 
+    /** The version of the application's codec that the command needs. */
+    public int codecVersion = 1;
+
     public long sequence;
 
     /** True if the proposal was sent to the current leader. */

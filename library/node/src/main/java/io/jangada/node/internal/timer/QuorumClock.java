@@ -10,32 +10,20 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
-import java.util.function.ToLongFunction;
 
 /**
  * Chooses the time that a leader writes into the log: the latest that a majority of the voters has
- * reached, so that no minority can move it. Each voter reports its {@link #ownMillis}. The leader
- * extrapolates these readings on its monotonic clock, but never as far as a timer's deadline. Owned
- * by the driver.
+ * reached, so that no minority can move it. Each voter reports its {@link #ownMillis}. Owned by the
+ * driver.
  *
- * <p>The leader reads the clocks in <em>rounds</em>. A round lasts while the leader keeps needing
- * the time, and its own wall clock does not step.
+ * <p>The leader reads the clocks in <em>rounds</em>, and uses only the readings of one round. Their
+ * result lies between the majority's time at the start of the round and that at its end.
  */
 public final class QuorumClock {
-    private static final long REFRESH_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
-    private static final long ROUND_IDLE_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
-    private static final long READING_AGE_NANOS_MAX = 2 * ROUND_IDLE_NANOS_MAX;
-
     /** A larger difference between the wall clock's advance and the monotonic one's is a step. */
     private static final long STEP_MILLIS = 50;
 
-    /** The leader does not wait for silent voters that could change the time by at most this. */
-    private static final long TOLERANCE_MILLIS = 100;
-
-    /**
-     * The log may be this far ahead of a wall clock before the member replaces that clock. The
-     * extrapolation must not reach this, or one fast monotonic clock could run away with the time.
-     */
+    /** The log may be this far ahead of a wall clock before the member replaces that clock. */
     private static final long LEAD_MILLIS_MAX = 5000;
 
     /** A time that a clock had reached by {@code nanos} on this member's monotonic clock. */
@@ -51,32 +39,25 @@ public final class QuorumClock {
     private final Predicate<ServerId> isUnreachable;
     private final long retryNanos;
     private final long waitNanosMax;
-    private final Map<ServerId, Reading> peers = new HashMap<>();
     private long loggedMillis = TimerTable.NO_TIME;
 
     /** The log's time, without the delays with which later entries were applied. */
     private Reading logged;
 
+    // Each voter's first and latest reading in the round.
+    private final Map<ServerId, Long> first = new HashMap<>();
+    private final Map<ServerId, Long> latest = new HashMap<>();
+
     private long round;
-    private boolean inRound;
-    private long roundStartNanos;
+    private long nextRequestNanos;
+    private boolean hasNewResponse;
 
-    /** Whether the last {@link #read} has lacked a response. */
-    private boolean waiting;
-
-    /** The deadline that only the extrapolation had reached at the last {@link #read}, if any. */
-    private long awaitedMillis = TimerTable.NO_TIME;
-
-    /** Whether the next request must not wait for the pause since the last one. */
-    private boolean urgent;
-
-    // This member's clocks at the last request.
-    private long requestNanos;
-    private long requestMillis;
+    // This member's clocks at the start of the round.
+    private long startNanos;
+    private long startMillis;
 
     /**
-     * @param retryNanos the pause between two requests while the time is unknown or a timer waits
-     *     for it
+     * @param retryNanos the longest pause between two requests of a round
      * @param waitNanosMax how long a round waits for silent voters, if the others disagree
      */
     public QuorumClock(
@@ -109,99 +90,86 @@ public final class QuorumClock {
         return loggedMillis - wall > LEAD_MILLIS_MAX ? plausible(logged.at(now)) : wall;
     }
 
-    public void endRound() {
-        inRound = false;
+    public void startRound(long now, long wallMillis) {
+        round++;
+        startNanos = now;
+        startMillis = wallMillis;
+        nextRequestNanos = now;
+        first.clear();
+        latest.clear();
+        first.put(self, ownMillis(now, wallMillis));
     }
 
-    /** Whether there is no round, or this member's wall clock has stepped in it. */
-    public boolean isOutdated(long now, long wallMillis) {
-        long elapsedMillis = TimeUnit.NANOSECONDS.toMillis(now - requestNanos);
-        return !inRound || Math.abs(wallMillis - requestMillis - elapsedMillis) > STEP_MILLIS;
+    /** Whether this member's wall clock has stepped since the last round began. */
+    public boolean hasStepped(long now, long wallMillis) {
+        long elapsedMillis = TimeUnit.NANOSECONDS.toMillis(now - startNanos);
+        return Math.abs(wallMillis - startMillis - elapsedMillis) > STEP_MILLIS;
     }
 
-    /**
-     * Call this after each {@link #read}. If it returns true, ask the voters for their clocks in
-     * this {@link #round}.
-     */
-    public boolean tryRequest(long now, long wallMillis) {
-        long pauseNanos = waiting || awaitsDeadline() ? retryNanos : REFRESH_NANOS;
-        if (!urgent && now - requestNanos < pauseNanos) {
+    /** If this returns true, ask the voters for their clocks in this {@link #round}. */
+    public boolean tryRequest(long now) {
+        if (nanosUntilRequest(now) > 0) {
             return false;
         }
-        urgent = false;
-        requestNanos = now;
-        requestMillis = wallMillis;
+        nextRequestNanos = now + retryNanos;
         return true;
     }
 
-    /** Whether a timer is due by the leader's clock, and waits for the others' responses. */
-    public boolean awaitsDeadline() {
-        return awaitedMillis != TimerTable.NO_TIME;
+    public long nanosUntilRequest(long now) {
+        return nextRequestNanos - now;
     }
 
     public long round() {
         return round;
     }
 
-    public void onResponse(ServerId from, long ofRound, long millis, long now) {
+    public void onResponse(ServerId from, long ofRound, long millis) {
         if (ofRound == round) {
-            peers.put(from, new Reading(plausible(millis), now));
+            first.putIfAbsent(from, plausible(millis));
+            latest.put(from, plausible(millis));
+            hasNewResponse = true;
         }
     }
 
     /**
-     * Returns the time, or {@link TimerTable#NO_TIME} until enough voters have responded.
-     *
-     * @param deadlineMillis the time reaches this only when a majority has reported that it has
+     * Returns the round's result, or {@link TimerTable#NO_TIME} until it has one. A slow clock
+     * among the first responses would shorten timers. The round then goes on until the silent
+     * voters have responded, or the slow clock has reached the latest time that they could prove.
      */
-    public long read(Members members, long now, long wallMillis, long deadlineMillis) {
-        if (isOutdated(now, wallMillis) || now - requestNanos > ROUND_IDLE_NANOS_MAX) {
-            round++;
-            inRound = true;
-            urgent = true;
-            roundStartNanos = now;
-            peers.clear();
+    public long read(Members members, long now, long wallMillis) {
+        latest.put(self, ownMillis(now, wallMillis));
+        long time = reached(members, latest, TimerTable.NO_TIME);
+        long gapMillis = reached(members, first, TimerTable.MILLIS_MAX) - time;
+        if (time == TimerTable.NO_TIME
+                || gapMillis <= 0
+                || now - startNanos >= waitNanosMax
+                || members.all().stream().noneMatch(peer -> mayRespond(members, peer))) {
+            return time;
         }
-        peers.values().removeIf(reading -> now - reading.nanos > READING_AGE_NANOS_MAX);
-        long own = ownMillis(now, wallMillis);
-        long least = reached(members, own, peer -> peer.at(now), TimerTable.NO_TIME);
-        long most = reached(members, own, peer -> peer.at(now), Long.MAX_VALUE);
-        waiting =
-                least == TimerTable.NO_TIME
-                        || (most - least > TOLERANCE_MILLIS
-                                && now - roundStartNanos < waitNanosMax
-                                && members.all().stream().anyMatch(this::mayRespond));
-        long time = least;
-        if (least >= deadlineMillis) {
-            long reported = reached(members, own, Reading::millis, TimerTable.NO_TIME);
-            time = Math.max(reported, deadlineMillis - 1);
+        if (hasNewResponse && TimeUnit.MILLISECONDS.toNanos(gapMillis) < nanosUntilRequest(now)) {
+            nextRequestNanos = now + TimeUnit.MILLISECONDS.toNanos(gapMillis);
         }
-        boolean awaits = time < deadlineMillis && least >= deadlineMillis;
-        urgent |= awaits && awaitedMillis != deadlineMillis;
-        awaitedMillis = awaits ? deadlineMillis : TimerTable.NO_TIME;
-        return waiting ? TimerTable.NO_TIME : plausible(time);
+        hasNewResponse = false;
+        return TimerTable.NO_TIME;
     }
 
-    private boolean mayRespond(ServerId peer) {
-        return !peer.equals(self) && !peers.containsKey(peer) && !isUnreachable.test(peer);
+    private boolean mayRespond(Members members, ServerId peer) {
+        return members.isVoter(peer) && !first.containsKey(peer) && !isUnreachable.test(peer);
     }
 
     /** The time that a quorum has reached if the clocks of silent voters show {@code silent}. */
-    private long reached(Members members, long own, ToLongFunction<Reading> timeOf, long silent) {
-        long time = reached(members.voters(), own, timeOf, silent);
+    private static long reached(Members members, Map<ServerId, Long> readings, long silent) {
+        long time = reached(members.voters(), readings, silent);
         return members.isJoint()
-                ? Math.min(time, reached(members.outgoing(), own, timeOf, silent))
+                ? Math.min(time, reached(members.outgoing(), readings, silent))
                 : time;
     }
 
-    private long reached(
-            Set<ServerId> voters, long own, ToLongFunction<Reading> timeOf, long silent) {
+    private static long reached(Set<ServerId> voters, Map<ServerId, Long> readings, long silent) {
         long[] times = new long[voters.size()];
         int count = 0;
         for (ServerId voter : voters) {
-            Reading peer = peers.get(voter);
-            times[count++] =
-                    voter.equals(self) ? own : peer == null ? silent : timeOf.applyAsLong(peer);
+            times[count++] = readings.getOrDefault(voter, silent);
         }
         Arrays.sort(times);
         return times[(count - 1) / 2];

@@ -3,7 +3,6 @@ package io.jangada.node.internal.timer;
 import io.jangada.node.DurableStateMachine;
 import io.jangada.node.StateMachine;
 import io.jangada.node.TimedStateMachine;
-import io.jangada.node.VersionSupport;
 import io.jangada.node.internal.runtime.MachineCalls;
 import io.jangada.node.internal.session.SavedResults;
 import io.jangada.node.internal.timer.table.TimerTable;
@@ -17,7 +16,10 @@ import org.jspecify.annotations.Nullable;
  * replay takes them from there. Owned by the apply thread.
  */
 public final class TimerApplier {
-    /** Bounds the time that one entry takes. The leader appends another for the rest. */
+    /** From this cluster version on, no timer is due when an entry ends. */
+    private static final int FIRES_ALL_CLUSTER_VERSION = 5;
+
+    /** Below that version, only a time fires timers, and the leader repeats it for the rest. */
     private static final int TIMERS_PER_ENTRY_MAX = 1000;
 
     private final StateMachine<?> machine;
@@ -48,17 +50,12 @@ public final class TimerApplier {
     }
 
     /** Throws {@link IllegalArgumentException} if a member cannot run a timed {@code machine}. */
-    public static void requireUsable(StateMachine<?> machine, VersionSupport versions) {
+    public static void requireUsable(StateMachine<?> machine) {
         if (!(machine instanceof TimedStateMachine<?> timed)) {
             return;
         }
         var _ = tableOf(timed);
         String name = machine.getClass().getName();
-        if (versions.allowed() < TimerTable.CLUSTER_VERSION) {
-            throw new IllegalArgumentException(
-                    "%s has timers, which need cluster version %d, but this member allows only %d"
-                            .formatted(name, TimerTable.CLUSTER_VERSION, versions.allowed()));
-        }
         if (machine instanceof DurableStateMachine && !savesResults(machine)) {
             throw new IllegalArgumentException(
                     name
@@ -86,19 +83,23 @@ public final class TimerApplier {
     }
 
     /** Applies the entry at {@code index}, which holds the time {@code millis}. */
-    public void advance(long index, long millis) {
+    public void advance(long index, long millis, int clusterVersion) {
         TimedStateMachine<?> target = requireTimed();
         table.advanceTo(millis);
         if (!table.hasDueTimer()) {
             return;
         }
         beginEntry();
-        if (saved == null || !saved.wasExecuted(index)) {
+        if (clusterVersion < FIRES_ALL_CLUSTER_VERSION && !isReplayed(index)) {
             for (int i = 0; i < TIMERS_PER_ENTRY_MAX && table.hasDueTimer(); i++) {
                 fire(target, index, table.removeFirst());
             }
         }
-        endEntry(index);
+        endEntry(index, clusterVersion);
+    }
+
+    private boolean isReplayed(long index) {
+        return saved != null && saved.wasExecuted(index);
     }
 
     private void fire(TimedStateMachine<?> target, long index, long id) {
@@ -120,10 +121,19 @@ public final class TimerApplier {
         }
     }
 
-    /** Also stores an entry without changes, so that a replay can tell it from a lost one. */
-    public void endEntry(long index) {
-        if (timed == null) {
+    /**
+     * Fires the timers that are due. It stores an entry without changes too, so that a replay can
+     * tell it from a lost one.
+     */
+    public void endEntry(long index, int clusterVersion) {
+        TimedStateMachine<?> target = timed;
+        if (target == null) {
             return;
+        }
+        if (table.hasDueTimer()
+                && clusterVersion >= FIRES_ALL_CLUSTER_VERSION
+                && !isReplayed(index)) {
+            table.fireAll(id -> fire(target, index, id));
         }
         if (saved != null && table.millis() != TimerTable.NO_TIME) {
             if (!saved.wasExecuted(index)) {

@@ -1,5 +1,7 @@
 package io.jangada.node.internal.wire;
 
+import io.jangada.node.internal.codec.CodecRecord;
+import io.jangada.node.internal.codec.PeerCodecs;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
@@ -29,6 +31,8 @@ public final class EntryCodec {
     private static final int RAISE_VERSION = 1;
     private static final int EXPIRE_SESSIONS = 2;
     private static final int ADVANCE_TIME = 3;
+    private static final int RECORD_CODECS = 4;
+    private static final int USE_CODEC = 5;
 
     private EntryCodec() {}
 
@@ -67,6 +71,18 @@ public final class EntryCodec {
         return finish(to.putLong(time.millis()));
     }
 
+    public static Payload encode(NodeCommand.RecordCodecs codecs) {
+        Bytes body = codecs.record().encode();
+        ByteBuffer to = start(NO_MEMBER, codecs.clusterVersion(), RECORD_CODECS, body.size());
+        body.writeTo(to);
+        return finish(to);
+    }
+
+    public static Payload encode(NodeCommand.UseCodec use) {
+        ByteBuffer to = start(NO_MEMBER, use.clusterVersion(), USE_CODEC, Integer.BYTES);
+        return finish(to.putInt(use.codecVersion()));
+    }
+
     /**
      * Returns an entry without effect that a follower may forward. Sequence numbers start at 1, so
      * every member drops it as a duplicate.
@@ -91,11 +107,20 @@ public final class EntryCodec {
         return new Payload(Payload.Kind.COMMAND, Bytes.owned(written.array()));
     }
 
-    /** Whether a follower may forward the payload: a proposal or a fragment, with a whole id. */
+    /**
+     * Whether a follower may forward the payload: a proposal or a fragment with a whole id, or the
+     * version that they need.
+     */
     public static boolean isForwardable(Payload payload) {
         return payload.kind() == Payload.Kind.COMMAND
                 && payload.size() >= ProposalId.BYTES
-                && payload.bytes().longAt(0) != NO_MEMBER;
+                && (payload.bytes().longAt(0) != NO_MEMBER || isUseOfCodec(payload.bytes()));
+    }
+
+    private static boolean isUseOfCodec(Bytes bytes) {
+        return bytes.size() == ProposalId.BYTES + Integer.BYTES
+                && bytes.longAt(Long.BYTES) == PeerCodecs.CLUSTER_VERSION
+                && bytes.longAt(2 * Long.BYTES) == USE_CODEC;
     }
 
     /**
@@ -163,6 +188,11 @@ public final class EntryCodec {
                     from.remaining() == Long.BYTES
                             ? new NodeCommand.AdvanceTime(version, from.getLong())
                             : malformed(version, "advances the time", from.remaining());
+            case RECORD_CODECS -> decodeRecord(version, Bytes.copyOf(from));
+            case USE_CODEC ->
+                    from.remaining() == Integer.BYTES
+                            ? new NodeCommand.UseCodec(version, from.getInt())
+                            : malformed(version, "names a codec's version", from.remaining());
             default ->
                     new NodeCommand.Unreadable(
                             version, "the node command has the unknown type " + type);
@@ -179,6 +209,14 @@ public final class EntryCodec {
         SortedSet<ServerId> members = new TreeSet<>();
         ids.subList(0, count).forEach(id -> members.add(new ServerId(id)));
         return new NodeCommand.RaiseVersion(version, members);
+    }
+
+    private static NodeCommand decodeRecord(int version, Bytes body) {
+        try {
+            return new NodeCommand.RecordCodecs(version, CodecRecord.decode(body));
+        } catch (IllegalArgumentException invalid) {
+            return malformed(version, "records the codecs", body.size());
+        }
     }
 
     private static List<Long> readLongs(ByteBuffer from) {

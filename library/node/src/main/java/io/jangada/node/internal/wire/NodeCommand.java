@@ -1,5 +1,6 @@
 package io.jangada.node.internal.wire;
 
+import io.jangada.node.internal.codec.CodecRecord;
 import io.jangada.raft.ServerId;
 
 import java.util.List;
@@ -7,7 +8,7 @@ import java.util.SortedSet;
 
 /**
  * A log entry that changes the member's own replicated state, and that the state machine does not
- * see. Only a leader proposes one. It is not deduplicated, so applying it twice must be harmless.
+ * see. It is not deduplicated, so applying it twice must be harmless.
  */
 public sealed interface NodeCommand extends EntryContent {
     /** The cluster version that a member must support to apply the command. */
@@ -21,6 +22,12 @@ public sealed interface NodeCommand extends EntryContent {
 
     /** Raises the replicated time to {@code millis} since 1970, and fires timers that are due. */
     record AdvanceTime(int clusterVersion, long millis) implements NodeCommand {}
+
+    /** Replaces the record of what each member can read. */
+    record RecordCodecs(int clusterVersion, CodecRecord record) implements NodeCommand {}
+
+    /** Precedes commands that need this version of the codec. Their proposer adds it. */
+    record UseCodec(int clusterVersion, int codecVersion) implements NodeCommand {}
 
     /** A malformed command, or one of a later release. A member stops at it. */
     record Unreadable(int clusterVersion, String problem) implements NodeCommand {}

@@ -1,20 +1,19 @@
 package io.jangada.node.internal.timer;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.node.ClusterVersion;
 import io.jangada.node.DurableStateMachine;
 import io.jangada.node.DurableStateMachine.Position;
 import io.jangada.node.OpenSessionOutcome;
 import io.jangada.node.Outcome;
-import io.jangada.node.Reason;
 import io.jangada.node.SessionOutcome;
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.StateMachine;
 import io.jangada.node.TimedStateMachine;
 import io.jangada.node.Timers;
 import io.jangada.node.VersionSupport;
+import io.jangada.node.internal.timer.table.TimerTable;
 import io.jangada.node.session.RequestId;
 import io.jangada.node.session.ResultCodec;
 import io.jangada.node.support.Counter;
@@ -33,13 +32,21 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
+import java.util.stream.LongStream;
 
 /**
  * Whole members, whose drivers run only when they are woken or have asked for a turn. The command
@@ -60,6 +67,11 @@ class TimersTest {
 
     private final Map<Long, Long> timeAt = new HashMap<>();
     private final Map<ServerId, Timers> timers = new HashMap<>();
+
+    /** What each command, and each timer, does beyond that. */
+    private Consumer<Timers> inCommand = _ -> {};
+
+    private ObjLongConsumer<Timers> inTimer = (_, _) -> {};
     private VirtualCluster cluster = new VirtualCluster(1, 3, EVERY_20);
 
     @SuppressWarnings("unchecked") // The proxy has the methods of the machine.
@@ -93,6 +105,7 @@ class TimersTest {
     private void onCommand(Timers own, long index, Bytes command) {
         long millis = own.now().toEpochMilli();
         assertThat(timeAt.computeIfAbsent(index, _ -> millis)).isEqualTo(millis);
+        inCommand.accept(own);
         long id = Long.parseLong(command.text());
         if (id > 0) {
             own.schedule(id, own.now().plusMillis(id));
@@ -103,6 +116,10 @@ class TimersTest {
 
     private void onTimer(Timers own, long index, long id, Counter counter) {
         counter.sum = 31 * counter.sum + index + id;
+        inTimer.accept(own, id);
+        if (id < 0) {
+            return;
+        }
         Firing firing = new Firing(index, id, own.now().toEpochMilli());
         if (!firings.contains(firing)) {
             firings.add(firing);
@@ -177,23 +194,115 @@ class TimersTest {
     }
 
     @Test
-    void rejectsCommandsWhileAMemberHoldsTheVersion() {
-        cluster.versions.put(new ServerId(3), VersionSupport.of("", 3));
-        start();
-        for (VirtualMember each : cluster.all()) {
-            assertThat(cluster.await(each.add(5)))
-                    .isEqualTo(new Outcome.Refused<Long>(Reason.NO_LEADER));
-        }
-        assertThat(timeAt).isEmpty();
-    }
-
-    @Test
     void firesInOrderUnlessCancelledOrReplaced() {
         VirtualMember leader = start();
         List.of(900L, 700L, 500L, -700L).forEach(command -> send(leader, command));
         cluster.run(450 * MS);
         send(leader, 500);
         assertFiredOnAll(900L, 500L);
+    }
+
+    /** Returns the numbers of pending timers that the members see in the next command. */
+    private Set<Integer> pendingInNextCommand() {
+        Set<Integer> sizes = new HashSet<>();
+        inCommand = own -> sizes.add(own.size());
+        send(cluster.leader(), 0);
+        cluster.run(100 * MS);
+        return sizes;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"4, false, 500", "4, true, 500", "5, false, 0", "5, true, 0"})
+    void commandComesAfterAllDueTimersFromVersion5On(int version, boolean durable, int pending) {
+        cluster = durable ? VirtualCluster.durable(1, 3, EVERY_20) : cluster;
+        cluster.all()
+                .forEach(each -> cluster.versions.put(each.id, VersionSupport.of("", version)));
+        VirtualMember leader = start();
+        inCommand =
+                own ->
+                        LongStream.rangeClosed(1, 2500)
+                                .forEach(id -> own.schedule(-id - 1, own.now().plusSeconds(3600)));
+        send(leader, 0);
+        cluster.run(100 * MS);
+        cluster.all().forEach(each -> cluster.wallErrors.put(each.id, YEAR));
+        assertThat(pendingInNextCommand()).containsExactly(pending);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void timersThatAreScheduledForThePastFireBeforeTheNextCommandOfTheBatch(boolean durable) {
+        cluster = durable ? VirtualCluster.durable(1, 3, EVERY_20) : cluster;
+        VirtualMember leader = start();
+        send(leader, 0);
+        cluster.run(100 * MS);
+        Set<Integer> sizes = new HashSet<>();
+        inCommand =
+                own -> {
+                    sizes.add(own.size());
+                    own.schedule(-2, own.now());
+                };
+        inTimer =
+                (own, id) -> {
+                    if (id > -3000) {
+                        own.schedule(id - 1, Instant.EPOCH);
+                    }
+                };
+        List.of(leader.add(0), leader.add(0), leader.add(0)).forEach(cluster::await);
+        assertThat(Objects.requireNonNull(timers.get(leader.id)).size())
+                .as("what a read sees")
+                .isZero();
+        cluster.all().forEach(this::restart);
+        send(cluster.leader(), 0);
+        assertThat(sizes).containsExactly(0);
+        assertFiredOnAll();
+    }
+
+    @Test
+    void timerThatAlwaysRepeatsAtOnceIsPostponed() {
+        cluster = new VirtualCluster(1, 1, EVERY_20);
+        VirtualMember leader = start();
+        inCommand = own -> own.schedule(-2, own.now());
+        AtomicInteger repeats = new AtomicInteger();
+        inTimer =
+                (own, id) -> {
+                    if (repeats.incrementAndGet() <= 1 + TimerTable.CHAINED_TIMERS_MAX) {
+                        own.schedule(id, Instant.EPOCH);
+                    } else if (id < 0) {
+                        own.schedule(1, own.now());
+                    }
+                };
+        long set = send(leader, 0);
+        assertFiredOnAll(1L);
+        assertThat(firings.getFirst().millis()).isGreaterThan(set);
+    }
+
+    /** The commands follow each other within a round trip, and the leader's clock runs fast. */
+    @ParameterizedTest
+    @CsvSource({"0, 0", "20, 0", "0, -40"})
+    void commandSeesATimeBetweenItsStartAndItsEnd(int leaderGainMillis, int followerErrorMillis) {
+        VirtualMember leader = start();
+        send(leader, 0);
+        cluster.wallErrors.put(cluster.follower().id, Duration.ofMillis(followerErrorMillis));
+        List<CompletableFuture<Void>> checks = new ArrayList<>();
+        for (int i = 0; i < 100; i++) {
+            cluster.clockLeads.merge(
+                    leader.id,
+                    Duration.ofMillis(i % 10 == 0 ? leaderGainMillis : 0),
+                    Duration::plus);
+            long sent = cluster.trueMillis();
+            checks.add(
+                    cluster.all()
+                            .get(i % 3)
+                            .add(0)
+                            .thenAccept(outcome ->
+                                    assertThat(
+                                                    timeAt.get(
+                                                            ((Outcome.Applied<Long>) outcome)
+                                                                    .index()))
+                                            .isBetween(sent, cluster.trueMillis())));
+            cluster.run(MS);
+        }
+        checks.forEach(cluster::await);
     }
 
     @Test
@@ -444,12 +553,5 @@ class TimersTest {
         cluster.until(untimed.member::isStopped);
         assertThat(untimed.fatal.toString()).contains("Counter is no TimedStateMachine");
         assertThat(untimed.counter.sum).isZero();
-    }
-
-    @Test
-    void refusesToStartBelowVersion4() {
-        StateMachine<Long> machine = withTimers(cluster.get(1), new Counter());
-        assertThatThrownBy(() -> TimerApplier.requireUsable(machine, VersionSupport.of("", 3)))
-                .hasMessageContaining("need cluster version 4, but this member allows only 3");
     }
 }

@@ -54,7 +54,10 @@ public sealed class MonitoredStateMachine<R> implements StateMachine<R>
     private SnapshotFailures.@Nullable Injector snapshotFailures;
     private long state = INITIAL_STATE;
     private long index;
-    private long firingIndex;
+
+    /** The last entry that has applied a command or fired a timer. */
+    private long calledIndex;
+
     private int clusterVersion = ClusterVersion.INITIAL;
 
     /**
@@ -153,8 +156,8 @@ public sealed class MonitoredStateMachine<R> implements StateMachine<R>
         } else {
             ((TimedStateMachine<R>) machine).onTimer(index, timer);
         }
-        if (index != firingIndex) {
-            firingIndex = index;
+        if (index != calledIndex) {
+            calledIndex = index;
             state = ((state * 31 + timer) * 31 + ((TimerTable) timers()).millis()) ^ index;
             onCommand(index);
         }
@@ -181,6 +184,7 @@ public sealed class MonitoredStateMachine<R> implements StateMachine<R>
         state = (state * 31 + command.hashCode()) * 31 + resultDigest;
         state += clusterVersion - ClusterVersion.INITIAL;
         state = state ^ (state >>> 31) ^ index;
+        calledIndex = index;
         onCommand(index);
         oracle.applied(id, index, command, state == 0 ? 1 : state);
         checkUserInvariant("after entry " + index);

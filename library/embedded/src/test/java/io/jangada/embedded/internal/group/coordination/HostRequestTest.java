@@ -20,7 +20,7 @@ class HostRequestTest {
                     STALE,
                     true,
                     false,
-                    new CodecSupport("amount", 2, false),
+                    new CodecSupport("amount", 2, false, false),
                     List.of("7", "http://a:1"));
 
     @Test

@@ -13,6 +13,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongConsumer;
 
 /**
  * The replicated time and the pending timers. Times are milliseconds since 1970. The apply thread
@@ -32,6 +33,9 @@ public class TimerTable {
     /** The end of the year 9999. The time stops there, so a later deadline never comes. */
     public static final long MILLIS_MAX = 253_402_300_799_999L;
 
+    /** Ends {@link #fireAll} for a state machine whose timers keep scheduling due ones. */
+    public static final int CHAINED_TIMERS_MAX = 1_000_000;
+
     /** Stands for a deadline among the changes of an entry. */
     private static final long REMOVED = -1;
 
@@ -43,6 +47,9 @@ public class TimerTable {
 
     /** What the current entry has changed; null between entries. */
     private @Nullable List<Entry> changes;
+
+    /** How many more timers may be scheduled for a time that has been reached. */
+    private long chainedLeft = Long.MAX_VALUE;
 
     private volatile long millis = NO_TIME;
     private volatile long nextDeadlineMillis = Long.MAX_VALUE;
@@ -67,7 +74,8 @@ public class TimerTable {
                     "cannot schedule timer %d: %d are pending, which is Timers.SIZE_MAX"
                             .formatted(id, size()));
         }
-        changed.add(put(new Entry(id, Math.max(deadlineMillis, 0))));
+        boolean postponed = deadlineMillis <= millis && chainedLeft-- <= 0;
+        changed.add(put(new Entry(id, postponed ? millis + 1 : Math.max(deadlineMillis, 0))));
     }
 
     public boolean cancel(long id) {
@@ -125,6 +133,18 @@ public class TimerTable {
 
     public boolean hasDueTimer() {
         return nextDeadlineMillis <= millis;
+    }
+
+    /** Fires timers until none is due, including those that {@code onTimer} schedules. */
+    public void fireAll(LongConsumer onTimer) {
+        chainedLeft = CHAINED_TIMERS_MAX;
+        try {
+            while (hasDueTimer()) {
+                onTimer.accept(removeFirst());
+            }
+        } finally {
+            chainedLeft = Long.MAX_VALUE;
+        }
     }
 
     /** Removes the earliest timer, and returns its id. */
