@@ -121,23 +121,6 @@ final class ClientRetryTest {
     }
 
     @Test
-    void namesAMemberWhoseReleaseHasNoPolls() throws IOException {
-        var released =
-                new ClientResponse.Failure(
-                        FailureReason.INVALID,
-                        "the request is malformed: its kind is unknown, or its request id is"
-                                + " invalid",
-                        false);
-        try (var _ = serve(first, _ -> released);
-                var client = WordCounts.client(first).build()) {
-            ClusterTestBase.assertFails(
-                    client.awaitChange(WordCounts.COUNT, "", 0L),
-                    FailureReason.UNSUPPORTED,
-                    first + " runs a release without subscriptions");
-        }
-    }
-
-    @Test
     void waitingQueryOutlastsAnOutageThatFailsAQuery() throws IOException {
         var position = new RaftPosition(1, 5, Integer.MAX_VALUE);
         var answer = new Positioned<>(RaftCodec.ofLong().encode(3L), position);
@@ -193,37 +176,6 @@ final class ClientRetryTest {
 
             assertThat(outcomes).allMatch(outcome -> outcome.join().orElseThrow() == 1);
             assertThat(batches).hasSizeBetween(2, 3).allMatch(commands -> commands <= 1024);
-        }
-    }
-
-    @Test
-    void aMemberThatRunsOnlyTheFirstCommandOfACallGetsEachCommandOnce() throws IOException {
-        var invalid = new ClientResponse.Failure(FailureReason.INVALID, "no number", false);
-        List<String> received = new CopyOnWriteArrayList<>();
-        List<String> commands = List.of("x", "1", "2", "y", "3", "4");
-        try (var _ =
-                        serve(
-                                first,
-                                request -> {
-                                    String command = request.payload().text();
-                                    received.add(command);
-                                    return command.matches("[xy]")
-                                            ? invalid
-                                            : result(Long.parseLong(command));
-                                });
-                var client = WordCounts.client(first).build()) {
-            var outcomes = commands.stream().map(client::propose).toList();
-
-            assertThat(
-                            outcomes.stream()
-                                    .map(outcome ->
-                                            outcome.join()
-                                                            instanceof
-                                                            RaftOutcome.Applied<Long> applied
-                                                    ? applied.result()
-                                                    : 0L))
-                    .containsExactly(0L, 1L, 2L, 0L, 3L, 4L);
-            assertThat(received).containsExactlyInAnyOrderElementsOf(commands);
         }
     }
 

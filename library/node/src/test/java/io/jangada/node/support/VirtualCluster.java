@@ -131,9 +131,7 @@ public final class VirtualCluster {
             if (guarded) {
                 guard.onHandshakeStarted();
             }
-            if (!versions.isEmpty()) {
-                running.values().forEach(this::exchangeVersions);
-            }
+            running.values().forEach(this::exchangeVersions);
         }
 
         private BootGuard openGuard(RecoveryResult.Recovered storage) {
@@ -364,6 +362,8 @@ public final class VirtualCluster {
     /** The number of upcoming forwards to delay by half a second. */
     public int lateForwards;
 
+    private boolean founded;
+
     /** The number of forwards sent. */
     public int forwards;
 
@@ -373,7 +373,7 @@ public final class VirtualCluster {
     /** An action for each member that runs once, right after that member next reads its clock. */
     public final TreeMap<ServerId, Runnable> afterClock = new TreeMap<>();
 
-    /** The versions of members that start from now on. While it is empty, none are advertised. */
+    /** The versions of members that start from now on. */
     public final TreeMap<ServerId, VersionSupport> versions = new TreeMap<>();
 
     /** The result codec of members that start from now on. */
@@ -601,7 +601,15 @@ public final class VirtualCluster {
 
     public VirtualMember leader() {
         until(() -> findLeader() != null);
+        // The founding ends with the raise of the version. A test may have stopped a member.
+        long deadline = now + 200 * MILLISECOND;
+        until(() -> founded || now > deadline || all().stream().allMatch(VirtualCluster::serves));
+        founded = true;
         return java.util.Objects.requireNonNull(findLeader());
+    }
+
+    private static boolean serves(VirtualMember one) {
+        return one.member.driver.versions().isSettled();
     }
 
     private @Nullable VirtualMember findLeader() {

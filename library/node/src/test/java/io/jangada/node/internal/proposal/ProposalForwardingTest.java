@@ -87,8 +87,8 @@ class ProposalForwardingTest {
         CompletableFuture<Outcome<Long>> next = follower.add(10);
         world.run(30 * MS);
 
-        assertThat(next).isCompletedWithValue(new Outcome.Applied<>(2, 10L));
-        assertThat(lost).isCompletedWithValue(new Outcome.Applied<>(3, 11L));
+        assertThat(next).isCompletedWithValue(new Outcome.Applied<>(3, 10L));
+        assertThat(lost).isCompletedWithValue(new Outcome.Applied<>(4, 11L));
         assertThat(world.forwards).isEqualTo(3);
     }
 
@@ -101,8 +101,8 @@ class ProposalForwardingTest {
         CompletableFuture<Outcome<Long>> next = follower.add(10);
         world.run(1_000 * MS);
 
-        assertThat(next).isCompletedWithValue(new Outcome.Applied<>(2, 10L));
-        assertThat(late).isCompletedWithValue(new Outcome.Applied<>(3, 11L));
+        assertThat(next).isCompletedWithValue(new Outcome.Applied<>(3, 10L));
+        assertThat(late).isCompletedWithValue(new Outcome.Applied<>(4, 11L));
         assertThat(world.all()).allMatch(one -> one.counter.sum == 11);
         assertThat(world.leader().member.stats().duplicatesDropped()).isEqualTo(1);
     }
@@ -172,7 +172,7 @@ class ProposalForwardingTest {
         follower.member.receiver().lost(leader.id);
         world.run(30 * MS);
 
-        assertThat(result).isCompletedWithValue(new Outcome.Applied<>(2, 1L));
+        assertThat(result).isCompletedWithValue(new Outcome.Applied<>(3, 1L));
     }
 
     @Test

@@ -129,7 +129,7 @@ final class PeerRepairTest extends DurableClusterTestBase {
         VirtualMember leader = world.leader();
         world.lost = message -> message instanceof Message.AppendEntries;
         var _ = leader.add(B);
-        world.run(1000 * MS);
+        world.run(50 * MS);
         damage(leader, B);
         restartAll(); // Only the member with the longest log can win, and it cannot hand over.
         long last = world.get((int) leader.id.value()).member.status().lastLogIndex();

@@ -296,7 +296,7 @@ final class SessionTest {
         start();
         cluster.codec = null;
         VirtualMember plain = cluster.restart(cluster.follower());
-        cluster.until(() -> plain.member.clusterVersion() == 2);
+        cluster.until(() -> plain.member.clusterVersion() == ClusterVersion.LATEST);
         assertUnsupportedAt(plain);
     }
 

@@ -42,7 +42,6 @@ class DurableResultsTest extends DurableClusterTestBase {
             world.restart(one);
         }
         VirtualMember leader = world.leader();
-        world.until(() -> leader.member.clusterVersion() == 2);
         OpenSessionOutcome opened = world.await(leader.member.openSession(Duration.ofHours(1)));
         RequestId request =
                 requireNonNull(

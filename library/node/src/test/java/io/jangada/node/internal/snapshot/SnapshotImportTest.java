@@ -2,6 +2,7 @@ package io.jangada.node.internal.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.node.ClusterVersion;
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.support.DurableClusterTestBase;
 import io.jangada.node.support.VirtualCluster.VirtualMember;
@@ -94,7 +95,7 @@ class SnapshotImportTest extends DurableClusterTestBase {
         world.restart(empty());
         world.run(10 * MS);
         assertThat(empty().counter.sum).isEqualTo(step == 2 ? 50 : 0);
-        assertThat(empty().member.status().lastApplied()).isEqualTo(step == 2 ? 51 : 0);
+        assertThat(empty().member.status().lastApplied()).isEqualTo(step == 2 ? 52 : 0);
 
         world.partitioned.clear();
         add(1);
@@ -176,7 +177,7 @@ class SnapshotImportTest extends DurableClusterTestBase {
 
     @Test
     void downloadsAFileIfTheMachineCannotImportThatVersion() {
-        empty().storage.importsFromVersion = 2;
+        empty().storage.importsFromVersion = ClusterVersion.LATEST + 1;
         long before = empty().disk.writtenBytes;
 
         awaitSum(empty(), 50);
