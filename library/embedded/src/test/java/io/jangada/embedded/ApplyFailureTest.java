@@ -3,6 +3,7 @@ package io.jangada.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import io.jangada.node.ClusterVersion;
 import io.jangada.node.TimedStateMachine;
 import io.jangada.node.Timers;
 import io.jangada.node.session.RequestId;
@@ -51,7 +52,9 @@ final class ApplyFailureTest extends ClusterTestBase {
         cluster.startFounders(2);
         cluster.add(1, 5);
         RaftNode<Long> one = cluster.node(1);
-        Await.until("cluster version 4", () -> cluster.node(1).status().clusterVersion() == 4);
+        Await.until(
+                "the latest version",
+                () -> cluster.node(1).status().clusterVersion() == ClusterVersion.LATEST);
         RaftSession<Long> session = one.openSession().join();
         var unknown = session.propose(BAD_COMMAND);
 

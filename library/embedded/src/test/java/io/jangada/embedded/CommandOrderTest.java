@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.embedded.internal.host.LogLimits;
 import io.jangada.embedded.internal.remote.ClientRequest;
 import io.jangada.embedded.internal.remote.ClientResponse;
+import io.jangada.node.ClusterVersion;
 import io.jangada.node.RaftCodec;
 import io.jangada.node.TypedStateMachine;
 import io.jangada.node.session.RequestId;
@@ -106,7 +107,8 @@ final class CommandOrderTest extends ClusterTestBase {
                 var second = member(2, 3).start();
                 var third = member(3, 3).start()) {
             List<RaftNode<String>> nodes = List.of(first, second, third);
-            nodes.forEach(node -> Await.until(() -> node.status().clusterVersion() == 4));
+            nodes.forEach(node ->
+                    Await.until(() -> node.status().clusterVersion() == ClusterVersion.LATEST));
             Await.until(() -> first.transferLeadership(1).handle((_, e) -> e == null).join());
             try (var client = client(2);
                     var session = second.openSession().join();

@@ -2,6 +2,7 @@ package io.jangada.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.node.ClusterVersion;
 import io.jangada.node.Readiness;
 import io.jangada.testing.Await;
 
@@ -62,7 +63,9 @@ class FoundingTest {
         cluster.startFounders(3);
         cluster.add(1, 7);
         Await.until("all hellos", () -> cluster.node(1).node().memberVersions().size() == 3);
-        Await.until("version 4", () -> cluster.node(1).status().clusterVersion() == 4);
+        Await.until(
+                "the latest version",
+                () -> cluster.node(1).status().clusterVersion() == ClusterVersion.LATEST);
     }
 
     private RaftNodeBuilder<Long> onNewDisk(long id) {
@@ -140,7 +143,9 @@ class FoundingTest {
         recoverAlone(origin, directory);
         RaftNode<Long> first = cluster.start(cluster.founder(1, 1).directory(directory));
         cluster.add(1, 7);
-        Await.until("version 4", () -> first.status().clusterVersion() == 4);
+        Await.until(
+                "the latest version",
+                () -> first.status().clusterVersion() == ClusterVersion.LATEST);
         for (long id = 2; id <= 3; id++) {
             cluster.start(cluster.joiner(id, 1));
             first.addMember(id, cluster.address(id)).join();
@@ -182,7 +187,9 @@ class FoundingTest {
         cluster.start(cluster.founder(1, 3));
         cluster.start(cluster.founder(2, 3));
         cluster.add(1, 7);
-        Await.until("version 4", () -> cluster.node(1).status().clusterVersion() == 4);
+        Await.until(
+                "the latest version",
+                () -> cluster.node(1).status().clusterVersion() == ClusterVersion.LATEST);
 
         cluster.stop(3);
         cluster.start(cluster.founder(3, 3).cluster("tset"));

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import io.jangada.embedded.RaftOutcome.Applied;
 import io.jangada.embedded.RaftOutcome.Rejected;
 import io.jangada.embedded.RaftOutcome.Unknown;
+import io.jangada.node.ClusterVersion;
 import io.jangada.node.RaftCodec;
 import io.jangada.node.StreamingStateMachine;
 import io.jangada.node.TypedStateMachine;
@@ -168,7 +169,9 @@ class GuideTest extends ClusterTestBase {
                 startFounder(id, directoryWithCertificate(authority, id), a, b, cluster.address(3));
             }
             RaftNode<Long> node = started.getFirst();
-            Await.until("version 4", () -> node.status().clusterVersion() == 4);
+            Await.until(
+                    "the latest version",
+                    () -> node.status().clusterVersion() == ClusterVersion.LATEST);
             startJoiner(directoryWithCertificate(authority, 4), a, b, cluster.address(4));
 
             use(node, counters.getFirst(), cluster.address(4));

@@ -9,6 +9,7 @@ import io.jangada.embedded.internal.member.MembershipRequests;
 import io.jangada.embedded.internal.member.RequestGate;
 import io.jangada.embedded.internal.membership.MembershipChange;
 import io.jangada.node.ChangeOutcome;
+import io.jangada.node.ClusterVersion;
 import io.jangada.node.Config;
 import io.jangada.node.FollowerStatus;
 import io.jangada.node.Frame;
@@ -95,7 +96,9 @@ class MembershipTest extends ClusterTestBase {
     void learnerMovesCatchesUpFromSnapshotAndIsPromoted() throws IOException {
         RaftNode<Long> first = cluster.start(cluster.founder(1, 1).retainedEntries(0));
         cluster.add(1, 42);
-        Await.until("version 4", () -> first.status().clusterVersion() == 4);
+        Await.until(
+                "the latest version",
+                () -> first.status().clusterVersion() == ClusterVersion.LATEST);
         Members alone = first.node().members();
         Members noUrl = alone.withLearner(new ServerId(2));
         Addresses noScheme = Addresses.NONE.with(new ServerId(2), List.of(cluster.address(2)));

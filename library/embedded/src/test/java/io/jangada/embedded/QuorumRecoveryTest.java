@@ -7,6 +7,7 @@ import io.jangada.embedded.internal.LibraryDirectory;
 import io.jangada.embedded.internal.LibraryRecords;
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.host.DataDirectory;
+import io.jangada.node.ClusterVersion;
 import io.jangada.node.internal.storage.NewCluster;
 import io.jangada.node.internal.storage.Recovery;
 import io.jangada.node.internal.storage.RecoveryResult;
@@ -122,7 +123,9 @@ final class QuorumRecoveryTest extends ClusterTestBase {
     void removedMemberServesAsSurvivor() throws IOException {
         cluster.startFounders(2);
         cluster.add(1, 5);
-        Await.until("version 4", () -> cluster.node(2).status().clusterVersion() == 4);
+        Await.until(
+                "the latest version",
+                () -> cluster.node(2).status().clusterVersion() == ClusterVersion.LATEST);
         cluster.node(2).transferLeadership(2).join();
         cluster.node(2).removeMember(2).join();
         cluster.stop(2);

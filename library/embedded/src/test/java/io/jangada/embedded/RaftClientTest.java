@@ -5,6 +5,7 @@ import static io.jangada.embedded.WordCounts.COUNT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import io.jangada.node.ClusterVersion;
 import io.jangada.node.RaftCodec;
 import io.jangada.raft.Bytes;
 import io.jangada.testing.Await;
@@ -46,7 +47,7 @@ final class RaftClientTest extends ClusterTestBase {
             cluster.start(cluster.withFounders(member(id, new WordCounts()), 3));
         }
         long seed = cluster.leader();
-        Await.until(() -> cluster.node(seed).status().clusterVersion() == 4);
+        Await.until(() -> cluster.node(seed).status().clusterVersion() == ClusterVersion.LATEST);
         int count = 1200; // More than a session's window.
         try (var client = WordCounts.client(port(seed)).build()) {
             var outcomes = Stream.generate(() -> client.propose("a")).limit(count).toList();

@@ -2,6 +2,7 @@ package io.jangada.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.node.ClusterVersion;
 import io.jangada.testing.Await;
 
 import org.junit.jupiter.api.Tag;
@@ -42,7 +43,9 @@ final class RunbooksTest extends ClusterTestBase {
     private void followRunbooks() throws IOException {
         for (long id = 1; id <= 3; id++) {
             RaftNode<Long> node = cluster.node(id);
-            Await.until("version 4", () -> node.status().clusterVersion() == 4);
+            Await.until(
+                    "the latest version",
+                    () -> node.status().clusterVersion() == ClusterVersion.LATEST);
         }
         readmitMemberWithLostDisk();
         replaceMember();

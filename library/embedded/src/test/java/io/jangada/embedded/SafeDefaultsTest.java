@@ -3,6 +3,7 @@ package io.jangada.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import io.jangada.node.ClusterVersion;
 import io.jangada.testing.Await;
 import io.jangada.tls.Demands;
 import io.jangada.tls.Identity;
@@ -130,7 +131,9 @@ class SafeDefaultsTest extends ClusterTestBase {
         cluster.startFounders(3);
         cluster.add(3, 1);
         RaftNode<Long> first = cluster.node(1);
-        Await.until("version 4", () -> first.status().clusterVersion() == 4);
+        Await.until(
+                "the latest version",
+                () -> first.status().clusterVersion() == ClusterVersion.LATEST);
         assertFails(first.readmitMember(3), FailureReason.INVALID, "is not refused by member 1");
         cluster.stop(3);
         Path older = root.resolve("older");

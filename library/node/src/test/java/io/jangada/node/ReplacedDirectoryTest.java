@@ -115,14 +115,6 @@ final class ReplacedDirectoryTest {
     }
 
     @Test
-    void readmissionNamesTheClusterVersionThatItNeeds() throws IOException {
-        open(ONE, "member-1");
-        assertThatIllegalStateException()
-                .isThrownBy(() -> node(ONE).readmit(THREE))
-                .withMessageContaining("needs cluster version 2");
-    }
-
-    @Test
     void refusesToClaimAClusterVersionThatThisReleaseLacks() {
         int next = ClusterVersion.LATEST + 1;
         versions = new VersionSupport("", ClusterVersion.INITIAL, next, next);

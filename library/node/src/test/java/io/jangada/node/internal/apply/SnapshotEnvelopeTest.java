@@ -99,7 +99,7 @@ class SnapshotEnvelopeTest {
     void namesBothVersionsOfLaterFormat() {
         assertThatThrownBy(() -> restore(envelope("0700000009abcdef")))
                 .hasMessageContaining(
-                        "at cluster version 9, but release 0.5.0 supports cluster versions 1 to 4");
+                        "at cluster version 9, but its release supports cluster versions 1 to 5");
     }
 
     @Test

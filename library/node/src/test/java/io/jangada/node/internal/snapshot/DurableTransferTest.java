@@ -311,7 +311,6 @@ class DurableTransferTest extends DurableClusterTestBase {
         VirtualMember follower = leaveBehind();
         leader.counter.supportsSnapshots = !cause.equals("no image");
         leader.storage.changesWhenRead = cause.equals("changing image");
-        // These members allow only cluster version 1, so they do not repair each other.
         leader.storage.damaged = cause.equals("damaged state");
         world.run(5_000 * MS);
 

@@ -52,21 +52,13 @@ final class LargeCommandWorldTest {
     /** The set of the commands' numbers. The result of a command is its size. */
     private static final class Numbers implements StateMachine<Integer> {
         private BitSet applied = new BitSet();
-        private boolean versionRaised;
         private @Nullable String violation;
-
-        @Override
-        public void clusterVersionRaised(int version) {
-            versionRaised = true;
-        }
 
         @Override
         public Integer apply(long index, Bytes command) {
             int number = command.buffer().getInt();
             if (!command.equals(command(number, command.size()))) {
                 violation = "entry " + index + " is not a command that was proposed";
-            } else if (command.size() > ENTRY_BYTES_MAX && !versionRaised) {
-                violation = "command " + number + " was split at cluster version 1";
             } else if (applied.get(number)) {
                 violation = "command " + number + " was applied twice";
             } else {

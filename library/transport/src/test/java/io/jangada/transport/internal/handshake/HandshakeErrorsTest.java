@@ -33,7 +33,7 @@ class HandshakeErrorsTest {
                 .setInitialCluster(TestTransport.INITIAL)
                 .setLane(1)
                 .setLowestClusterVersion(1)
-                .setHighestClusterVersion(3)
+                .setHighestClusterVersion(4)
                 .setAllowedClusterVersion(1)
                 .setClusterVersion(1);
     }

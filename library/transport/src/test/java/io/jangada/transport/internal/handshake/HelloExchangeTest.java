@@ -28,7 +28,7 @@ class HelloExchangeTest {
                 .setInitialCluster("a=1,b=2")
                 .setLane(1)
                 .setLowestClusterVersion(1)
-                .setHighestClusterVersion(3)
+                .setHighestClusterVersion(4)
                 .setAllowedClusterVersion(1)
                 .setClusterVersion(1);
     }
