@@ -155,15 +155,7 @@ public final class OfflineTools {
      */
     public static String forceNewCluster(Path directory, String clusterId, long memberId)
             throws IOException {
-        return Long.toHexString(
-                BlockingCall.run(
-                        "forcing a new cluster",
-                        BlockingCall.DEFAULT_TIMEOUT,
-                        new QuorumRecovery(
-                                        new LibraryDirectory(
-                                                Arguments.requireNonNull("directory", directory)),
-                                        clusterId,
-                                        memberId)
-                                ::forceNewCluster));
-    }
+        QuorumRecovery recovery = new QuorumRecovery(new LibraryDirectory(Arguments.requireNonNull("directory", directory)), clusterId, memberId);
+ return Long.toHexString(BlockingCall.run("forcing a new cluster", BlockingCall.DEFAULT_TIMEOUT, call -> recovery.forceNewCluster(call, System.currentTimeMillis())));
+}
 }

@@ -10,7 +10,7 @@ import java.util.Set;
  * member. Instances are immutable.
  */
 public final class RestoreOptions {
-    /** No token and no skipped indexes or terms, from a cluster with the same name. */
+    /** From a cluster with the same name, and without a token. */
     public static final RestoreOptions DEFAULT = new RestoreOptions(RestoreSettings.DEFAULT);
 
     final RestoreSettings settings;
@@ -34,10 +34,9 @@ public final class RestoreOptions {
     }
 
     /**
-     * Continues the log {@code count} indexes after the backup's, up to 2<sup>48</sup>. If clients
-     * remember indexes, as fencing tokens for example, skip more than the old cluster can have used
-     * since the backup.
-     */
+     * Skips at least {@code count} more indexes, up to 2<sup>48</sup>. A restore already skips the lost
+ * ones by the wall clock, so this serves only if that clock has been ahead before.
+ */
     public RestoreOptions withSkippedIndexes(long count) {
         return new RestoreOptions(settings.withSkippedIndexes(count));
     }

@@ -1,5 +1,6 @@
 package io.jangada.node;
 
+import io.jangada.node.internal.lineage.ForkTerms;
 import io.jangada.node.boot.LogPosition;
 import io.jangada.node.internal.apply.NodeState;
 import io.jangada.node.internal.apply.SnapshotEnvelope;
@@ -22,18 +23,18 @@ import io.jangada.raft.internal.HardState;
 import java.io.IOException;
 
 /**
- * Bootstraps a member's data directory from a snapshot, for example to restore a backup. The
- * member's log starts after a snapshot, by default with index 1 and term 1. Give all members of the
- * new cluster the same state and the same configuration; they then behave as if each had applied
- * one committed entry.
+ * Bootstraps a member's data directory from a snapshot, for example to restore a backup. Give all
+ * members of the new cluster the same state and the same configuration.
+ *
+ * <p>The log continues at an index and a term from the wall clock, above those that earlier clusters
+ * have handed out. The members agree on them in their first election, which needs every voter.
  */
 public final class Seed {
     /** The size of the largest state: 64 GiB, less 1 MiB for the member's own state. */
     public static final long STATE_BYTES_MAX =
             (Manifest.CHUNKS_MAX - 1L) * Limits.DEFAULT.chunkBytes();
 
-    private static final long INDEX = 1;
-    private static final long TERM = 1;
+    
 
     private Seed() {}
 
@@ -63,12 +64,14 @@ public final class Seed {
     public static void bootstrap(
             Disk disk, Identity identity, Members members, Image state, int clusterVersion)
             throws IOException {
-        bootstrap(disk, identity, members, state, clusterVersion, new LogPosition(INDEX, TERM));
+        // An election cannot tell how high a learner's seed is, so that starts below all others.
+ LogPosition start = members.isVoter(identity.memberId()) ? ForkTerms.seed(ForkTerms.after(LogPosition.START, System.currentTimeMillis())) : new LogPosition(1, 1);
+ bootstrap(disk, identity, members, state, clusterVersion, start);
     }
 
     /**
      * Like {@link #bootstrap(Disk, Identity, Members, Image, int)}, for a log that starts after
-     * {@code start}. Use it if clients rely on rising indexes or terms, as for fencing tokens.
+     * {@code start}. Indexes and terms then repeat unless {@code start} is above the lost ones.
      *
      * @param start a positive index and term, the same for all members
      * @throws IllegalArgumentException if the version or {@code start} is out of range

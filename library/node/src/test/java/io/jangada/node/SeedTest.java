@@ -101,7 +101,7 @@ class SeedTest {
             }
             assertThat(results.get(1)).endsWith("state++");
             assertThat(one.members()).isEqualTo(TWO);
-            assertThat(one.status().firstLogIndex()).isEqualTo(2);
+            assertThat(one.status().firstLogIndex()).isGreaterThan(1L << 48).isEqualTo(two.status().firstLogIndex());
         }
     }
 

@@ -153,9 +153,12 @@ final class SimProcess implements HostPlatform, LifecycleEnvironment.Timer {
     }
 
     private final class SimScheduler implements AgentScheduler {
-        private final HostBudget budget;
+        /** In the year 2030. */
+ private static final long START_MILLIS = 1_900_000_000_000L;
 
-        SimScheduler(HostBudget budget) {
+ private final HostBudget budget;
+
+ SimScheduler(HostBudget budget) {
             this.budget = budget;
         }
 
@@ -165,7 +168,12 @@ final class SimProcess implements HostPlatform, LifecycleEnvironment.Timer {
         }
 
         @Override
-        public HostBudget budget() {
+ public long wallMillis() {
+ return START_MILLIS + world.run.now() / 1_000_000;
+ }
+
+ @Override
+ public HostBudget budget() {
             return budget;
         }
 

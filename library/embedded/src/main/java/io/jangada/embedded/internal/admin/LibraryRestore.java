@@ -1,5 +1,6 @@
 package io.jangada.embedded.internal.admin;
 
+import io.jangada.node.internal.lineage.ForkTerms;
 import io.jangada.embedded.BackupInfo;
 import io.jangada.embedded.internal.Arguments;
 import io.jangada.embedded.internal.LibraryDirectory;
@@ -53,7 +54,7 @@ public final class LibraryRestore implements BackupRestorer.Target<IOException> 
     /** Writes nothing until the backup has proved intact and {@code machine} has loaded it. */
     public BackupInfo restore(StateMachine<?> machine, BlockingCall call) throws IOException {
         requireEmpty();
-        Plan plan = plan(machine, call);
+        Plan plan = plan(machine, call, System.currentTimeMillis());
         markerText = plan.backup() + "\n";
         try (LibraryDirectory target = new LibraryDirectory(directory)) {
             plan.restorer().restore(target, this, plan.state());
@@ -65,7 +66,7 @@ public final class LibraryRestore implements BackupRestorer.Target<IOException> 
     public record Plan(
             BackupInfo backup, BackupRestorer restorer, BackupRestorer.StateOpener state) {}
 
-    public Plan plan(StateMachine<?> machine, BlockingCall call) throws IOException {
+    public Plan plan(StateMachine<?> machine, BlockingCall call, long wallMillis) throws IOException {
         BackupCheck check = BackupCheck.of(file);
         BackupInfo backup = check.requireSound();
         checkMatchesSettings(backup);
@@ -81,13 +82,10 @@ public final class LibraryRestore implements BackupRestorer.Target<IOException> 
                         options.clusterId(settings.cluster(), backup),
                         settings.config().self(),
                         settings.founders());
-        LogPosition start =
-                new LogPosition(
-                        backup.index() + options.skippedIndexes(),
-                        backup.term() + options.skippedTerms());
-        return new Plan(
+        long term = ForkTerms.after(new LogPosition(backup.index(), backup.term()), wallMillis) + ForkTerms.toSkip(options.skippedIndexes(), options.skippedTerms());
+return new Plan(
                 backup,
-                new BackupRestorer(record, backup.clusterVersion(), start),
+                new BackupRestorer(record, backup.clusterVersion(), ForkTerms.seed(term)),
                 () -> openState(backup));
     }
 

@@ -49,7 +49,7 @@ public final class QuorumRecovery {
     }
 
     /** Returns the new cluster's id. */
-    public long forceNewCluster(BlockingCall call) throws IOException {
+    public long forceNewCluster(BlockingCall call, long wallMillis) throws IOException {
         LibraryVerifier verifier = new LibraryVerifier(directory, null, call);
         try (Disk readOnly = verifier.openReadOnly();
                 directory) {
@@ -65,7 +65,7 @@ public final class QuorumRecovery {
                 interrupted = InterruptedForceCheck.find(readOnly, storage) != null;
             }
             checkSurvivor(storage, interrupted);
-            NewCluster alone = new ForcedCluster(record, ownUrls(record, storage)).create();
+            NewCluster alone = new ForcedCluster(record, ownUrls(record, storage)).create().skippingLostIndexes(wallMillis);
             // The storage accepts only its current and its previous id, and a crash may have left
             // the record at the previous one.
             ClusterRecord before = record.withClusterId(clusterId);

@@ -73,10 +73,13 @@ public record RestoreSettings(
                 Set.of());
     }
 
-    /** Members have the same id only if they start with the same state at the same index. */
+    /**
+ * Members have the same id only if they start with the same state. The prefix keeps out members that
+ * 0.8.0 has restored, whose low indexes could win the first election.
+ */
     public long clusterId(String cluster, BackupInfo backup) {
         return LibraryRecords.digest(
-                "%s %s %d %d %s"
+                "fork %s %s %d %d %s"
                         .formatted(cluster, backup.sha256(), skippedIndexes, skippedTerms, token));
     }
 }

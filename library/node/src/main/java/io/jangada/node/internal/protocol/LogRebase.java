@@ -1,5 +1,6 @@
 package io.jangada.node.internal.protocol;
 
+import io.jangada.node.internal.lineage.ForkTerms;
 import io.jangada.raft.Snapshot;
 import io.jangada.raft.Status;
 import io.jangada.raft.internal.Input;
@@ -10,12 +11,15 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 
 /**
- * Decides at a start whether the log has to begin anew after a durable state machine's position.
+ * Decides at a start whether the log of a sole member has to begin anew at a later index.
  *
- * <p>The machine may hold entries that the log lacks. Peers commit them again, but a sole member
+ * <p>A durable state machine may hold entries that the log lacks. Peers commit them again, but a sole member
  * would give their indexes to new commands, which the machine would skip. Such a member replaces
  * its log with a checkpoint after both, before it campaigns. Members that join later then get the
  * machine's state as a snapshot, since no log leads to it.
+ *
+ * <p>A member that was forced in a term of {@link ForkTerms} does the same to pass the indexes that
+ * the lost members have handed out. It first applies its whole log.
  */
 final class LogRebase {
     private final ProtocolState state;
@@ -27,20 +31,36 @@ final class LogRebase {
     /** The index of the checkpoint that has yet to replace the log, or 0. */
     private long checkpointIndex;
 
+    /** The entry up to which the member applies its log before it captures the checkpoint, or 0. */
+    private long replayIndex;
+
     LogRebase(ProtocolState state, boolean forced) {
         this.state = state;
         this.raft = state.raft;
         this.forced = forced;
     }
 
+    void onStarted() {
+        long last = raft.status().lastLogIndex();
+        if (forced && isSole() && !state.isPrefixLost() && !state.isBlocked()) {
+            long start = ForkTerms.startIndex(raft.term(last));
+            if (start > last) {
+                checkpointIndex = start;
+                replayIndex = last;
+            }
+        }
+    }
+
+    /** The log of a member that may not vote can end in an outdated configuration. */
+    private boolean isSole() {
+        return state.mayVote() && List.copyOf(raft.members().all()).equals(List.of(raft.status().self()));
+    }
+
     /** The machine has stored the entry with this index and term. */
     void onMachineOpened(long index, long term) {
         Status status = raft.status();
         long last = status.lastLogIndex();
-        // The log of a member that may not vote can end in an outdated configuration.
-        boolean sole =
-                state.mayVote() && List.copyOf(raft.members().all()).equals(List.of(status.self()));
-        if (!sole || state.isPrefixLost() || index <= status.snapshotIndex()) {
+        if (!isSole() || state.isPrefixLost() || index <= status.snapshotIndex()) {
             return;
         }
         // No machine has applied a forced configuration yet, even if index and term are the same.
@@ -57,10 +77,27 @@ final class LogRebase {
             state.emit(new ProtocolOutput.MachineMismatched(index, term, evidence));
             return;
         }
-        checkpointIndex = Math.max(last, index) + 1;
+        checkpointIndex = Math.max(checkpointIndex, Math.max(last, index) + 1);
+ replayIndex = 0;
         state.warn(
                 "the state machine has entries up to index %d that the log lacks; the member keeps them, continues after index %d, and ends all client sessions"
                         .formatted(index, checkpointIndex));
+    }
+
+    /** All entries of a forced member count as committed. */
+    void replayLog() {
+        if (isPending() && replayIndex > raft.status().commitIndex()) {
+            state.restoreCommitIndex(replayIndex);
+        }
+    }
+
+    boolean isDue() {
+        return isPending() && state.facts.appliedIndex() >= replayIndex;
+    }
+
+    void onUnsupported() {
+        checkpointIndex = 0;
+        state.warn("the state machine takes no snapshots, so the forced cluster cannot skip the indexes of lost entries");
     }
 
     boolean isPending() {
@@ -85,5 +122,6 @@ final class LogRebase {
     void transcribe(StateCodec codec) {
         forced = codec.flag(forced);
         checkpointIndex = codec.number(checkpointIndex);
+ replayIndex = codec.number(replayIndex);
     }
 }

@@ -47,6 +47,7 @@ public final class Protocol {
     private final PromotionGate promotions;
     private final QuorumLossRule quorumLosses;
     private final LogRebase rebase;
+ private final SeedElectionRule seedElection;
     private Startup startup = Startup.DONE;
 
     private Protocol(Raft raft, ProtocolSettings settings, boolean forced) {
@@ -58,6 +59,7 @@ public final class Protocol {
         this.promotions = new PromotionGate(state);
         this.quorumLosses = new QuorumLossRule(state);
         this.rebase = new LogRebase(state, forced);
+ this.seedElection = new SeedElectionRule(state);
     }
 
     /** Creates a follower from its recovered state. Its timers run from its first step. */
@@ -129,14 +131,19 @@ public final class Protocol {
             case ProtocolInput.MachineOpened(long index, long term) ->
                     rebase.onMachineOpened(index, term);
             case ProtocolInput.RebaseWritten() -> rebase.onCheckpointWritten();
+ case ProtocolInput.RebaseUnsupported() -> rebase.onUnsupported();
             case ProtocolInput.SnapshotAvailable() -> state.lostFollowers.offerSnapshot();
-            case ProtocolInput.Started(var damaged) -> damaged.forEach(state.damaged::add);
+            case ProtocolInput.Started(var damaged) -> {
+ damaged.forEach(state.damaged::add);
+ rebase.onStarted();
+}
             case ProtocolInput.Repair repair -> onRepairInput(repair);
         }
         return state.finishStep();
     }
 
     private void onTurnStarted(boolean tick) {
+ rebase.replayLog();
         if (tick && !holdsElectionTimer(state.facts.admission())) {
             boolean led = state.isLeader();
             state.step(new Input.Tick(coreTime(state.facts.now())));
@@ -195,7 +202,7 @@ public final class Protocol {
                     case Message.AppendEntries append ->
                             !repairs.takeFromLeader(from, append, received.payloads());
                     case Message.TimeoutNow(long term) -> admitTimeoutNow(from, term);
-                    default -> !state.failover.shouldDrop(message);
+                    default -> !state.failover.shouldDrop(message) && seedElection.admit(from, message);
                 };
         if (passes) {
             state.failover.onReceived(from, received);
@@ -348,6 +355,11 @@ public final class Protocol {
         return rebase.checkpoint();
     }
 
+    /** Whether the state machine has the state that {@link #pendingRebase} is to hold. */
+    public boolean isRebaseDue() {
+        return rebase.isDue();
+    }
+
     /**
      * Whether followers that have lost their state wait for a {@link
      * ProtocolInput.SnapshotAvailable}.
@@ -470,5 +482,6 @@ public final class Protocol {
         search.transcribe(codec);
         promotions.transcribe(codec);
         rebase.transcribe(codec);
+ seedElection.transcribe(codec);
     }
 }

@@ -21,7 +21,10 @@ record FullSnapshotStrategy(Protocol protocol, SnapshotSaver saver, Runnable off
      */
     @Override
     public void tick(long now) {
-        if (!protocol.hasLostFollowers() || saver.isNewestCorrupt()) {
+        if (protocol.isRebaseDue()) {
+ saver.requestRebase(now);
+}
+if (!protocol.hasLostFollowers() || saver.isNewestCorrupt()) {
             return;
         }
         Status status = protocol.core().status();

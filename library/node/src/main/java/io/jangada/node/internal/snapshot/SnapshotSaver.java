@@ -1,5 +1,6 @@
 package io.jangada.node.internal.snapshot;
 
+import io.jangada.node.internal.protocol.ProtocolInput;
 import io.jangada.node.Image;
 import io.jangada.node.Reason;
 import io.jangada.node.SaveSnapshotOutcome;
@@ -39,7 +40,8 @@ public final class SnapshotSaver {
     /** A snapshot that waits until {@code term}, the current term when it was taken, is durable. */
     private record DeferredSnapshot(long index, Image image, long term, boolean checkpoint) {}
 
-    private final Raft raft;
+    private final SnapshotContext context;
+ private final Raft raft;
     private final DriverLog log;
     private final SnapshotWorker worker;
     private final Applier<?> applier;
@@ -61,7 +63,8 @@ public final class SnapshotSaver {
     private volatile long completedWrites;
 
     SnapshotSaver(SnapshotContext context, LogRetention retention, Runnable requestTurn, long now) {
-        this.raft = context.raft();
+        this.context = context;
+ this.raft = context.raft();
         this.log = context.log();
         this.worker = context.worker();
         this.applier = context.applier();
@@ -199,11 +202,39 @@ public final class SnapshotSaver {
     public void onCaptured(DriverInbox.SnapshotCaptured event, long now) {
         Image image = event.image();
         requests.onCaptured();
+        Snapshot rebase = context.protocol().pendingRebase();
         if (image == null) {
             requests.completeAll(new SaveSnapshotOutcome.Unsupported());
-            return;
+            if (rebase != null) {
+                context.step(new ProtocolInput.RebaseUnsupported());
+            }
+        } else if (rebase != null) {
+            writeRebase(rebase, event.index() == raft.status().lastLogIndex(), image, false);
+        } else {
+            defer(event.index(), image, false, now);
         }
-        defer(event.index(), image, false, now);
+    }
+
+    /** Requests the full snapshot that replaces the log, also after one has failed. */
+    void requestRebase(long now) {
+        if (!isWriting() && now - repairCaptureNotBeforeNanos >= 0) {
+            repairCaptureNotBeforeNanos = now + RETRY_NANOS;
+            applier.requestSnapshot();
+        }
+    }
+
+    /**
+     * Writes no other snapshot until the rebase has ended. One could compact the entry by which a
+     * restart recognizes a forced log.
+     *
+     * @param complete whether {@code image} has the state that {@code rebase} stands for
+     */
+    void writeRebase(Snapshot rebase, boolean complete, Image image, boolean checkpoint) {
+        if (complete && !isWriteInFlight()) {
+            write(rebase, image, checkpoint);
+        } else {
+            image.close();
+        }
     }
 
     void defer(long index, Image image, boolean checkpoint, long now) {
@@ -243,7 +274,7 @@ public final class SnapshotSaver {
         write(snapshot, next.image, next.checkpoint);
     }
 
-    void write(Snapshot snapshot, Image image, boolean checkpoint) {
+    private void write(Snapshot snapshot, Image image, boolean checkpoint) {
         submittedWrites++;
         worker.write(snapshot, Codec.encode(snapshot.members()), image, checkpoint);
     }

@@ -1,5 +1,6 @@
 package io.jangada.node.internal.storage;
 
+import java.util.OptionalLong;
 import io.jangada.raft.Members;
 
 import org.jspecify.annotations.Nullable;
@@ -13,5 +14,15 @@ import java.util.function.Function;
  *     are rejected
  * @param members computes the new cluster's configuration from the latest one in the log and
  *     snapshots, which is null if they contain none
+ * @param wallMillis the time, if indexes and terms are to skip those of the lost entries. The
+ *     database's clients see revisions instead, which it raises itself
  */
-public record NewCluster(long clusterId, Function<@Nullable Members, Members> members) {}
+public record NewCluster(long clusterId, Function<@Nullable Members, Members> members, OptionalLong wallMillis) {
+    public NewCluster(long clusterId, Function<@Nullable Members, Members> members) {
+        this(clusterId, members, OptionalLong.empty());
+    }
+
+    public NewCluster skippingLostIndexes(long nowMillis) {
+        return new NewCluster(clusterId, members, OptionalLong.of(nowMillis));
+    }
+}

@@ -53,13 +53,16 @@ public record ReplicaTools<R>(
                         group,
                         "forcing a new group",
                         directory ->
-                                new QuorumRecovery(directory, clusterId, memberId)
-                                        ::forceNewCluster);
+                                call -> new QuorumRecovery(directory, clusterId, memberId).forceNewCluster(call, wallMillis()));
         replicas.open(group);
         return Long.toHexString(next);
     }
 
-    /** Reopens a replica that was running. */
+    private long wallMillis() {
+ return opener.environment().clock().wallMillis();
+}
+
+/** Reopens a replica that was running. */
     private <T> T whileClosed(
             long group, String name, Function<ReplicaDirectory, BlockingCall.Body<T>> tool)
             throws IOException {
@@ -150,7 +153,7 @@ public record ReplicaTools<R>(
                     BlockingCall.run(
                             "the restore",
                             member.stateMachineTimeout(),
-                            call -> restore.plan(replica.machine(), call));
+                            call -> restore.plan(replica.machine(), call, wallMillis()));
         }
         ClusterRecord record = plan.restorer().record();
         try (ReplicaDirectory directory = replicas.acquire(group)) {
