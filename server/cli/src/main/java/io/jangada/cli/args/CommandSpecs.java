@@ -416,7 +416,7 @@ public final class CommandSpecs {
                 "now",
                 "",
                 "Waits until the continuous backup has every acknowledged write.",
-                "Exits with 1 and the cause if the target fails. Waits up to a minute, unless"
+                "Exits with 1 and the cause if the target fails. Waits up to ten minutes, unless"
                         + " --command-timeout is set. With authentication, it needs the role root."
                         + " etcd lacks it.");
         BackupToolSpecs.addToBackup(backup);

@@ -84,10 +84,11 @@ final class ContinuousBackup implements AutoCloseable {
                 .newBlockingSlot("the backup's lineage exchange")
                 .start(new LineageExchange(source, spool, source.clock()));
         BackgroundJobs.Slot uploadSlot = background.newBlockingSlot("the continuous backup");
-        uploader.setWake(uploadSlot::wake);
-        uploadSlot.start(uploader);
-        background.newBlockingSlot("the backup's upkeep").start(uploader.upkeep());
-    }
+        BackgroundJobs.Slot upkeepSlot = background.newBlockingSlot("the backup's upkeep");
+ uploader.setWakes(uploadSlot::wake, upkeepSlot::wake);
+ uploadSlot.start(uploader);
+ upkeepSlot.start(uploader.upkeep());
+ }
 
     private Executor newJobExecutor() {
         Queue<Runnable> jobs = new ConcurrentLinkedQueue<>();

@@ -107,7 +107,7 @@ final class BackupMember implements BackupSource {
             jobs.remove().run();
         }
         if (isUp) {
-            uploader.upkeep().doWork();
+            while (uploader.upkeep().doWork()) {}
         }
     }
 

@@ -1,5 +1,6 @@
 package io.jangada.simtools.backup;
 
+import java.util.concurrent.Future;
 import static io.jangada.sim.internal.check.ViolationError.require;
 
 import io.jangada.backup.archive.restore.TimelineReport;
@@ -176,11 +177,31 @@ final class BackupOperator {
         throw new ViolationError("BK5", "the backup stays behind: " + leader.uploader.status());
     }
 
+    /** BK8: an operator runs {@code backup now} at any member, sometimes just after damage. */
+    private void save() throws IOException {
+        BackupMember member = any(cluster.members);
+        if (enabled.contains(Accident.DAMAGED_FILE)) {
+            inject(Accident.DAMAGED_FILE, member);
+        }
+        long index = member.applied;
+        var request = member.uploader.save();
+        for (int second = 0; second < SETTLE_SECONDS_MAX && !request.isDone(); second++) {
+            cluster.run(1);
+        }
+        if (request.state() == Future.State.SUCCESS) {
+            oracle.checkSaved(request.resultNow(), index);
+        } else {
+            require(!member.isLeader(), "BK8", "the leader does not save: " + member.uploader.status());
+            request.cancel(false);
+        }
+    }
+
     void runProcedure() throws IOException {
         Procedure procedure = any(List.of(Procedure.values()));
         boolean isCurrent = procedure == Procedure.STOP_ALL || choice.happens(0.4);
         if (isCurrent) {
-            settle();
+ settle();
+ save();
             oracle.checkRestores(oracle.timelineOf(cluster.log));
         } else {
             cluster.members.forEach(this::recover);

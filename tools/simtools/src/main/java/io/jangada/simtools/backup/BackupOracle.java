@@ -1,5 +1,6 @@
 package io.jangada.simtools.backup;
 
+import io.jangada.backup.archive.upload.BackupUploader;
 import static io.jangada.sim.internal.check.ViolationError.require;
 
 import static java.util.Objects.requireNonNull;
@@ -268,6 +269,17 @@ public final class BackupOracle {
     public void checkNewestMoment(RecordedHistory history, long index) throws IOException {
         Moment reached = restoreListed(timelineOf(history), new RestorePoint.Latest()).moment();
         require(reached.index() >= index, "BK1", "the newest moment is restored as " + reached);
+    }
+
+    /** Requires that what was reported as saved can be restored, and includes that entry. */
+    void checkSaved(BackupUploader.SavedMoment saved, long index) {
+        run.count("saves restored");
+        try {
+            Moment reached = restore(saved.timeline(), new RestorePoint.Latest()).moment();
+            require(reached.index() >= index, "BK8", saved + " is restored as " + reached);
+        } catch (IOException refused) {
+            throw new ViolationError("BK8", "what was saved is refused: " + refused.getMessage());
+        }
     }
 
     private RestoredStore restoreListed(Timeline timeline, RestorePoint point) {

@@ -1,5 +1,6 @@
 package io.jangada.simtools.backup;
 
+import io.jangada.backup.archive.restore.RestorePoint;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.backup.archive.restore.RestorePoint.Latest;
@@ -278,7 +279,7 @@ final class BackupOwnershipTest {
     void saveNeedsNoTimeToPass() {
         original.put("first", "");
         var uploader = original.members.getFirst().uploader;
-        uploader.setWake(uploader::doWork);
+        uploader.setWakes(uploader::doWork, original.members.getFirst()::runJobs);
 
         assertThat(uploader.save()).isCompleted().isNotCompletedExceptionally();
     }
@@ -297,6 +298,46 @@ final class BackupOwnershipTest {
         request = original.members.getFirst().uploader.save();
         original.run(1);
         assertThat(request.exceptionNow()).hasMessageContaining("the target is down");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {".db", ".log"})
+    void saveReplacesADamagedFileAtTheLeaderAndFailsAtAFollower(String suffix) throws IOException {
+        original.put("first", "");
+        original.run(10);
+        target.damage(target.names(suffix).getLast(), 40);
+        original.put("second", "");
+
+        var refused = original.members.getLast().uploader.save();
+        original.run(1);
+        assertThat(refused.exceptionNow()).hasMessageContaining("run this command at the leader");
+
+        var saved = original.members.getFirst().uploader.save();
+        original.run(10);
+        assertThat(saved).isCompleted().isNotCompletedExceptionally();
+        assertThat(original.replay(timeline, new RestorePoint.Latest()).moment().revision())
+                .isEqualTo(original.revision());
+    }
+
+    @Test
+    void knownDamageCountsAsUnsavedUntilItIsReplaced() {
+        target.damage(target.names(".db").getLast(), 40);
+        target.onWrite = name -> {
+            if (name.endsWith(".db")) {
+                target.files.remove(name);
+                throw new IllegalStateException("no room");
+            }
+        };
+        var request = original.members.getFirst().uploader.save();
+        original.run(10);
+
+        assertThat(request).isCompletedExceptionally();
+        assertThat(status(original, 0).newest()).isNull();
+        assertThat(status(original, 0).lag()).isPositive();
+
+        target.onWrite = _ -> {};
+        original.run(40);
+        assertThat(status(original, 0).unsavedEntries()).isZero();
     }
 
     private Duration age() throws IOException {

@@ -1,5 +1,7 @@
 package io.jangada.backup.archive.upload;
 
+import java.util.Objects;
+import java.util.List;
 import io.jangada.backup.archive.targets.BackupTarget;
 import io.jangada.backup.archive.timeline.FullBackup;
 import io.jangada.backup.archive.timeline.Timeline;
@@ -18,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Schedules the leader's work that no upload may wait for: retention, and reading the files back.
+ * Schedules the work that no upload may wait for: the leader's retention, and reading the files back.
  * Its turns may block, and run beside those of the {@link BackupUploader}.
  */
 final class BackupUpkeep implements Agent {
@@ -50,12 +52,16 @@ final class BackupUpkeep implements Agent {
     private final BackupUploader.Schedule schedule;
     private final BackupUploader.Environment environment;
     private final BackupFailures failures;
+ private final SaveRequests requests;
 
     // Shared with the uploader.
     private final Queue<BackupVerifier.Broken> broken = new ArrayBlockingQueue<>(BROKEN_MAX);
     private final AtomicLong damagedFiles = new AtomicLong();
     private volatile @Nullable Stored stored;
     private volatile @Nullable Instant lastVerified;
+
+ /** The request that the pass in progress serves. */
+ private volatile SaveRequests.@Nullable Request verifying;
 
     private @Nullable Workers workers;
     private @Nullable FullBackup lastFull;
@@ -70,7 +76,8 @@ final class BackupUpkeep implements Agent {
     BackupUpkeep(
             BackupUploader.Schedule schedule,
             BackupUploader.Environment environment,
-            BackupFailures failures) {
+            BackupFailures failures, SaveRequests requests) {
+ this.requests = requests;
         this.schedule = schedule;
         this.environment = environment;
         this.failures = failures;
@@ -86,7 +93,15 @@ final class BackupUpkeep implements Agent {
         return broken.poll();
     }
 
-    @Nullable Instant lastVerified() {
+    boolean hasDamage() {
+ return !broken.isEmpty();
+ }
+
+ boolean isVerifyingSave() {
+ return verifying != null;
+ }
+
+ @Nullable Instant lastVerified() {
         return lastVerified;
     }
 
@@ -96,7 +111,16 @@ final class BackupUpkeep implements Agent {
 
     @Override
     public boolean doWork() {
-        Stored current = stored;
+ SaveRequests.Request request = requests.toVerify();
+ if (!Objects.equals(request, verifying)) {
+ verifying = request;
+ endPass(); // What it has read so far may have been damaged before the request.
+ }
+ if (request != null) {
+ verifySave(request);
+ return true;
+ }
+ Stored current = stored;
         if (current == null) {
             endPass();
             return false;
@@ -121,6 +145,31 @@ final class BackupUpkeep implements Agent {
             discardAbandonedWrites(current.timeline().target());
         }
         return false;
+    }
+
+    /** Takes one step of a pass that a caller waits for, and that therefore makes no pauses. */
+    private void verifySave(SaveRequests.Request request) {
+        BackupUploader.SavedMoment saved = request.upload().saved();
+        try {
+            BackupVerifier verifier = workersFor(saved.timeline()).verifier();
+            switch (verifier.step(saved.moment().index(), /* onlyNeeded= */ true)) {
+                case null -> {}
+                case BackupVerifier.Intact() -> {
+                    lastVerified = environment.wallClock().instant();
+                    failures.onSuccess(Task.VERIFY);
+                    request.result.complete(saved);
+                }
+                case BackupVerifier.Broken damage -> {
+                    if (request.upload().byLeader()) {
+                        failures.onFailure(Task.VERIFY, damage.defect());
+                        broken.offer(damage);
+                    }
+                    request.onDamage(damage.defect());
+                }
+            }
+        } catch (IOException | RuntimeException failure) {
+            SaveRequests.fail(List.of(request), ExceptionMessages.describe(failure));
+        }
     }
 
     /** A run may read a whole full backup, so one that has failed is repeated at a low rate. */
@@ -174,7 +223,7 @@ final class BackupUpkeep implements Agent {
     private long verify(BackupVerifier verifier, long index) {
         BackupVerifier.Finding finding;
         try {
-            finding = verifier.step(index);
+            finding = verifier.step(index, /* onlyNeeded= */ false);
         } catch (IOException | RuntimeException failure) {
             failures.onFailure(Task.VERIFY, failure);
             steps = 0;

@@ -93,6 +93,9 @@ public final class BackupUploader implements Agent, AutoCloseable {
     /** Whether the timeline's end is unproven, and its last writer may have been a clone. */
     private boolean followsStranger;
 
+    /** Whether the newest moment needs a file that was found damaged, and is not replaced yet. */
+    private boolean isDamaged;
+
     private @Nullable TimelineWriter writer;
     private long gaps;
     private long leaderSeenNanos;
@@ -109,6 +112,7 @@ public final class BackupUploader implements Agent, AutoCloseable {
 
     private volatile boolean isSavedAtClose;
     private volatile Runnable wake = () -> {};
+ private volatile Runnable wakeUpkeep = () -> {};
 
     /** Whether the claims in the timeline forbade the last upload. */
     private volatile boolean isFenced;
@@ -124,7 +128,7 @@ public final class BackupUploader implements Agent, AutoCloseable {
         this.spool = spool;
         this.failures = new BackupFailures(target, environment.clock());
         this.jobs = new SnapshotJobs(source, schedule.fullInterval(), environment, failures);
-        this.upkeep = new BackupUpkeep(schedule, environment, failures);
+        this.upkeep = new BackupUpkeep(schedule, environment, failures, requests);
         this.clockSteps = new ClockStepDetector(environment.clock(), environment.wallClock());
         this.environment = environment;
         IntSupplier random = environment.random();
@@ -156,9 +160,9 @@ public final class BackupUploader implements Agent, AutoCloseable {
     }
 
     /**
-     * Makes the next turns save all that this member has applied, whatever its role. The result
-     * fails with an {@link IOException} if the target does; the caller sets the timeout. Any
-     * thread.
+     * Makes the next turns save all that this member has applied, whatever its role, and read back
+     * the files that restore it. The result fails with an {@link IOException} if the target does; the
+     * caller sets the timeout. Any thread.
      */
     public CompletableFuture<SavedMoment> save() {
         CompletableFuture<SavedMoment> saved =
@@ -167,13 +171,17 @@ public final class BackupUploader implements Agent, AutoCloseable {
         return saved;
     }
 
-    /** Sets how {@link #save} asks for a turn. Without that, it waits for the next poll. */
-    public void setWake(Runnable wake) {
-        this.wake = wake;
+    /** Sets how {@link #save} asks for turns. Without that, it waits for the next polls. */
+    public void setWakes(Runnable uploader, Runnable upkeep) {
+        wake = uploader;
+        wakeUpkeep = upkeep;
     }
 
     /** Says what a {@link #save} is waiting for. Any thread. */
     public String describeWait() {
+ if (upkeep.isVerifyingSave()) {
+ return "the files are stored, but reading them back needs a longer --command-timeout";
+ }
         return isFenced
                 ? FENCED
                 : "the leader has not stored the full backup that the changes need";
@@ -184,8 +192,8 @@ public final class BackupUploader implements Agent, AutoCloseable {
         long now = environment.clock().now();
         observe();
         followRole(now);
-        if (isLevel()) {
-            levelAtNanos = now;
+        if (isLevel() && !isDamaged) {
+ levelAtNanos = now;
         }
         publish();
         if (!uploading && now - nextReviewNanos >= 0) {
@@ -220,7 +228,7 @@ public final class BackupUploader implements Agent, AutoCloseable {
     }
 
     private void serveRequests(long now) {
-        List<SaveRequests.Request> pending = requests.pending();
+        List<SaveRequests.Request> pending = requests.toUpload();
         if (pending.isEmpty()) {
             return;
         }
@@ -240,14 +248,16 @@ public final class BackupUploader implements Agent, AutoCloseable {
         TimelineWriter current = writer;
         long probes = source.isLeader() ? Long.MAX_VALUE : takeover.ended();
         String error = failures.errorOf(source.isLeader() ? Task.FULL : Task.TAKEOVER);
-        if (current != null
-                && (source.isLeader() ? !isFenced && !jobs.isFullNeeded(current) : error == null)) {
-            SaveRequests.complete(pending, current.timeline(), current.restorable());
-        }
-        if (error != null && !jobs.isFullRunning()) {
+        Moment newest = current == null ? null : current.restorable();
+ boolean isLeader = source.isLeader();
+ if (current != null && newest != null && (isLeader ? !isFenced && !upkeep.hasDamage() && !jobs.isFullNeeded(current) : error == null)) {
+ SaveRequests.onUploaded(pending, new SaveRequests.Upload(new SavedMoment(current.timeline(), newest), isLeader));
+ wakeUpkeep.run();
+ }
+ if (error != null && !jobs.isFullRunning()) {
             // The target may have come back since an earlier probe.
             SaveRequests.fail(
-                    pending.stream().filter(each -> each.probes() < probes).toList(), error);
+                    requests.toUpload().stream().filter(each -> each.probes < probes).toList(), error);
         }
     }
 
@@ -284,9 +294,10 @@ public final class BackupUploader implements Agent, AutoCloseable {
         spool.lineage().addMembers(source.memberIncarnations());
         clockSteps.observe(spool.coverage().lastIndex());
         jobs.finish();
-    }
+ isDamaged &= source.isLeader() && (writer == null || jobs.isFullNeeded(writer));
+ }
 
-    private void followRole(long now) {
+ private void followRole(long now) {
         boolean isLeader = source.isLeader();
         leaderSeenNanos = source.knowsLeader() ? now : leaderSeenNanos;
         boolean wanted = isLeader || now - leaderSeenNanos >= LEADERLESS_NANOS;
@@ -343,8 +354,8 @@ public final class BackupUploader implements Agent, AutoCloseable {
         }
         Uploaded uploaded = current.uploadChanges(Long.MAX_VALUE);
         Moment restorable = current.restorable();
-        if (restorable != null && restorable.index() >= applied) {
-            levelAtNanos = now;
+        if (restorable != null && restorable.index() >= applied && !isDamaged) {
+ levelAtNanos = now;
             if (fence.holds(current.timeline()) && !jobs.isFullNeeded(current)) {
                 fence.renew(
                         current.timeline(),
@@ -364,7 +375,8 @@ public final class BackupUploader implements Agent, AutoCloseable {
         ChangeFile file = damage.file();
         FullBackup full = current.full();
         if (file == null || full == null || file.last().index() > full.moment().index()) {
-            jobs.requestFull();
+ jobs.requestFull();
+ isDamaged = true;
         }
         if (file != null) {
             current.uploadAgain(file);
@@ -438,9 +450,9 @@ public final class BackupUploader implements Agent, AutoCloseable {
         TimelineWriter current = uploading ? writer : null;
         FullBackup full = current == null ? null : current.full();
         Moment newest = current == null ? null : current.restorable();
-        progress = new Progress(uploading, newest, full, gaps, levelAtNanos);
-        if (current != null) {
-            saved = newest;
+ progress = new Progress(uploading, isDamaged ? null : newest, full, gaps, levelAtNanos);
+ if (current != null) {
+ saved = progress.newest();
         }
         upkeep.follow(
                 current == null
@@ -512,11 +524,11 @@ public final class BackupUploader implements Agent, AutoCloseable {
         }
         TimelineWriter current = writer;
         if (current != null) {
-            if (!current.isComplete() && source.isLeader() && fence.holds(current.timeline())) {
-                jobs.startFull(current, Runnable::run);
-                jobs.finish();
-            }
-            saved = current.restorable();
+            if ((isDamaged || !current.isComplete()) && source.isLeader() && fence.holds(current.timeline())) {
+ jobs.startFull(current, Runnable::run);
+ jobs.finish();
+ }
+ saved = isDamaged && jobs.isFullNeeded(current) ? null : current.restorable();
         }
         Moment newest = saved;
         isSavedAtClose = newest != null && newest.index() >= applied;

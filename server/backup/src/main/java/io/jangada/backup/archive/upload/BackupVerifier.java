@@ -83,12 +83,13 @@ final class BackupVerifier {
      * Reads {@link #STEP_BYTES} on average, and returns null unless that has ended a pass.
      *
      * @param restorableIndex how far a pass that begins now must get
-     */
-    @Nullable Finding step(long restorableIndex) throws IOException {
+ * @param onlyNeeded whether that pass skips the changes before the newest full backup
+ */
+ @Nullable Finding step(long restorableIndex, boolean onlyNeeded) throws IOException {
         allowedBytes = Math.min(0, allowedBytes) + STEP_BYTES;
         boolean continues = false;
         try {
-            FullBackup base = full == null ? begin(restorableIndex) : full;
+            FullBackup base = full == null ? begin(restorableIndex, onlyNeeded) : full;
             Finding finding = null;
             while (finding == null && allowedBytes > 0) {
                 finding =
@@ -105,14 +106,14 @@ final class BackupVerifier {
         }
     }
 
-    private FullBackup begin(long restorableIndex) throws IOException {
+    private FullBackup begin(long restorableIndex, boolean onlyNeeded) throws IOException {
         List<FullBackup> fulls = timeline.fullBackups();
         if (fulls.isEmpty()) {
             throw new IOException(timeline + " lists no full backup");
         }
         firstFolder = TimelineTail.firstFolder(fulls);
         long newest = fulls.getLast().moment().index();
-        position = firstFolder > 0 ? firstFolder : newest;
+        position = firstFolder > 0 && !onlyNeeded ? firstFolder : newest;
         endIndex = restorableIndex;
         // An idle cluster replaces a damaged full backup by one with the same index.
         full =

@@ -27,7 +27,7 @@ import java.util.function.Supplier;
 public record BackupNowService(
         RequestExecutor executor, Supplier<@Nullable BackupUploader> uploaders)
         implements AdminGrpc.AsyncService {
-    private static final long TIMEOUT_MILLIS_DEFAULT = Duration.ofMinutes(1).toMillis();
+    private static final long TIMEOUT_MILLIS_DEFAULT = Duration.ofMinutes(10).toMillis();
     private static final long TIMEOUT_MILLIS_MAX = Duration.ofDays(1).toMillis();
 
     @Override
