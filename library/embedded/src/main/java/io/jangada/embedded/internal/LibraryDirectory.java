@@ -1,5 +1,6 @@
 package io.jangada.embedded.internal;
 
+import io.jangada.node.internal.storage.ReadOnlyDisk;
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.host.DataDirectory;
 import io.jangada.node.internal.advice.Wording;
@@ -144,5 +145,22 @@ public class LibraryDirectory extends DataDirectory<IOException> {
                 }
             }
         }
+    }
+
+    /** Refuses a path that is mistyped, so that no caller creates or reports an empty member. */
+    public Disk openReadOnly(Runnable onRead) throws IOException {
+        if (Files.isRegularFile(path)) {
+            throw new IOException(
+                    path + " is a file, not a data directory; verifyBackup checks a backup");
+        }
+        requireNoHost();
+        Path member = path.resolve(MEMBER);
+        if (!Files.isDirectory(member)) {
+            requireNoUnfinishedRestore();
+            throw new IOException(
+                    "%s is not the data directory of a RaftNode: it has no subdirectory \"%s\""
+                            .formatted(path, MEMBER));
+        }
+        return ReadOnlyDisk.open(member, (_, _) -> onRead.run());
     }
 }

@@ -70,21 +70,8 @@ public final class LibraryVerifier extends DirectoryVerifier<IOException> {
         }
     }
 
-    /** Refuses a path that is mistyped, so that no caller creates or reports an empty member. */
     Disk openReadOnly() throws IOException {
-        if (Files.isRegularFile(directory)) {
-            throw new IOException(
-                    directory + " is a file, not a data directory; verifyBackup checks a backup");
-        }
-        files.requireNoHost();
-        Path member = directory.resolve(DataDirectory.MEMBER);
-        if (!Files.isDirectory(member)) {
-            files.requireNoUnfinishedRestore();
-            throw new IOException(
-                    "%s is not the data directory of a RaftNode: it has no subdirectory \"%s\""
-                            .formatted(directory, DataDirectory.MEMBER));
-        }
-        return ReadOnlyDisk.open(member, (file, bytes) -> call.throwIfAborted());
+        return files.openReadOnly(call::throwIfAborted);
     }
 
     @Override

@@ -131,6 +131,11 @@ public final class ReplicaDirectory extends LibraryDirectory {
     }
 
     @Override
+    public Disk openReadOnly(Runnable onRead) throws IOException {
+        return storage.files().readMember(group);
+    }
+
+    @Override
     public Wording wording() {
         return new ReplicaWording(group);
     }
