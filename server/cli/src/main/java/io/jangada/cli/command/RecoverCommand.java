@@ -60,7 +60,7 @@ public record RecoverCommand(
                 clients.forEach(Client::close);
             }
         }
-        return new RecoveryRun(flags).run(reports);
+        return new RecoveryRun(flags, environment).run(reports);
     }
 
     /** The default endpoint may be a member of another cluster on this host. */

@@ -33,7 +33,11 @@ final class BackupKeyOption {
         this(arguments.text(NAME, ""));
     }
 
-    /** The flag as it was given, for another command. */
+    BackupKeyOption orElse(String otherFile) {
+ return keyFile.isEmpty() ? new BackupKeyOption(otherFile) : this;
+ }
+
+ /** The flag as it was given, for another command. */
     List<String> asArguments() {
         return keyFile.isEmpty() ? List.of() : List.of(NAME + "=" + keyFile);
     }

@@ -1,5 +1,6 @@
 package io.jangada.cli.tool;
 
+import io.jangada.server.datadir.KeptDirectory;
 import io.jangada.backup.BackupFile;
 import io.jangada.backup.RestoreSource;
 import io.jangada.backup.archive.restore.RestorePoint;
@@ -55,6 +56,31 @@ final class CopyReader {
 
     static boolean isDataDirectory(String name) {
         return !name.contains("://") && Files.isDirectory(Path.of(name, DataDirectory.MEMBER));
+    }
+
+    /** Two names of one place give the same result. */
+    static String placeOf(String name) {
+        try {
+            return Path.of(name).toRealPath().toString();
+        } catch (IOException _) {
+            return name.replaceFirst("/+$", ""); // It is a URL, or the reader reports it.
+        }
+    }
+
+    /** Reads what earlier recoveries have kept in a data directory. */
+    List<Copy> readKept(Path dataDir) throws StartupException {
+        List<Copy> found = new ArrayList<>();
+        for (Path kept : KeptDirectory.allIn(dataDir)) {
+            String name = kept.toString();
+            try {
+                if (isDataDirectory(name)) {
+                    found.add(readDirectory(name).asKept());
+                }
+            } catch (StartupException failed) {
+                found.add(Copy.unread(name, Kind.DIRECTORY, State.UNREAD, failed.userMessage()));
+            }
+        }
+        return found;
     }
 
     /**
@@ -272,7 +298,7 @@ final class CopyReader {
         return found.getFirst();
     }
 
-    private List<Copy> readContinuousBackup(String name) throws StartupException {
+    List<Copy> readContinuousBackup(String name) throws StartupException {
         List<Copy> found = new ArrayList<>();
         try (BackupLocation location = new BackupLocation(name, keys.read());
                 ScratchDirectory scratch = ScratchDirectory.in(temporary)) {
@@ -289,8 +315,7 @@ final class CopyReader {
                                                 timeline.clusterId(),
                                                 store.snapshot().histories(),
                                                 store.moment().revision(),
-                                                store.snapshot().auth().revision(),
-                                                null);
+                                                store.snapshot().auth().revision(), null, store.moment().timeMillis());
                                 found.add(
                                         new Copy(
                                                 place,
@@ -304,8 +329,7 @@ final class CopyReader {
                     found.add(
                             Copy.unread(
                                     place,
-                                    Kind.CONTINUOUS_BACKUP,
-                                    State.UNUSABLE,
+                                    Kind.CONTINUOUS_BACKUP, mayRestore(timeline) ? State.UNREAD : State.UNUSABLE,
                                     unusable.userMessage()));
                 }
             }
@@ -313,5 +337,14 @@ final class CopyReader {
             throw new StartupException("cannot create temporary files in " + temporary, failed);
         }
         return found;
+    }
+
+    /** A timeline whose newest moment is damaged may still restore one that no other copy has. */
+    private static boolean mayRestore(Timeline timeline) {
+        try {
+            return !timeline.fullBackups().isEmpty();
+        } catch (IOException _) {
+            return true;
+        }
     }
 }

@@ -20,7 +20,6 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -46,13 +45,11 @@ public record KeptDirectory(Path dataDir, Path path) {
                 : new KeptDirectory(dataDir, path);
     }
 
-    /** Returns the directory that was kept last, if any. */
-    public static Optional<Path> latestIn(Path dataDir) throws StartupException {
+    /** Returns the directories that were kept, oldest first. */
+    public static List<Path> allIn(Path dataDir) throws StartupException {
         try (Stream<Path> entries = Files.list(dataDir)) {
-            return entries.filter(entry ->
-                            String.valueOf(entry.getFileName()).startsWith(PodDirectory.KEPT))
-                    .max(Path::compareTo);
-        } catch (IOException failed) {
+            return entries.filter(entry -> String.valueOf(entry.getFileName()).startsWith(PodDirectory.KEPT)).sorted().toList();
+ } catch (IOException failed) {
             throw new ServerDirectory(dataDir).unusable(failed);
         }
     }

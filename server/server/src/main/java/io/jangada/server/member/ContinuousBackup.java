@@ -1,5 +1,6 @@
 package io.jangada.server.member;
 
+import io.jangada.server.datadir.BackupPointer;
 import io.jangada.backup.archive.spool.CatchUpProbe;
 import io.jangada.backup.archive.spool.ChangeSpool;
 import io.jangada.backup.archive.upload.BackupStatus;
@@ -48,6 +49,7 @@ final class ContinuousBackup implements AutoCloseable {
             return null;
         }
         Path dataDir = config.dataDir();
+ BackupPointer.write(dataDir, backup);
         Path storeDir = ServerDirectory.storeOf(dataDir);
         BackupDiskLimit limit = BackupDiskLimit.standard(replica::store, storeDir);
         return new ContinuousBackup(

@@ -37,6 +37,33 @@ final class Lineage {
         };
     }
 
+    /**
+     * Whether {@code copy} conflicts with a member only because an earlier recovery gave it up, or
+     * because it is another cluster's timeline in a shared target. A copy that was written after
+     * that recovery still conflicts.
+     */
+    static boolean isSetAside(Copy copy, List<Copy> copies) {
+        return copy.contents() != null
+                && copy.requireContents().lastWriteMillis() != Long.MAX_VALUE
+                && copies.stream()
+                        .filter(other -> other.member() != null && other.contents() != null)
+                        .anyMatch(member -> conflict(copy, member) && hasLeftBehind(member, copy));
+    }
+
+    private static boolean hasLeftBehind(Copy member, Copy copy) {
+        History current = member.histories().current();
+        if (current == null || member.requireContents().lastWriteMillis() != Long.MAX_VALUE) {
+            return false;
+        }
+        return switch (copy.histories().relationTo(member.histories())) {
+            case SAME, DESCENDANT -> false;
+            case UNRELATED -> copy.isBackup() && copy.clusterId() != member.clusterId();
+            case ANCESTOR, SIBLING, UNKNOWN ->
+                    current.cause() != History.Cause.FOUNDED
+                            && copy.requireContents().lastWriteMillis() < current.timeMillis();
+        };
+    }
+
     /** What a serving history has left behind in a stopped copy was given up at its fork. */
     private static boolean outlivesFork(Copy ancestor, Copy descendant) {
         if (descendant.state() == Copy.State.HAS_LEADER && !ancestor.isRunning()) {

@@ -32,8 +32,7 @@ final class ContinuousBackupConfigTest {
                                 .continuousBackup())
                 .isEqualTo(
                         new ContinuousBackupConfig(
-                                "/mnt/b",
-                                BackupKeys.NONE,
+                                "/mnt/b", "", BackupKeys.NONE,
                                 new Schedule(Duration.ofMinutes(90), Duration.ofDays(2)),
                                 2_000_000));
     }

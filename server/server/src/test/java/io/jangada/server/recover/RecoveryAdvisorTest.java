@@ -283,6 +283,43 @@ final class RecoveryAdvisorTest {
     }
 
     @Test
+    void replacesNothingWhileACopyIsUnread() {
+        Copy survivor = directory("a", 2, 9);
+        Copy unread = Copy.unread("target", Kind.CONTINUOUS_BACKUP, State.UNREAD, "no key");
+        assertAdvice(Way.UNDECIDED, null, survivor, unread);
+        assertAdvice(Way.WAIT, survivor, survivor, directory("b", 2, 8), unread);
+
+        List<Copy> both = List.of(survivor, unread);
+        assertThat(RecoveryReport.describe(RecoveryAdvisor.advise(both, survivor), both))
+                .contains("Advice: force a", "  loses     whatever only target has");
+    }
+
+    @Test
+    void ignoresWhatAnEarlierRecoveryGaveUpUnlessItWasWrittenLater() {
+        Histories forked = FIRST.with(new History(2, 1, 2, 5, 1000, Cause.RESTORED, 70));
+        Copy survivor = of(2, forked, directory("a", 2, 1002));
+        Copy abandoned = timeline(1, FIRST, 8, 69);
+        Copy own = timeline(2, forked, 1003, 80);
+        assertAdvice(Way.FORCE, survivor, survivor, abandoned, directory("a", 2, 8).asKept());
+        assertAdvice(Way.RESTORE, own, survivor, abandoned, own);
+        assertThat(report(survivor, abandoned)).contains("ignores   timeline");
+
+        assertAdvice(Way.UNDECIDED, null, survivor, timeline(1, FIRST, 8, 71));
+    }
+
+    @Test
+    void ignoresAnotherClustersTimelineButNotThatOfAnEarlierFounding() {
+        Copy survivor = directory("a", 2, 9);
+        assertAdvice(Way.FORCE, survivor, survivor, timeline(5, founded(7), 50, 80));
+        assertAdvice(Way.UNDECIDED, null, survivor, timeline(1, founded(7), 50, 80));
+    }
+
+    private static Copy timeline(long clusterId, Histories histories, long revision, long millis) {
+        var contents = new Copy.Contents(clusterId, histories, revision, 1, null, millis);
+        return new Copy("timeline", Kind.CONTINUOUS_BACKUP, State.SOUND, "", contents, null);
+    }
+
+    @Test
     void hasNoAdviceWithoutData() {
         assertAdvice(Way.UNDECIDED, null, Copy.unread("a", Kind.DIRECTORY, State.UNUSABLE, ""));
     }

@@ -14,7 +14,10 @@ import java.util.List;
  * @param note the member's file that names the target and the mount point on which it last saw it
  */
 public record MountGuard(Path target, Path note, MountPoints mounts) {
-    public interface MountPoints {
+    /** The place of the note in a data directory. */
+ public static final String NOTE = "member/backup-mount";
+
+ public interface MountPoints {
         /** Returns the top directory of the file system that has, or would have, {@code path}. */
         Path of(Path path) throws IOException;
     }
