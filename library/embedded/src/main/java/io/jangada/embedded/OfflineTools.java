@@ -155,7 +155,15 @@ public final class OfflineTools {
      */
     public static String forceNewCluster(Path directory, String clusterId, long memberId)
             throws IOException {
-        QuorumRecovery recovery = new QuorumRecovery(new LibraryDirectory(Arguments.requireNonNull("directory", directory)), clusterId, memberId);
- return Long.toHexString(BlockingCall.run("forcing a new cluster", BlockingCall.DEFAULT_TIMEOUT, call -> recovery.forceNewCluster(call, System.currentTimeMillis())));
-}
+        QuorumRecovery recovery =
+                new QuorumRecovery(
+                        new LibraryDirectory(Arguments.requireNonNull("directory", directory)),
+                        clusterId,
+                        memberId);
+        return Long.toHexString(
+                BlockingCall.run(
+                        "forcing a new cluster",
+                        BlockingCall.DEFAULT_TIMEOUT,
+                        call -> recovery.forceNewCluster(call, System.currentTimeMillis())));
+    }
 }

@@ -34,9 +34,9 @@ public final class RestoreOptions {
     }
 
     /**
-     * Skips at least {@code count} more indexes, up to 2<sup>48</sup>. A restore already skips the lost
- * ones by the wall clock, so this serves only if that clock has been ahead before.
- */
+     * Skips at least {@code count} more indexes, up to 2<sup>48</sup>. A restore already skips the
+     * lost ones by the wall clock, so this serves only if that clock has been ahead before.
+     */
     public RestoreOptions withSkippedIndexes(long count) {
         return new RestoreOptions(settings.withSkippedIndexes(count));
     }

@@ -38,14 +38,14 @@ final class BackupRestoreTest extends ClusterTestBase {
         }
 
         for (long id = 1; id <= 3; id++) {
- Path restored = root.resolve("restored-" + id);
+            Path restored = root.resolve("restored-" + id);
             assertThat(cluster.founder(id, 3).directory(restored).restore(file)).isEqualTo(backup);
             cluster.start(cluster.founder(id, 3).directory(restored));
         }
         assertThat(cluster.add(1, 0)).isEqualTo(7);
- assertThat(cluster.add(2, 0)).isEqualTo(7);
- cluster.stop(3);
- RaftNode<Long> old = cluster.start(cluster.founder(3, 3).requestTimeout(SHORT));
+        assertThat(cluster.add(2, 0)).isEqualTo(7);
+        cluster.stop(3);
+        RaftNode<Long> old = cluster.start(cluster.founder(3, 3).requestTimeout(SHORT));
 
         assertThat(cluster.add(1, 1)).isEqualTo(8);
         assertThat(cluster.node(1).status().appliedIndex()).isGreaterThan(backup.index());

@@ -1,9 +1,9 @@
 package io.jangada.node;
 
-import io.jangada.node.internal.lineage.ForkTerms;
 import io.jangada.node.boot.LogPosition;
 import io.jangada.node.internal.apply.NodeState;
 import io.jangada.node.internal.apply.SnapshotEnvelope;
+import io.jangada.node.internal.lineage.ForkTerms;
 import io.jangada.node.internal.snapshotfile.Manifest;
 import io.jangada.node.internal.storage.Recovery;
 import io.jangada.node.internal.storage.RecoveryResult;
@@ -26,15 +26,14 @@ import java.io.IOException;
  * Bootstraps a member's data directory from a snapshot, for example to restore a backup. Give all
  * members of the new cluster the same state and the same configuration.
  *
- * <p>The log continues at an index and a term from the wall clock, above those that earlier clusters
- * have handed out. The members agree on them in their first election, which needs every voter.
+ * <p>The log continues at an index and a term from the wall clock, above those that earlier
+ * clusters have handed out. The members agree on them in their first election, which needs every
+ * voter.
  */
 public final class Seed {
     /** The size of the largest state: 64 GiB, less 1 MiB for the member's own state. */
     public static final long STATE_BYTES_MAX =
             (Manifest.CHUNKS_MAX - 1L) * Limits.DEFAULT.chunkBytes();
-
-    
 
     private Seed() {}
 
@@ -65,8 +64,12 @@ public final class Seed {
             Disk disk, Identity identity, Members members, Image state, int clusterVersion)
             throws IOException {
         // An election cannot tell how high a learner's seed is, so that starts below all others.
- LogPosition start = members.isVoter(identity.memberId()) ? ForkTerms.seed(ForkTerms.after(LogPosition.START, System.currentTimeMillis())) : new LogPosition(1, 1);
- bootstrap(disk, identity, members, state, clusterVersion, start);
+        LogPosition start =
+                members.isVoter(identity.memberId())
+                        ? ForkTerms.seed(
+                                ForkTerms.after(LogPosition.START, System.currentTimeMillis()))
+                        : new LogPosition(1, 1);
+        bootstrap(disk, identity, members, state, clusterVersion, start);
     }
 
     /**

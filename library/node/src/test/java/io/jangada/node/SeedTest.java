@@ -101,7 +101,9 @@ class SeedTest {
             }
             assertThat(results.get(1)).endsWith("state++");
             assertThat(one.members()).isEqualTo(TWO);
-            assertThat(one.status().firstLogIndex()).isGreaterThan(1L << 48).isEqualTo(two.status().firstLogIndex());
+            assertThat(one.status().firstLogIndex())
+                    .isGreaterThan(1L << 48)
+                    .isEqualTo(two.status().firstLogIndex());
         }
     }
 

@@ -1,11 +1,11 @@
 package io.jangada.embedded.internal;
 
-import io.jangada.node.internal.storage.ReadOnlyDisk;
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.host.DataDirectory;
 import io.jangada.node.internal.advice.Wording;
 import io.jangada.node.internal.disk.DurableText;
 import io.jangada.node.internal.lineage.BootFile;
+import io.jangada.node.internal.storage.ReadOnlyDisk;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.FileDisk;
 

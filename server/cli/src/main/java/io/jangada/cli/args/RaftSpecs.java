@@ -193,10 +193,9 @@ final class RaftSpecs {
                 "--token", "Any new text, to restore the same backup a second time.", "<text>");
         restore.addSelector(
                 "--skip-indexes",
-                "Continue each log so many indexes after the backup's (default: 0).",
+                "Skip so many more indexes than the clock asks for (default: 0).",
                 "<n>");
-        restore.addSelector(
-                "--skip-terms", "Continue so many terms after the backup's (default: 0).", "<n>");
+        restore.addSelector("--skip-terms", "Skip so many more terms (default: 0).", "<n>");
         restore.addFlag(
                 new FlagDefinition(
                         List.of("--skip-groups"),

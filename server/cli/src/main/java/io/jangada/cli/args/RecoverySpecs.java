@@ -41,7 +41,8 @@ final class RecoverySpecs {
                         "[copy...]",
                         "Finds the way back to a serving cluster that loses least.",
                         "A copy is a data directory, a backup file, or the directory or"
-                            + " s3://BUCKET/PREFIX of --backup-to. A directory's own continuous backup is read without being named. Running members are asked only"
+                            + " s3://BUCKET/PREFIX of --backup-to. A directory's own continuous"
+                            + " backup is read without being named. Running members are asked only"
                             + " if --endpoints or ETCDCTL_ENDPOINTS names them. Changes nothing"
                             + " without --yes, and keeps what it replaces in the folder kept-TIME"
                             + " of the data directory.",
@@ -59,7 +60,10 @@ final class RecoverySpecs {
                 "--keep-revisions",
                 "Do not let the revision jump. Clients that remember revisions can then miss"
                         + " changes.");
-        recover.addSelector("--backup-key-file", "Decrypt backups with the keys in this file (default: the member's).", "<file>");
+        recover.addSelector(
+                "--backup-key-file",
+                "Decrypt backups with the keys in this file (default: the member's).",
+                "<file>");
         recover.addSelector(
                 "--data-dir",
                 "Restore into this directory (default: the only data directory among the copies).",

@@ -17,7 +17,7 @@ import java.time.Duration;
 /** Runs {@code backup now}. */
 public record BackupNowCommand(CommandFlags flags, GlobalFlags settings, CommandConsole console) {
     /** The member reads back a full backup and up to 20,000 files of changes. */
- private static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(10);
+    private static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(10);
 
     /** The member gives up first, so that its cause arrives. */
     private static final Duration RESPONSE_TIME = Duration.ofSeconds(3);

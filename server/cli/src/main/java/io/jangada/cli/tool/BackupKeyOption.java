@@ -34,10 +34,10 @@ final class BackupKeyOption {
     }
 
     BackupKeyOption orElse(String otherFile) {
- return keyFile.isEmpty() ? new BackupKeyOption(otherFile) : this;
- }
+        return keyFile.isEmpty() ? new BackupKeyOption(otherFile) : this;
+    }
 
- /** The flag as it was given, for another command. */
+    /** The flag as it was given, for another command. */
     List<String> asArguments() {
         return keyFile.isEmpty() ? List.of() : List.of(NAME + "=" + keyFile);
     }

@@ -34,7 +34,8 @@ final class CopyFinder {
     static final Path PACKAGE_SETTINGS = Path.of("/etc/default/jangada");
 
     private static final String PACKAGE_DATA_DIR = "/var/lib/jangada";
-    private static final Pattern ASSIGNMENT = Pattern.compile("\\s*(\\w+)\\s*=\\s*([\"']?)(.*?)\\2\\s*");
+    private static final Pattern ASSIGNMENT =
+            Pattern.compile("\\s*(\\w+)\\s*=\\s*([\"']?)(.*?)\\2\\s*");
     private static final Set<String> VARIABLES =
             Set.of("ETCD_BACKUP_TO", "ETCD_BACKUP_KEY_FILE", "ETCD_CONFIG_FILE", "ETCD_DATA_DIR");
     private static final int CONNECT_TIMEOUT_MILLIS = 1000;
@@ -89,7 +90,8 @@ final class CopyFinder {
             String target = flags.text(ServerFlags.BACKUP_TO);
             if (!target.isEmpty() && (dataDir.isEmpty() || isNamed(dataDir))) {
                 pointers.add(
-                        BackupPointer.of(target, flags.text(ServerFlags.BACKUP_KEY_FILE), variables));
+                        BackupPointer.of(
+                                target, flags.text(ServerFlags.BACKUP_KEY_FILE), variables));
             }
         } catch (StartupException unreadable) {
             unread.add(unreadBackup(name, unreadable.userMessage()));
@@ -98,7 +100,8 @@ final class CopyFinder {
 
     private boolean isNamed(String dataDir) {
         String place = CopyReader.placeOf(dataDir);
-        return directories.stream().anyMatch(each -> CopyReader.placeOf(each.toString()).equals(place));
+        return directories.stream()
+                .anyMatch(each -> CopyReader.placeOf(each.toString()).equals(place));
     }
 
     /** The first key file of the settings that this user can read, or the empty string. */
@@ -162,7 +165,10 @@ final class CopyFinder {
      */
     static List<Copy> findRunningPeers(List<Copy> copies) {
         List<Copy.Member> members =
-                copies.stream().filter(copy -> copy.member() != null).map(Copy::requireMember).toList();
+                copies.stream()
+                        .filter(copy -> copy.member() != null)
+                        .map(Copy::requireMember)
+                        .toList();
         return members.stream()
                 .filter(member -> member.canVote() && ChartSteps.of(member).isEmpty())
                 .flatMap(member -> member.peers().stream())
@@ -175,14 +181,16 @@ final class CopyFinder {
                                 url,
                                 Kind.ENDPOINT,
                                 State.UNREAD,
-                                "a member runs at this peer URL; name it with --endpoints, or stop it"))
+                                "a member runs at this peer URL; name it with --endpoints, or stop"
+                                        + " it"))
                 .toList();
     }
 
     private static boolean acceptsConnection(String url) {
         try (Socket socket = new Socket()) {
             URI uri = URI.create(url);
-            socket.connect(new InetSocketAddress(uri.getHost(), uri.getPort()), CONNECT_TIMEOUT_MILLIS);
+            socket.connect(
+                    new InetSocketAddress(uri.getHost(), uri.getPort()), CONNECT_TIMEOUT_MILLIS);
             return true;
         } catch (IOException | IllegalArgumentException _) {
             return false;

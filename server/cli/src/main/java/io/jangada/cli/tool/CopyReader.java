@@ -1,6 +1,5 @@
 package io.jangada.cli.tool;
 
-import io.jangada.server.datadir.KeptDirectory;
 import io.jangada.backup.BackupFile;
 import io.jangada.backup.RestoreSource;
 import io.jangada.backup.archive.restore.RestorePoint;
@@ -23,6 +22,7 @@ import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.CorruptAlarmFile;
 import io.jangada.server.datadir.DirectoryCopy;
 import io.jangada.server.datadir.ForkRequests;
+import io.jangada.server.datadir.KeptDirectory;
 import io.jangada.server.datadir.RemovalMarker;
 import io.jangada.server.datadir.ScratchDirectory;
 import io.jangada.server.datadir.ServerDirectory;
@@ -315,7 +315,9 @@ final class CopyReader {
                                                 timeline.clusterId(),
                                                 store.snapshot().histories(),
                                                 store.moment().revision(),
-                                                store.snapshot().auth().revision(), null, store.moment().timeMillis());
+                                                store.snapshot().auth().revision(),
+                                                null,
+                                                store.moment().timeMillis());
                                 found.add(
                                         new Copy(
                                                 place,
@@ -329,7 +331,8 @@ final class CopyReader {
                     found.add(
                             Copy.unread(
                                     place,
-                                    Kind.CONTINUOUS_BACKUP, mayRestore(timeline) ? State.UNREAD : State.UNUSABLE,
+                                    Kind.CONTINUOUS_BACKUP,
+                                    mayRestore(timeline) ? State.UNREAD : State.UNUSABLE,
                                     unusable.userMessage()));
                 }
             }

@@ -1,7 +1,7 @@
 package io.jangada.cli.tool;
 
 import static io.jangada.cli.tool.CopyReader.placeOf;
-import java.nio.file.Files;
+
 import io.jangada.api.internal.EndpointReport;
 import io.jangada.cli.args.CommandFlags;
 import io.jangada.embedded.internal.offline.VerifiedDirectory;
@@ -17,6 +17,7 @@ import io.jangada.server.recover.RecoveryReport;
 
 import org.jspecify.annotations.Nullable;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -34,30 +35,40 @@ public final class RecoveryRun {
     private static final int EXIT_STEPS_REMAIN = 1;
     private static final int EXIT_TROUBLE = 2;
 
-    
     private final boolean yes;
     private final @Nullable String use;
     private final boolean keepsRevisions;
     private final BackupKeyOption keys;
     private final RestoreTarget target;
 
- /** The copies that the operator has named, that of {@code --use} first. */
- private final List<String> places;
+    /** The copies that the operator has named, that of {@code --use} first. */
+    private final List<String> places;
 
- private final List<Path> directories;
- private final CopyFinder finder;
+    private final List<Path> directories;
+    private final CopyFinder finder;
 
     public RecoveryRun(CommandFlags flags, Map<String, String> environment) {
         ToolArguments arguments = new ToolArguments(flags);
-        
+
         yes = arguments.isOn("--yes");
         use = arguments.text("--use");
         keepsRevisions = arguments.isOn("--keep-revisions");
         target = new RestoreTarget(arguments);
- places = Stream.of(Stream.ofNullable(use), arguments.operands().stream(), target.existingDirectory()).flatMap(each -> each).toList();
- directories = places.stream().filter(name -> !name.contains("://")).map(Path::of).filter(Files::isDirectory).toList();
- finder = new CopyFinder(directories, environment, CopyFinder.PACKAGE_SETTINGS);
- keys = new BackupKeyOption(arguments).orElse(finder.keyFile());
+        places =
+                Stream.of(
+                                Stream.ofNullable(use),
+                                arguments.operands().stream(),
+                                target.existingDirectory())
+                        .flatMap(each -> each)
+                        .toList();
+        directories =
+                places.stream()
+                        .filter(name -> !name.contains("://"))
+                        .map(Path::of)
+                        .filter(Files::isDirectory)
+                        .toList();
+        finder = new CopyFinder(directories, environment, CopyFinder.PACKAGE_SETTINGS);
+        keys = new BackupKeyOption(arguments).orElse(finder.keyFile());
     }
 
     /** Returns the exit status. */
@@ -78,13 +89,13 @@ public final class RecoveryRun {
         List<Copy> copies = new ArrayList<>();
         reports.forEach(report -> copies.add(EndpointCopies.of(report)));
         Copy chosen = readInto(copies);
- List<Copy> named = List.copyOf(copies);
- addUnnamed(copies);
- if (chosen == null && RecoveryAdvisor.advise(copies, null).way().changesData()) {
- copies.addAll(CopyFinder.findRunningPeers(copies));
- }
- copies.forEach(copy -> print(RecoveryReport.describe(copy)));
- Advice advice = RecoveryAdvisor.advise(copies, chosen);
+        List<Copy> named = List.copyOf(copies);
+        addUnnamed(copies);
+        if (chosen == null && RecoveryAdvisor.advise(copies, null).way().changesData()) {
+            copies.addAll(CopyFinder.findRunningPeers(copies));
+        }
+        copies.forEach(copy -> print(RecoveryReport.describe(copy)));
+        Advice advice = RecoveryAdvisor.advise(copies, chosen);
         System.out.println();
         print(RecoveryReport.describe(advice, copies));
         System.out.println();
@@ -120,7 +131,7 @@ public final class RecoveryRun {
         Map<String, Copy> byPlace = new LinkedHashMap<>();
         Copy chosen = null;
         for (String name : places) {
-if (byPlace.containsKey(placeOf(name))) {
+            if (byPlace.containsKey(placeOf(name))) {
                 continue;
             }
             List<Copy> found = reader.read(name);
@@ -141,20 +152,22 @@ if (byPlace.containsKey(placeOf(name))) {
     }
 
     private void addUnnamed(List<Copy> copies) throws StartupException {
- CopyReader reader = new CopyReader(keys);
- boolean hasBackup = copies.stream().anyMatch(copy -> copy.kind() == Copy.Kind.CONTINUOUS_BACKUP);
- List<Copy> found = new ArrayList<>(finder.readBackups(reader, places, hasBackup));
- for (Path directory : directories) {
- found.addAll(reader.readKept(directory));
- }
- for (Copy copy : found) {
- if (copies.stream().noneMatch(other -> placeOf(other.name()).equals(placeOf(copy.name())))) {
- copies.add(copy);
- }
- }
- }
+        CopyReader reader = new CopyReader(keys);
+        boolean hasBackup =
+                copies.stream().anyMatch(copy -> copy.kind() == Copy.Kind.CONTINUOUS_BACKUP);
+        List<Copy> found = new ArrayList<>(finder.readBackups(reader, places, hasBackup));
+        for (Path directory : directories) {
+            found.addAll(reader.readKept(directory));
+        }
+        for (Copy copy : found) {
+            if (copies.stream()
+                    .noneMatch(other -> placeOf(other.name()).equals(placeOf(copy.name())))) {
+                copies.add(copy);
+            }
+        }
+    }
 
- private List<String> remainingSteps(Copy begun, List<Copy> copies) throws StartupException {
+    private List<String> remainingSteps(Copy begun, List<Copy> copies) throws StartupException {
         return switch (begun.requirePendingFork().cause()) {
             case RESTORED, RESTORED_TO_MOMENT, IMPORTED ->
                     RestoreTarget.remainingSteps(begun, copies, keys);
@@ -168,7 +181,8 @@ if (byPlace.containsKey(placeOf(name))) {
 
     /** A forced member has forgotten its peers, but the copy that was kept of it lists them. */
     private Optional<Copy.Member> beforeForce(Copy forced) throws StartupException {
-        Optional<Path> kept = KeptDirectory.allIn(Path.of(forced.name())).stream().max(Path::compareTo);
+        Optional<Path> kept =
+                KeptDirectory.allIn(Path.of(forced.name())).stream().max(Path::compareTo);
         if (kept.isEmpty() || !CopyReader.isDataDirectory(kept.get().toString())) {
             return Optional.empty();
         }

@@ -19,7 +19,11 @@ import java.util.List;
  * @param spoolBytesMax the disk space for changes that may have to be uploaded
  */
 public record ContinuousBackupConfig(
-        String target, String keyFile, BackupKeys keys, BackupUploader.Schedule schedule, long spoolBytesMax) {
+        String target,
+        String keyFile,
+        BackupKeys keys,
+        BackupUploader.Schedule schedule,
+        long spoolBytesMax) {
 
     /** Returns null if no target is set. */
     static @Nullable ContinuousBackupConfig of(Flags flags, Path dataDir, List<String> warnings)
@@ -28,7 +32,8 @@ public record ContinuousBackupConfig(
         ContinuousBackupConfig config =
                 new ContinuousBackupConfig(
                         flags.text(ServerFlags.BACKUP_TO),
-                        keyFile, readKeys(keyFile),
+                        keyFile,
+                        readKeys(keyFile),
                         new BackupUploader.Schedule(
                                 flags.get(ServerFlags.BACKUP_FULL_INTERVAL, warnings),
                                 flags.get(ServerFlags.BACKUP_RETENTION, warnings)),

@@ -48,8 +48,11 @@ public record KeptDirectory(Path dataDir, Path path) {
     /** Returns the directories that were kept, oldest first. */
     public static List<Path> allIn(Path dataDir) throws StartupException {
         try (Stream<Path> entries = Files.list(dataDir)) {
-            return entries.filter(entry -> String.valueOf(entry.getFileName()).startsWith(PodDirectory.KEPT)).sorted().toList();
- } catch (IOException failed) {
+            return entries.filter(entry ->
+                            String.valueOf(entry.getFileName()).startsWith(PodDirectory.KEPT))
+                    .sorted()
+                    .toList();
+        } catch (IOException failed) {
             throw new ServerDirectory(dataDir).unusable(failed);
         }
     }

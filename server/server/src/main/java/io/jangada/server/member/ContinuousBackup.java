@@ -1,6 +1,5 @@
 package io.jangada.server.member;
 
-import io.jangada.server.datadir.BackupPointer;
 import io.jangada.backup.archive.spool.CatchUpProbe;
 import io.jangada.backup.archive.spool.ChangeSpool;
 import io.jangada.backup.archive.upload.BackupStatus;
@@ -10,6 +9,7 @@ import io.jangada.embedded.internal.host.MemberLifecycle;
 import io.jangada.node.internal.runtime.Agent;
 import io.jangada.server.config.ContinuousBackupConfig;
 import io.jangada.server.config.ServerConfig;
+import io.jangada.server.datadir.BackupPointer;
 import io.jangada.server.datadir.ServerDirectory;
 import io.jangada.server.etcd.state.BackupDiskLimit;
 import io.jangada.server.etcd.state.Replica;
@@ -49,7 +49,7 @@ final class ContinuousBackup implements AutoCloseable {
             return null;
         }
         Path dataDir = config.dataDir();
- BackupPointer.write(dataDir, backup);
+        BackupPointer.write(dataDir, backup);
         Path storeDir = ServerDirectory.storeOf(dataDir);
         BackupDiskLimit limit = BackupDiskLimit.standard(replica::store, storeDir);
         return new ContinuousBackup(
@@ -87,10 +87,10 @@ final class ContinuousBackup implements AutoCloseable {
                 .start(new LineageExchange(source, spool, source.clock()));
         BackgroundJobs.Slot uploadSlot = background.newBlockingSlot("the continuous backup");
         BackgroundJobs.Slot upkeepSlot = background.newBlockingSlot("the backup's upkeep");
- uploader.setWakes(uploadSlot::wake, upkeepSlot::wake);
- uploadSlot.start(uploader);
- upkeepSlot.start(uploader.upkeep());
- }
+        uploader.setWakes(uploadSlot::wake, upkeepSlot::wake);
+        uploadSlot.start(uploader);
+        upkeepSlot.start(uploader.upkeep());
+    }
 
     private Executor newJobExecutor() {
         Queue<Runnable> jobs = new ConcurrentLinkedQueue<>();

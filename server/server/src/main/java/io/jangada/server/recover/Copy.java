@@ -51,8 +51,8 @@ public record Copy(
         /** Its store may differ from the other members' stores. */
         DISPUTED("has the alarm CORRUPT"),
         UNUSABLE("unusable"),
- /** It exists or has existed, and may hold more than every other copy. */
- UNREAD("cannot be read"),
+        /** It exists or has existed, and may hold more than every other copy. */
+        UNREAD("cannot be read"),
         EMPTY("empty");
 
         private final String text;
@@ -73,18 +73,24 @@ public record Copy(
      * @param revision with the whole log applied for a directory, but not for an endpoint
      * @param authRevision counts the changes of users and roles; 0 for an endpoint
      * @param pendingFork what a restore, force or repair has left for the next start, or null
- * @param lastWriteMillis since 1970; {@link Long#MAX_VALUE} if it is unknown
- */
+     * @param lastWriteMillis since 1970; {@link Long#MAX_VALUE} if it is unknown
+     */
     public record Contents(
             long clusterId,
             Histories histories,
             long revision,
             long authRevision,
-            @Nullable ForkRequest pendingFork, long lastWriteMillis) {
- public Contents(long clusterId, Histories histories, long revision, long authRevision, @Nullable ForkRequest pendingFork) {
- this(clusterId, histories, revision, authRevision, pendingFork, Long.MAX_VALUE);
- }
-}
+            @Nullable ForkRequest pendingFork,
+            long lastWriteMillis) {
+        public Contents(
+                long clusterId,
+                Histories histories,
+                long revision,
+                long authRevision,
+                @Nullable ForkRequest pendingFork) {
+            this(clusterId, histories, revision, authRevision, pendingFork, Long.MAX_VALUE);
+        }
+    }
 
     /**
      * The member that a directory or an endpoint belongs to.
@@ -131,13 +137,33 @@ public record Copy(
     }
 
     /** Returns this directory as one that a recovery has kept: it is older, and does not start. */
- public Copy asKept() {
- return new Copy(name, kind, state, detail,
- contents == null ? null : new Contents(contents.clusterId(), contents.histories(), contents.revision(), contents.authRevision(), null, 0),
- member == null ? null : new Member(member.id(), member.configuration(), member.peers(), member.term(), member.index(), false));
- }
+    public Copy asKept() {
+        return new Copy(
+                name,
+                kind,
+                state,
+                detail,
+                contents == null
+                        ? null
+                        : new Contents(
+                                contents.clusterId(),
+                                contents.histories(),
+                                contents.revision(),
+                                contents.authRevision(),
+                                null,
+                                0),
+                member == null
+                        ? null
+                        : new Member(
+                                member.id(),
+                                member.configuration(),
+                                member.peers(),
+                                member.term(),
+                                member.index(),
+                                false));
+    }
 
- public Contents requireContents() {
+    public Contents requireContents() {
         return Objects.requireNonNull(contents, name);
     }
 

@@ -21,7 +21,8 @@ import java.util.stream.Stream;
 
 /**
  * Chooses the way that loses least, as a pure function of the copies. It replaces no cluster while
- * a member is known to run or a copy is unread, and leaves the choice between conflicting histories to the operator.
+ * a member is known to run or a copy is unread, and leaves the choice between conflicting histories
+ * to the operator.
  */
 public final class RecoveryAdvisor {
     /** At the same revision, a sound log may hold more than a backup, such as leases. */
@@ -44,7 +45,7 @@ public final class RecoveryAdvisor {
         this.readable =
                 copies.stream()
                         .filter(copy -> copy.contents() != null && copy.state() != State.DISPUTED)
- .filter(copy -> !Lineage.isSetAside(copy, copies))
+                        .filter(copy -> !Lineage.isSetAside(copy, copies))
                         .toList();
         this.candidates = readable.stream().filter(copy -> !isSuperseded(copy)).toList();
     }
@@ -98,8 +99,8 @@ public final class RecoveryAdvisor {
                 .or(this::findUnknownStatus)
                 .or(this::findMajority)
                 .or(this::findRunning)
- .or(this::findUnread)
- .or(() ->
+                .or(this::findUnread)
+                .or(() ->
                         newest(candidates)
                                 .map(best ->
                                         continueFrom(
@@ -211,12 +212,17 @@ public final class RecoveryAdvisor {
     }
 
     private Optional<Advice> findUnread() {
- String unread = names(copies.stream().filter(copy -> copy.state() == State.UNREAD).toList());
- return unread.isEmpty() ? Optional.empty() : Optional.of(undecided(
- "Newer writes may be in %s. Correct what its state says, and run this command again. To give those writes up, name the copy to continue from with --use.".formatted(unread)));
- }
+        String unread =
+                names(copies.stream().filter(copy -> copy.state() == State.UNREAD).toList());
+        return unread.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        undecided(
+                                "Newer writes may be in %s. Correct what its state says, and run this command again. To give those writes up, name the copy to continue from with --use."
+                                        .formatted(unread)));
+    }
 
- private Optional<Advice> findRunning() {
+    private Optional<Advice> findRunning() {
         String running = names(copies.stream().filter(Copy::isRunning).toList());
         return running.isEmpty()
                 ? Optional.empty()

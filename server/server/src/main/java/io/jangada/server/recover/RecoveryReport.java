@@ -105,15 +105,20 @@ public final class RecoveryReport {
         List<String> lines =
                 new ArrayList<>(List.of("Advice: " + way, field("why", advice.reason())));
         List<Copy> relevant = new ArrayList<>();
- for (Copy copy : copies) {
- if (!copy.equals(source) && Lineage.isSetAside(copy, copies)) {
- lines.add(field("ignores", copy.name() + ", which an earlier recovery or another cluster has left"));
- } else {
- relevant.add(copy);
- }
- }
- if (source != null) {
- losses(advice.way(), source, relevant).forEach(loss -> lines.add(field("loses", loss)));
+        for (Copy copy : copies) {
+            if (!copy.equals(source) && Lineage.isSetAside(copy, copies)) {
+                lines.add(
+                        field(
+                                "ignores",
+                                copy.name()
+                                        + ", which an earlier recovery or another cluster has"
+                                        + " left"));
+            } else {
+                relevant.add(copy);
+            }
+        }
+        if (source != null) {
+            losses(advice.way(), source, relevant).forEach(loss -> lines.add(field("loses", loss)));
             copies.stream()
                     .filter(copy -> isRival(copy, source))
                     .forEach(copy ->
@@ -152,10 +157,10 @@ public final class RecoveryReport {
         boolean forks = way.changesData() || way == Way.FINISH;
         List<String> losses = new ArrayList<>();
         for (Copy copy : copies) {
- if (forks && copy.state() == Copy.State.UNREAD) {
- losses.add("whatever only " + copy.name() + " has");
- }
- // The members of a cluster that goes on agree on their log by themselves.
+            if (forks && copy.state() == Copy.State.UNREAD) {
+                losses.add("whatever only " + copy.name() + " has");
+            }
+            // The members of a cluster that goes on agree on their log by themselves.
             if (copy.contents() == null || (!forks && copy.clusterId() == source.clusterId())) {
                 continue;
             }

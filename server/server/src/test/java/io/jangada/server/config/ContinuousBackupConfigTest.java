@@ -32,7 +32,9 @@ final class ContinuousBackupConfigTest {
                                 .continuousBackup())
                 .isEqualTo(
                         new ContinuousBackupConfig(
-                                "/mnt/b", "", BackupKeys.NONE,
+                                "/mnt/b",
+                                "",
+                                BackupKeys.NONE,
                                 new Schedule(Duration.ofMinutes(90), Duration.ofDays(2)),
                                 2_000_000));
     }

@@ -1,6 +1,5 @@
 package io.jangada.simtools.backup;
 
-import java.util.concurrent.Future;
 import static io.jangada.sim.internal.check.ViolationError.require;
 
 import io.jangada.backup.archive.restore.TimelineReport;
@@ -16,6 +15,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -191,7 +191,10 @@ final class BackupOperator {
         if (request.state() == Future.State.SUCCESS) {
             oracle.checkSaved(request.resultNow(), index);
         } else {
-            require(!member.isLeader(), "BK8", "the leader does not save: " + member.uploader.status());
+            require(
+                    !member.isLeader(),
+                    "BK8",
+                    "the leader does not save: " + member.uploader.status());
             request.cancel(false);
         }
     }
@@ -200,8 +203,8 @@ final class BackupOperator {
         Procedure procedure = any(List.of(Procedure.values()));
         boolean isCurrent = procedure == Procedure.STOP_ALL || choice.happens(0.4);
         if (isCurrent) {
- settle();
- save();
+            settle();
+            save();
             oracle.checkRestores(oracle.timelineOf(cluster.log));
         } else {
             cluster.members.forEach(this::recover);

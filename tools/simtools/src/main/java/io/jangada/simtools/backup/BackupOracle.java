@@ -1,6 +1,5 @@
 package io.jangada.simtools.backup;
 
-import io.jangada.backup.archive.upload.BackupUploader;
 import static io.jangada.sim.internal.check.ViolationError.require;
 
 import static java.util.Objects.requireNonNull;
@@ -11,6 +10,7 @@ import io.jangada.backup.archive.restore.TimelineReport;
 import io.jangada.backup.archive.restore.TimelineReport.Span;
 import io.jangada.backup.archive.timeline.Moment;
 import io.jangada.backup.archive.timeline.Timeline;
+import io.jangada.backup.archive.upload.BackupUploader;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.check.ViolationError;
 import io.jangada.sim.internal.cluster.SimRun;

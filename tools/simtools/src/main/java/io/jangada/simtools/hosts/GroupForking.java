@@ -52,7 +52,15 @@ final class GroupForking {
             try {
                 var header =
                         new NodeBackupHeader(
-                                "simulated." + GROUP, 1, 1, ClusterVersion.LATEST, 9, 4, 9, 0, true);
+                                "simulated." + GROUP,
+                                1,
+                                1,
+                                ClusterVersion.LATEST,
+                                9,
+                                4,
+                                9,
+                                0,
+                                true);
                 BackupWriter.write(header, new NumberSet(true, () -> false).snapshot(), file);
                 for (int round = 0; round < 2; round++) {
                     restore(file);
@@ -104,7 +112,9 @@ final class GroupForking {
         termBeforeFork = highestTerm;
 
         DirectoryReport report = await(survivor, survivor.host().verifyGroup(GROUP));
-        await(survivor, survivor.host().forceNewGroup(GROUP, report.clusterId(), report.memberId()));
+        await(
+                survivor,
+                survivor.host().forceNewGroup(GROUP, report.clusterId(), report.memberId()));
         survivor.files.changesUntilCrash = (int) world.choice.spread(1, 60) - 1;
         world.run(HostWorld.ELECTION_TIMEOUT.multipliedBy(2));
         survivor.heal();

@@ -154,11 +154,11 @@ final class SimProcess implements HostPlatform, LifecycleEnvironment.Timer {
 
     private final class SimScheduler implements AgentScheduler {
         /** In the year 2030. */
- private static final long START_MILLIS = 1_900_000_000_000L;
+        private static final long START_MILLIS = 1_900_000_000_000L;
 
- private final HostBudget budget;
+        private final HostBudget budget;
 
- SimScheduler(HostBudget budget) {
+        SimScheduler(HostBudget budget) {
             this.budget = budget;
         }
 
@@ -168,12 +168,12 @@ final class SimProcess implements HostPlatform, LifecycleEnvironment.Timer {
         }
 
         @Override
- public long wallMillis() {
- return START_MILLIS + world.run.now() / 1_000_000;
- }
+        public long wallMillis() {
+            return START_MILLIS + world.run.now() / 1_000_000;
+        }
 
- @Override
- public HostBudget budget() {
+        @Override
+        public HostBudget budget() {
             return budget;
         }
 

@@ -1,8 +1,8 @@
 package io.jangada.simtools.backup;
 
-import io.jangada.backup.archive.restore.RestorePoint;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.backup.archive.restore.RestorePoint;
 import io.jangada.backup.archive.restore.RestorePoint.Latest;
 import io.jangada.backup.archive.restore.TimelineReport;
 import io.jangada.backup.archive.timeline.Timeline;
@@ -322,12 +322,13 @@ final class BackupOwnershipTest {
     @Test
     void knownDamageCountsAsUnsavedUntilItIsReplaced() {
         target.damage(target.names(".db").getLast(), 40);
-        target.onWrite = name -> {
-            if (name.endsWith(".db")) {
-                target.files.remove(name);
-                throw new IllegalStateException("no room");
-            }
-        };
+        target.onWrite =
+                name -> {
+                    if (name.endsWith(".db")) {
+                        target.files.remove(name);
+                        throw new IllegalStateException("no room");
+                    }
+                };
         var request = original.members.getFirst().uploader.save();
         original.run(10);
 

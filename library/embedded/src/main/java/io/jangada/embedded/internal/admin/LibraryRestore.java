@@ -1,6 +1,5 @@
 package io.jangada.embedded.internal.admin;
 
-import io.jangada.node.internal.lineage.ForkTerms;
 import io.jangada.embedded.BackupInfo;
 import io.jangada.embedded.internal.Arguments;
 import io.jangada.embedded.internal.LibraryDirectory;
@@ -18,6 +17,7 @@ import io.jangada.node.Seed;
 import io.jangada.node.StateMachine;
 import io.jangada.node.boot.LogPosition;
 import io.jangada.node.internal.disk.DurableText;
+import io.jangada.node.internal.lineage.ForkTerms;
 import io.jangada.node.storage.Identity;
 
 import java.io.IOException;
@@ -66,7 +66,8 @@ public final class LibraryRestore implements BackupRestorer.Target<IOException> 
     public record Plan(
             BackupInfo backup, BackupRestorer restorer, BackupRestorer.StateOpener state) {}
 
-    public Plan plan(StateMachine<?> machine, BlockingCall call, long wallMillis) throws IOException {
+    public Plan plan(StateMachine<?> machine, BlockingCall call, long wallMillis)
+            throws IOException {
         BackupCheck check = BackupCheck.of(file);
         BackupInfo backup = check.requireSound();
         checkMatchesSettings(backup);
@@ -82,8 +83,10 @@ public final class LibraryRestore implements BackupRestorer.Target<IOException> 
                         options.clusterId(settings.cluster(), backup),
                         settings.config().self(),
                         settings.founders());
-        long term = ForkTerms.after(new LogPosition(backup.index(), backup.term()), wallMillis) + ForkTerms.toSkip(options.skippedIndexes(), options.skippedTerms());
-return new Plan(
+        long term =
+                ForkTerms.after(new LogPosition(backup.index(), backup.term()), wallMillis)
+                        + ForkTerms.toSkip(options.skippedIndexes(), options.skippedTerms());
+        return new Plan(
                 backup,
                 new BackupRestorer(record, backup.clusterVersion(), ForkTerms.seed(term)),
                 () -> openState(backup));

@@ -65,7 +65,10 @@ public final class QuorumRecovery {
                 interrupted = InterruptedForceCheck.find(readOnly, storage) != null;
             }
             checkSurvivor(storage, interrupted);
-            NewCluster alone = new ForcedCluster(record, ownUrls(record, storage)).create().skippingLostIndexes(wallMillis);
+            NewCluster alone =
+                    new ForcedCluster(record, ownUrls(record, storage))
+                            .create()
+                            .skippingLostIndexes(wallMillis);
             // The storage accepts only its current and its previous id, and a crash may have left
             // the record at the previous one.
             ClusterRecord before = record.withClusterId(clusterId);

@@ -74,9 +74,9 @@ public record RestoreSettings(
     }
 
     /**
- * Members have the same id only if they start with the same state. The prefix keeps out members that
- * 0.8.0 has restored, whose low indexes could win the first election.
- */
+     * Members have the same id only if they start with the same state. The prefix keeps out members
+     * that 0.8.0 has restored, whose low indexes could win the first election.
+     */
     public long clusterId(String cluster, BackupInfo backup) {
         return LibraryRecords.digest(
                 "fork %s %s %d %d %s"

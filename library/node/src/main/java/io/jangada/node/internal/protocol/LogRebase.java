@@ -13,10 +13,10 @@ import java.util.List;
 /**
  * Decides at a start whether the log of a sole member has to begin anew at a later index.
  *
- * <p>A durable state machine may hold entries that the log lacks. Peers commit them again, but a sole member
- * would give their indexes to new commands, which the machine would skip. Such a member replaces
- * its log with a checkpoint after both, before it campaigns. Members that join later then get the
- * machine's state as a snapshot, since no log leads to it.
+ * <p>A durable state machine may hold entries that the log lacks. Peers commit them again, but a
+ * sole member would give their indexes to new commands, which the machine would skip. Such a member
+ * replaces its log with a checkpoint after both, before it campaigns. Members that join later then
+ * get the machine's state as a snapshot, since no log leads to it.
  *
  * <p>A member that was forced in a term of {@link ForkTerms} does the same to pass the indexes that
  * the lost members have handed out. It first applies its whole log.
@@ -53,7 +53,8 @@ final class LogRebase {
 
     /** The log of a member that may not vote can end in an outdated configuration. */
     private boolean isSole() {
-        return state.mayVote() && List.copyOf(raft.members().all()).equals(List.of(raft.status().self()));
+        return state.mayVote()
+                && List.copyOf(raft.members().all()).equals(List.of(raft.status().self()));
     }
 
     /** The machine has stored the entry with this index and term. */
@@ -78,7 +79,7 @@ final class LogRebase {
             return;
         }
         checkpointIndex = Math.max(checkpointIndex, Math.max(last, index) + 1);
- replayIndex = 0;
+        replayIndex = 0;
         state.warn(
                 "the state machine has entries up to index %d that the log lacks; the member keeps them, continues after index %d, and ends all client sessions"
                         .formatted(index, checkpointIndex));
@@ -97,7 +98,9 @@ final class LogRebase {
 
     void onUnsupported() {
         checkpointIndex = 0;
-        state.warn("the state machine takes no snapshots, so the forced cluster cannot skip the indexes of lost entries");
+        state.warn(
+                "the state machine takes no snapshots, so the forced cluster cannot skip the"
+                        + " indexes of lost entries");
     }
 
     boolean isPending() {
@@ -122,6 +125,6 @@ final class LogRebase {
     void transcribe(StateCodec codec) {
         forced = codec.flag(forced);
         checkpointIndex = codec.number(checkpointIndex);
- replayIndex = codec.number(replayIndex);
+        replayIndex = codec.number(replayIndex);
     }
 }

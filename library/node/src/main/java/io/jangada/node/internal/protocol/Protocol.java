@@ -47,7 +47,7 @@ public final class Protocol {
     private final PromotionGate promotions;
     private final QuorumLossRule quorumLosses;
     private final LogRebase rebase;
- private final SeedElectionRule seedElection;
+    private final SeedElectionRule seedElection;
     private Startup startup = Startup.DONE;
 
     private Protocol(Raft raft, ProtocolSettings settings, boolean forced) {
@@ -59,7 +59,7 @@ public final class Protocol {
         this.promotions = new PromotionGate(state);
         this.quorumLosses = new QuorumLossRule(state);
         this.rebase = new LogRebase(state, forced);
- this.seedElection = new SeedElectionRule(state);
+        this.seedElection = new SeedElectionRule(state);
     }
 
     /** Creates a follower from its recovered state. Its timers run from its first step. */
@@ -131,19 +131,19 @@ public final class Protocol {
             case ProtocolInput.MachineOpened(long index, long term) ->
                     rebase.onMachineOpened(index, term);
             case ProtocolInput.RebaseWritten() -> rebase.onCheckpointWritten();
- case ProtocolInput.RebaseUnsupported() -> rebase.onUnsupported();
+            case ProtocolInput.RebaseUnsupported() -> rebase.onUnsupported();
             case ProtocolInput.SnapshotAvailable() -> state.lostFollowers.offerSnapshot();
             case ProtocolInput.Started(var damaged) -> {
- damaged.forEach(state.damaged::add);
- rebase.onStarted();
-}
+                damaged.forEach(state.damaged::add);
+                rebase.onStarted();
+            }
             case ProtocolInput.Repair repair -> onRepairInput(repair);
         }
         return state.finishStep();
     }
 
     private void onTurnStarted(boolean tick) {
- rebase.replayLog();
+        rebase.replayLog();
         if (tick && !holdsElectionTimer(state.facts.admission())) {
             boolean led = state.isLeader();
             state.step(new Input.Tick(coreTime(state.facts.now())));
@@ -202,7 +202,9 @@ public final class Protocol {
                     case Message.AppendEntries append ->
                             !repairs.takeFromLeader(from, append, received.payloads());
                     case Message.TimeoutNow(long term) -> admitTimeoutNow(from, term);
-                    default -> !state.failover.shouldDrop(message) && seedElection.admit(from, message);
+                    default ->
+                            !state.failover.shouldDrop(message)
+                                    && seedElection.admit(from, message);
                 };
         if (passes) {
             state.failover.onReceived(from, received);
@@ -482,6 +484,6 @@ public final class Protocol {
         search.transcribe(codec);
         promotions.transcribe(codec);
         rebase.transcribe(codec);
- seedElection.transcribe(codec);
+        seedElection.transcribe(codec);
     }
 }

@@ -26,7 +26,9 @@ public sealed interface ProtocolInput {
     /** The checkpoint of {@link Protocol#pendingRebase} is durable. */
     record RebaseWritten() implements ProtocolInput {}
 
-    /** The state machine takes no snapshots, so {@link Protocol#pendingRebase} cannot be written. */
+    /**
+     * The state machine takes no snapshots, so {@link Protocol#pendingRebase} cannot be written.
+     */
     record RebaseUnsupported() implements ProtocolInput {}
 
     /** A snapshot has replaced the first entry, and can serve {@link Protocol#hasLostFollowers}. */

@@ -59,7 +59,7 @@ final class CheckpointStrategy implements SnapshotStrategy {
         machine.setCompactedIndex(context.wal().baseIndex());
         Snapshot at = context.protocol().pendingRebase();
         if (at != null) {
- if (context.protocol().isRebaseDue() && claimCheckpoint(now)) {
+            if (context.protocol().isRebaseDue() && claimCheckpoint(now)) {
                 context.applier()
                         .rebase(
                                 checkpointer,
@@ -114,10 +114,10 @@ final class CheckpointStrategy implements SnapshotStrategy {
                 capturingCheckpoint = false;
                 Snapshot rebase = context.protocol().pendingRebase();
                 if (rebase == null) {
- saver.defer(index, image, true, now);
-} else {
- saver.writeRebase(rebase, index == rebase.lastIncludedIndex(), image, true);
-}
+                    saver.defer(index, image, true, now);
+                } else {
+                    saver.writeRebase(rebase, index == rebase.lastIncludedIndex(), image, true);
+                }
             }
             case DriverInbox.ExportCaptured captured -> transfers.onCaptured(captured, now);
             case DriverInbox.ExportReady ready -> transfers.onReady(ready, now);

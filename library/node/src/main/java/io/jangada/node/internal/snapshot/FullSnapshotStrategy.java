@@ -22,9 +22,9 @@ record FullSnapshotStrategy(Protocol protocol, SnapshotSaver saver, Runnable off
     @Override
     public void tick(long now) {
         if (protocol.isRebaseDue()) {
- saver.requestRebase(now);
-}
-if (!protocol.hasLostFollowers() || saver.isNewestCorrupt()) {
+            saver.requestRebase(now);
+        }
+        if (!protocol.hasLostFollowers() || saver.isNewestCorrupt()) {
             return;
         }
         Status status = protocol.core().status();

@@ -1,10 +1,10 @@
 package io.jangada.node.internal.snapshot;
 
-import io.jangada.node.internal.protocol.ProtocolInput;
 import io.jangada.node.Image;
 import io.jangada.node.Reason;
 import io.jangada.node.SaveSnapshotOutcome;
 import io.jangada.node.internal.apply.Applier;
+import io.jangada.node.internal.protocol.ProtocolInput;
 import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.internal.queue.DriverLog;
 import io.jangada.raft.Members;
@@ -41,7 +41,7 @@ public final class SnapshotSaver {
     private record DeferredSnapshot(long index, Image image, long term, boolean checkpoint) {}
 
     private final SnapshotContext context;
- private final Raft raft;
+    private final Raft raft;
     private final DriverLog log;
     private final SnapshotWorker worker;
     private final Applier<?> applier;
@@ -64,7 +64,7 @@ public final class SnapshotSaver {
 
     SnapshotSaver(SnapshotContext context, LogRetention retention, Runnable requestTurn, long now) {
         this.context = context;
- this.raft = context.raft();
+        this.raft = context.raft();
         this.log = context.log();
         this.worker = context.worker();
         this.applier = context.applier();

@@ -1,10 +1,10 @@
 package io.jangada.node.internal.storage;
 
-import java.util.OptionalLong;
 import io.jangada.raft.Members;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.OptionalLong;
 import java.util.function.Function;
 
 /**
@@ -17,7 +17,8 @@ import java.util.function.Function;
  * @param wallMillis the time, if indexes and terms are to skip those of the lost entries. The
  *     database's clients see revisions instead, which it raises itself
  */
-public record NewCluster(long clusterId, Function<@Nullable Members, Members> members, OptionalLong wallMillis) {
+public record NewCluster(
+        long clusterId, Function<@Nullable Members, Members> members, OptionalLong wallMillis) {
     public NewCluster(long clusterId, Function<@Nullable Members, Members> members) {
         this(clusterId, members, OptionalLong.empty());
     }

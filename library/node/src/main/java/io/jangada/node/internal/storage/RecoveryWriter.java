@@ -1,10 +1,10 @@
 package io.jangada.node.internal.storage;
 
 import io.jangada.node.boot.LogPosition;
-import io.jangada.node.internal.lineage.ForkTerms;
 import io.jangada.node.internal.disk.FileLayout;
 import io.jangada.node.internal.disk.FindingCollector;
 import io.jangada.node.internal.disk.RecoveryException;
+import io.jangada.node.internal.lineage.ForkTerms;
 import io.jangada.node.internal.recovery.KeptRecord;
 import io.jangada.node.internal.recovery.RecoveredLog;
 import io.jangada.node.internal.recovery.RecoveryReader;
@@ -203,10 +203,10 @@ final class RecoveryWriter {
             term = Math.max(term, machine.term() + 1);
         }
         if (newCluster.wallMillis().isPresent()) {
- LogPosition last = new LogPosition(log.lastIndex() + 1, term);
- term = ForkTerms.after(last, newCluster.wallMillis().getAsLong());
-}
-log.appendConfiguration(term, members, payload.size());
+            LogPosition last = new LogPosition(log.lastIndex() + 1, term);
+            term = ForkTerms.after(last, newCluster.wallMillis().getAsLong());
+        }
+        log.appendConfiguration(term, members, payload.size());
         long index = log.lastIndex();
         items.add(new TailRecord(WalRecordType.CONFIGURATION, index, term, payload.bytes()));
         return items;
@@ -228,11 +228,12 @@ log.appendConfiguration(term, members, payload.size());
     /**
      * Raises the current term to that of the last entry. The log and the vote file are fsynced
      * independently, so the log may be ahead. The member has then sent no message in that term and
-     * cast no vote, or the vote file would hold it. A restored member begins in the term of its seed.
- */
+     * cast no vote, or the vote file would hold it. A restored member begins in the term of its
+     * seed.
+     */
     private HardState withLogTerm(HardState hardState) {
         long term = Math.max(log.lastTerm(), ForkTerms.ofSeed(log.lastIndex(), log.lastTerm()));
- return term > hardState.currentTerm() ? new HardState(term, null) : hardState;
+        return term > hardState.currentTerm() ? new HardState(term, null) : hardState;
     }
 
     /** Saves the bytes about to be discarded in a side file, if they may have been acknowledged. */

@@ -31,7 +31,6 @@ public final class DirectoryTarget implements BackupTarget {
     /** What a target on the member's own disk leaves free for the log and the store. */
     static final long MEMBER_RESERVE_BYTES = 1L << 30;
 
-    
     private static final String PARTIAL = ".partial";
     private static final Duration ABANDONED_AFTER = Duration.ofHours(1);
     private static final int BUFFER_BYTES = 64 << 10;

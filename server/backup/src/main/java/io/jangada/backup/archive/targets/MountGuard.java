@@ -15,9 +15,9 @@ import java.util.List;
  */
 public record MountGuard(Path target, Path note, MountPoints mounts) {
     /** The place of the note in a data directory. */
- public static final String NOTE = "member/backup-mount";
+    public static final String NOTE = "member/backup-mount";
 
- public interface MountPoints {
+    public interface MountPoints {
         /** Returns the top directory of the file system that has, or would have, {@code path}. */
         Path of(Path path) throws IOException;
     }

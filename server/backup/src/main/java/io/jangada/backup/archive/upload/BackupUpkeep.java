@@ -1,7 +1,5 @@
 package io.jangada.backup.archive.upload;
 
-import java.util.Objects;
-import java.util.List;
 import io.jangada.backup.archive.targets.BackupTarget;
 import io.jangada.backup.archive.timeline.FullBackup;
 import io.jangada.backup.archive.timeline.Timeline;
@@ -14,14 +12,16 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Schedules the work that no upload may wait for: the leader's retention, and reading the files back.
- * Its turns may block, and run beside those of the {@link BackupUploader}.
+ * Schedules the work that no upload may wait for: the leader's retention, and reading the files
+ * back. Its turns may block, and run beside those of the {@link BackupUploader}.
  */
 final class BackupUpkeep implements Agent {
     private static final System.Logger LOG = System.getLogger(BackupUpkeep.class.getName());
@@ -52,7 +52,7 @@ final class BackupUpkeep implements Agent {
     private final BackupUploader.Schedule schedule;
     private final BackupUploader.Environment environment;
     private final BackupFailures failures;
- private final SaveRequests requests;
+    private final SaveRequests requests;
 
     // Shared with the uploader.
     private final Queue<BackupVerifier.Broken> broken = new ArrayBlockingQueue<>(BROKEN_MAX);
@@ -60,8 +60,8 @@ final class BackupUpkeep implements Agent {
     private volatile @Nullable Stored stored;
     private volatile @Nullable Instant lastVerified;
 
- /** The request that the pass in progress serves. */
- private volatile SaveRequests.@Nullable Request verifying;
+    /** The request that the pass in progress serves. */
+    private volatile SaveRequests.@Nullable Request verifying;
 
     private @Nullable Workers workers;
     private @Nullable FullBackup lastFull;
@@ -76,8 +76,9 @@ final class BackupUpkeep implements Agent {
     BackupUpkeep(
             BackupUploader.Schedule schedule,
             BackupUploader.Environment environment,
-            BackupFailures failures, SaveRequests requests) {
- this.requests = requests;
+            BackupFailures failures,
+            SaveRequests requests) {
+        this.requests = requests;
         this.schedule = schedule;
         this.environment = environment;
         this.failures = failures;
@@ -94,14 +95,14 @@ final class BackupUpkeep implements Agent {
     }
 
     boolean hasDamage() {
- return !broken.isEmpty();
- }
+        return !broken.isEmpty();
+    }
 
- boolean isVerifyingSave() {
- return verifying != null;
- }
+    boolean isVerifyingSave() {
+        return verifying != null;
+    }
 
- @Nullable Instant lastVerified() {
+    @Nullable Instant lastVerified() {
         return lastVerified;
     }
 
@@ -111,16 +112,16 @@ final class BackupUpkeep implements Agent {
 
     @Override
     public boolean doWork() {
- SaveRequests.Request request = requests.toVerify();
- if (!Objects.equals(request, verifying)) {
- verifying = request;
- endPass(); // What it has read so far may have been damaged before the request.
- }
- if (request != null) {
- verifySave(request);
- return true;
- }
- Stored current = stored;
+        SaveRequests.Request request = requests.toVerify();
+        if (!Objects.equals(request, verifying)) {
+            verifying = request;
+            endPass(); // What it has read so far may have been damaged before the request.
+        }
+        if (request != null) {
+            verifySave(request);
+            return true;
+        }
+        Stored current = stored;
         if (current == null) {
             endPass();
             return false;

@@ -112,7 +112,7 @@ public final class BackupUploader implements Agent, AutoCloseable {
 
     private volatile boolean isSavedAtClose;
     private volatile Runnable wake = () -> {};
- private volatile Runnable wakeUpkeep = () -> {};
+    private volatile Runnable wakeUpkeep = () -> {};
 
     /** Whether the claims in the timeline forbade the last upload. */
     private volatile boolean isFenced;
@@ -161,8 +161,8 @@ public final class BackupUploader implements Agent, AutoCloseable {
 
     /**
      * Makes the next turns save all that this member has applied, whatever its role, and read back
-     * the files that restore it. The result fails with an {@link IOException} if the target does; the
-     * caller sets the timeout. Any thread.
+     * the files that restore it. The result fails with an {@link IOException} if the target does;
+     * the caller sets the timeout. Any thread.
      */
     public CompletableFuture<SavedMoment> save() {
         CompletableFuture<SavedMoment> saved =
@@ -179,9 +179,9 @@ public final class BackupUploader implements Agent, AutoCloseable {
 
     /** Says what a {@link #save} is waiting for. Any thread. */
     public String describeWait() {
- if (upkeep.isVerifyingSave()) {
- return "the files are stored, but reading them back needs a longer --command-timeout";
- }
+        if (upkeep.isVerifyingSave()) {
+            return "the files are stored, but reading them back needs a longer --command-timeout";
+        }
         return isFenced
                 ? FENCED
                 : "the leader has not stored the full backup that the changes need";
@@ -193,7 +193,7 @@ public final class BackupUploader implements Agent, AutoCloseable {
         observe();
         followRole(now);
         if (isLevel() && !isDamaged) {
- levelAtNanos = now;
+            levelAtNanos = now;
         }
         publish();
         if (!uploading && now - nextReviewNanos >= 0) {
@@ -249,15 +249,22 @@ public final class BackupUploader implements Agent, AutoCloseable {
         long probes = source.isLeader() ? Long.MAX_VALUE : takeover.ended();
         String error = failures.errorOf(source.isLeader() ? Task.FULL : Task.TAKEOVER);
         Moment newest = current == null ? null : current.restorable();
- boolean isLeader = source.isLeader();
- if (current != null && newest != null && (isLeader ? !isFenced && !upkeep.hasDamage() && !jobs.isFullNeeded(current) : error == null)) {
- SaveRequests.onUploaded(pending, new SaveRequests.Upload(new SavedMoment(current.timeline(), newest), isLeader));
- wakeUpkeep.run();
- }
- if (error != null && !jobs.isFullRunning()) {
+        boolean isLeader = source.isLeader();
+        if (current != null
+                && newest != null
+                && (isLeader
+                        ? !isFenced && !upkeep.hasDamage() && !jobs.isFullNeeded(current)
+                        : error == null)) {
+            SaveRequests.onUploaded(
+                    pending,
+                    new SaveRequests.Upload(new SavedMoment(current.timeline(), newest), isLeader));
+            wakeUpkeep.run();
+        }
+        if (error != null && !jobs.isFullRunning()) {
             // The target may have come back since an earlier probe.
             SaveRequests.fail(
-                    requests.toUpload().stream().filter(each -> each.probes < probes).toList(), error);
+                    requests.toUpload().stream().filter(each -> each.probes < probes).toList(),
+                    error);
         }
     }
 
@@ -294,10 +301,10 @@ public final class BackupUploader implements Agent, AutoCloseable {
         spool.lineage().addMembers(source.memberIncarnations());
         clockSteps.observe(spool.coverage().lastIndex());
         jobs.finish();
- isDamaged &= source.isLeader() && (writer == null || jobs.isFullNeeded(writer));
- }
+        isDamaged &= source.isLeader() && (writer == null || jobs.isFullNeeded(writer));
+    }
 
- private void followRole(long now) {
+    private void followRole(long now) {
         boolean isLeader = source.isLeader();
         leaderSeenNanos = source.knowsLeader() ? now : leaderSeenNanos;
         boolean wanted = isLeader || now - leaderSeenNanos >= LEADERLESS_NANOS;
@@ -355,7 +362,7 @@ public final class BackupUploader implements Agent, AutoCloseable {
         Uploaded uploaded = current.uploadChanges(Long.MAX_VALUE);
         Moment restorable = current.restorable();
         if (restorable != null && restorable.index() >= applied && !isDamaged) {
- levelAtNanos = now;
+            levelAtNanos = now;
             if (fence.holds(current.timeline()) && !jobs.isFullNeeded(current)) {
                 fence.renew(
                         current.timeline(),
@@ -375,8 +382,8 @@ public final class BackupUploader implements Agent, AutoCloseable {
         ChangeFile file = damage.file();
         FullBackup full = current.full();
         if (file == null || full == null || file.last().index() > full.moment().index()) {
- jobs.requestFull();
- isDamaged = true;
+            jobs.requestFull();
+            isDamaged = true;
         }
         if (file != null) {
             current.uploadAgain(file);
@@ -450,9 +457,9 @@ public final class BackupUploader implements Agent, AutoCloseable {
         TimelineWriter current = uploading ? writer : null;
         FullBackup full = current == null ? null : current.full();
         Moment newest = current == null ? null : current.restorable();
- progress = new Progress(uploading, isDamaged ? null : newest, full, gaps, levelAtNanos);
- if (current != null) {
- saved = progress.newest();
+        progress = new Progress(uploading, isDamaged ? null : newest, full, gaps, levelAtNanos);
+        if (current != null) {
+            saved = progress.newest();
         }
         upkeep.follow(
                 current == null
@@ -524,11 +531,13 @@ public final class BackupUploader implements Agent, AutoCloseable {
         }
         TimelineWriter current = writer;
         if (current != null) {
-            if ((isDamaged || !current.isComplete()) && source.isLeader() && fence.holds(current.timeline())) {
- jobs.startFull(current, Runnable::run);
- jobs.finish();
- }
- saved = isDamaged && jobs.isFullNeeded(current) ? null : current.restorable();
+            if ((isDamaged || !current.isComplete())
+                    && source.isLeader()
+                    && fence.holds(current.timeline())) {
+                jobs.startFull(current, Runnable::run);
+                jobs.finish();
+            }
+            saved = isDamaged && jobs.isFullNeeded(current) ? null : current.restorable();
         }
         Moment newest = saved;
         isSavedAtClose = newest != null && newest.index() >= applied;

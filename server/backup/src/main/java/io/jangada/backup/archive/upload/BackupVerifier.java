@@ -83,9 +83,9 @@ final class BackupVerifier {
      * Reads {@link #STEP_BYTES} on average, and returns null unless that has ended a pass.
      *
      * @param restorableIndex how far a pass that begins now must get
- * @param onlyNeeded whether that pass skips the changes before the newest full backup
- */
- @Nullable Finding step(long restorableIndex, boolean onlyNeeded) throws IOException {
+     * @param onlyNeeded whether that pass skips the changes before the newest full backup
+     */
+    @Nullable Finding step(long restorableIndex, boolean onlyNeeded) throws IOException {
         allowedBytes = Math.min(0, allowedBytes) + STEP_BYTES;
         boolean continues = false;
         try {

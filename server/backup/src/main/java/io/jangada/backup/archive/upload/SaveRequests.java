@@ -1,18 +1,17 @@
 package io.jangada.backup.archive.upload;
 
-import java.util.Objects;
-
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The callers that wait until an entry can be restored. The uploader stores the entry, and the upkeep
- * then reads back all that a restore needs. Thread-safe.
+ * The callers that wait until an entry can be restored. The uploader stores the entry, and the
+ * upkeep then reads back all that a restore needs. Thread-safe.
  */
 final class SaveRequests {
     private static final int REQUESTS_MAX = 64;

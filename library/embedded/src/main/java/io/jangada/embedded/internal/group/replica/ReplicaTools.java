@@ -53,16 +53,18 @@ public record ReplicaTools<R>(
                         group,
                         "forcing a new group",
                         directory ->
-                                call -> new QuorumRecovery(directory, clusterId, memberId).forceNewCluster(call, wallMillis()));
+                                call ->
+                                        new QuorumRecovery(directory, clusterId, memberId)
+                                                .forceNewCluster(call, wallMillis()));
         replicas.open(group);
         return Long.toHexString(next);
     }
 
     private long wallMillis() {
- return opener.environment().clock().wallMillis();
-}
+        return opener.environment().clock().wallMillis();
+    }
 
-/** Reopens a replica that was running. */
+    /** Reopens a replica that was running. */
     private <T> T whileClosed(
             long group, String name, Function<ReplicaDirectory, BlockingCall.Body<T>> tool)
             throws IOException {
