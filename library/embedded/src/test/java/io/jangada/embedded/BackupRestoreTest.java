@@ -3,6 +3,7 @@ package io.jangada.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import io.jangada.node.ClusterVersion;
 import io.jangada.node.session.RequestId;
 import io.jangada.testing.Await;
 
@@ -26,12 +27,14 @@ final class BackupRestoreTest extends ClusterTestBase {
         Path file = root.resolve("backup");
         cluster.startFounders(3);
         cluster.add(1, 5);
-        Await.until("cluster version 4", () -> cluster.node(1).status().clusterVersion() == 4);
+        Await.until(
+                "the latest version",
+                () -> cluster.node(1).status().clusterVersion() == ClusterVersion.LATEST);
         RaftSession<Long> session = cluster.node(1).openSession().join();
         assertThat(session.propose(Counter.add(2)).join().orElseThrow()).isEqualTo(7);
         BackupInfo backup = cluster.node(2).backup(file);
         assertThat(backup.isLinearizable()).isTrue();
-        assertThat(backup.clusterVersion()).isEqualTo(4);
+        assertThat(backup.clusterVersion()).isEqualTo(ClusterVersion.LATEST);
         cluster.add(3, 100);
         for (long id = 1; id <= 3; id++) {
             cluster.stop(id);

@@ -108,13 +108,13 @@ class SeedTest {
     }
 
     @Test
-    void memberStartsAtClusterVersionOfSeed() throws Exception {
+    void memberRaisesTheClusterVersionOfItsSeedBeforeItServes() throws Exception {
         Members alone = Members.of(new ServerId(1));
         Seed.bootstrap(
                 FileDisk.open(directory(1)), identity(1), alone, Image.of(Bytes.utf8("state")), 2);
         try (Node<String> one = start(1, alone, new ConcatenatingMachine(), new LocalNetwork())) {
             assertThat(one.read().get(30, TimeUnit.SECONDS)).isInstanceOf(ReadOutcome.Ready.class);
-            assertThat(one.clusterVersion()).isEqualTo(2);
+            assertThat(one.clusterVersion()).isEqualTo(ClusterVersion.LATEST);
         }
     }
 

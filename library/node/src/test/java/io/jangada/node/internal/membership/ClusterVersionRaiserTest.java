@@ -87,9 +87,21 @@ class ClusterVersionRaiserTest {
         assertThat(found(NEW, true, FOUNDING_WAIT_NANOS)).containsExactly(raise(4));
     }
 
-    /** Returns what the first leader proposes if only A has advertised. */
+    @Test
+    void restoredClusterWaitsOnlyForAMemberThatHasRunBefore() {
+        NodeState restored = NodeState.startingAt(4, MEMBERS);
+        assertThat(found(restored, NEW, false, FOUNDING_WAIT_NANOS))
+                .containsExactly(raise(ClusterVersion.LATEST));
+        assertThat(found(restored, NEW, true, FOUNDING_WAIT_NANOS)).isEmpty();
+    }
+
     private static List<Payload> found(VersionSupport ofA, boolean hasMetB, long now) {
-        var empty = new NodeState(NEW, SnapshotPolicy.DEFAULT);
+        return found(new NodeState(NEW, SnapshotPolicy.DEFAULT), ofA, hasMetB, now);
+    }
+
+    /** Returns what the first leader proposes if only A has advertised. */
+    private static List<Payload> found(
+            NodeState empty, VersionSupport ofA, boolean hasMetB, long now) {
         var known = new VersionTracker(Config.of(SELF, MEMBERS, Settings.of(30, 150)), empty);
         known.onAdvertised(A, ofA, MEMBERS);
         List<Payload> raises = new ArrayList<>();
