@@ -16,7 +16,6 @@ import io.jangada.server.config.DataLocation;
 import io.jangada.server.config.InitialCluster;
 import io.jangada.server.config.MemberUrl;
 import io.jangada.server.config.ServerConfig;
-import io.jangada.server.config.ServerFlags;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.ScratchDirectory;
 import io.jangada.server.datadir.ServerRestore;
@@ -60,11 +59,10 @@ final class RestoreCommand {
         } catch (NumberFormatException _) {
             // Reported below.
         }
-        if (version < ServerFlags.CLUSTER_VERSION_MIN || version > ClusterVersion.LATEST) {
+        if (version < ClusterVersion.MINIMUM || version > ClusterVersion.LATEST) {
             throw new StartupException(
                     "--max-cluster-version must be from %d to %d, was %s; to restore at a lower version, use the release that is to run the cluster"
-                            .formatted(
-                                    ServerFlags.CLUSTER_VERSION_MIN, ClusterVersion.LATEST, text));
+                            .formatted(ClusterVersion.MINIMUM, ClusterVersion.LATEST, text));
         }
         return version;
     }

@@ -57,7 +57,6 @@ final class SnapshotCommandTest {
 
     @TempDir private static Path shared;
 
-    /** From cluster version 1, like every backup of 0.4.0. */
     private static Path backup = Path.of("");
 
     /** The revision of the last put. */
@@ -71,7 +70,7 @@ final class SnapshotCommandTest {
     static void save() throws Exception {
         backup = shared.resolve("backup.db");
         try (TestMember member =
-                TestMember.start(shared.resolve("data"), TestMember.HELD_AT_VERSION_1)) {
+                TestMember.start(shared.resolve("data"), "--backup-format=jangada")) {
             for (int i = 0; i < KEYS; i++) {
                 put(member, "k" + i);
             }

@@ -155,9 +155,6 @@ public final class ServerFlags {
                                 + " relies on bounded clock drift and on the same"
                                 + " --election-timeout on all members. Not in etcd.");
 
-    /** The lowest cluster version that a member may hold. */
-    public static final int CLUSTER_VERSION_MIN = 4;
-
     public static final Flag<Long> MAX_CLUSTER_VERSION =
             CLUSTER.flag(
                             "max-cluster-version",
@@ -670,12 +667,12 @@ public final class ServerFlags {
 
     private static long parseMaxClusterVersion(FlagValue value) throws StartupException {
         long version = value.inRange(Long.MIN_VALUE, Long.MAX_VALUE);
-        if (version > 0 && version < CLUSTER_VERSION_MIN) {
+        if (version > 0 && version < ClusterVersion.MINIMUM) {
             throw new StartupException(
                     ("--max-cluster-version must be at least %d, was %d; remove the hold under"
                          + " 0.8.0 first, or omit the flag and upgrade with all members stopped")
-                            .formatted(CLUSTER_VERSION_MIN, version));
+                            .formatted(ClusterVersion.MINIMUM, version));
         }
-        return value.inRange(CLUSTER_VERSION_MIN, ClusterVersion.LATEST);
+        return value.inRange(ClusterVersion.MINIMUM, ClusterVersion.LATEST);
     }
 }

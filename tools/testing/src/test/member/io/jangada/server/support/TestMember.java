@@ -59,9 +59,6 @@ public final class TestMember implements AutoCloseable {
     private final ServerConfig config;
     private final MemberServer member;
 
-    /** Makes backups have the format of cluster version 1. */
-    public static final String HELD_AT_VERSION_1 = "--backup-format=jangada";
-
     private final AtomicLong skippedNanos;
     private final InetSocketAddress address;
     private final ManagedChannel channel;
