@@ -217,7 +217,8 @@ public final class ClusterEntry {
         }
         return ("it has no current data, and no quorum of the other members responds (responding:"
                     + " %s). It founds no cluster, because one has existed. If this lasts, bring"
-                    + " the others back, or restore a backup if a majority of the volumes is lost")
+                    + " the others back, or force a new cluster on the newest volume if a majority"
+                    + " is lost; restore a backup only if that is newer")
                 .formatted(responses.isEmpty() ? "none" : String.join(", ", responses.keySet()));
     }
 }

@@ -115,12 +115,7 @@ final class ArchitectureTest {
                                                         "io.jangada.node(?!.internal.(protocol|wire)).*"))
                                 .map(JavaClass::getSimpleName))
                 .containsOnly(
-                        "Observer",
-                        "ReadmissionPlan",
-                        "Ruling",
-                        "ServerWording",
-                        "TransferOutcome",
-                        "Wording");
+                        "Observer", "ReadmissionPlan", "Ruling", "TransferOutcome", "Wording");
     }
 
     @Test

@@ -124,9 +124,10 @@ final class ClusterToolSpecs {
                         "downgrade",
                         "validate|enable|cancel",
                         "Prepares an etcd cluster for an older version.",
-                        "Jangada does not support this, because it cannot read data written"
-                                + " by a newer version. Restore a backup taken before the"
-                                + " upgrade instead.");
+                        "Jangada does not support this, because it cannot read data written by a"
+                            + " newer version. Until the cluster version has risen, start the old"
+                            + " release on the same data. After that, only a backup from before the"
+                            + " upgrade goes back.");
         downgrade.addCommand("cancel", "", "Cancels a downgrade in progress.");
         downgrade.addCommand("enable", "<version>", "Starts a downgrade to the given version.");
         downgrade.addCommand(

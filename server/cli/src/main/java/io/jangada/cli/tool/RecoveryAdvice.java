@@ -31,7 +31,7 @@ record RecoveryAdvice(String atNextStart, String action) {
         String remedy = specificRemedy(diagnosis.cause(), directory);
         String generalRemedy =
                 isOnlyMember
-                        ? "restore a backup, or run: jangada repair " + directory
+                        ? repair(directory)
                         : "run \"jangada member remove\", then add the member again with an empty"
                                 + " data directory; if a majority is gone for good, see \"Recover"
                                 + " from a lost quorum\" in docs/operate/recovery.md";
@@ -42,13 +42,18 @@ record RecoveryAdvice(String atNextStart, String action) {
                 finding.advice(remedy == null ? generalRemedy : remedy));
     }
 
+    private static String repair(Path directory) {
+        return "run \"jangada repair %s\", which shows what it would lose; restore a backup only if that loses less"
+                .formatted(directory);
+    }
+
     /** A start does not read the whole store, so it need not notice the corruption. */
     private static RecoveryAdvice ofCorruptStore(Finding finding, Path directory) {
         return finding.effect() == Finding.Effect.REFUSED
                 ? new RecoveryAdvice(
                         "the server will fail the reads of the corrupt data, or refuse to start if"
                                 + " it needs that data to open the store",
-                        "restore a backup, or run: jangada repair " + directory)
+                        repair(directory))
                 : new RecoveryAdvice(
                         "the member will serve what is intact, and replace the store from another"
                                 + " member",

@@ -413,7 +413,7 @@ final class VerifyAndRepairTest {
                         "  DAMAGED        %s at offset [0-9]+: record [0-9]+, COMMAND with index [0-9]+ and term [0-9]+: corrupt or missing, although it had been fsynced\n"
                                 .formatted(file.getFileName()))
                 .contains("at the next start: the server will refuse to start\n")
-                .contains("what to do: restore a backup, or run: jangada repair " + data + "\n")
+                .contains("what to do: run \"jangada repair " + data + "\", which shows")
                 .endsWith("  damaged" + System.lineSeparator());
         assertThat(TestCommands.run("verify", "-w", "json", data.toString()).out())
                 .contains("\"damaged\":true,\"starts\":false,")

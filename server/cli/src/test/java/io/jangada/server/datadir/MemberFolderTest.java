@@ -164,7 +164,7 @@ final class MemberFolderTest {
             delimiter = '|',
             textBlock =
                     """
-                    cp -r restored/member data                                | delete the whole folder   | rm -r data/member; mv restored/member data
+                    cp -r restored/member data                                | move the whole folder away   | rm -r data/member; mv restored/member data
                     as050 restored; rm -r data/member; mv restored/member data | put those files beside it | mv data/member restored; rm -r data; mv restored data
                     rm -r data; mv restored/member data                       | rename it to DIR/member   | mv data member; mkdir data; mv member data
                     """)
@@ -226,7 +226,7 @@ final class MemberFolderTest {
         shell(folder, "take older; cp -r older/member data");
         assertThatThrownBy(() -> assertServes("older"))
                 .isInstanceOf(StartupException.class)
-                .hasMessageContaining("delete the whole folder");
+                .hasMessageContaining("move the whole folder away");
     }
 
     @ParameterizedTest

@@ -32,7 +32,7 @@ public final class ServerDirectory extends DataDirectory<StartupException> {
     public static final String STORE = "store";
 
     static final String MERGED_ADVICE =
-            "if one member/ was copied over another, delete the whole folder and copy it again";
+            "if one member/ was copied over another, move the whole folder away and copy it again";
 
     /** Holds a snapshot of a standby's source while it is read. */
     public static final String SOURCE_SNAPSHOTS = "member/standby.tmp";

@@ -246,7 +246,8 @@ public final class StoreDirectory implements AutoCloseable {
     /** The last line of a member whose store is corrupt and that has no other voter. */
     public String describeIrreparable(EngineException corruption) {
         return describe(corruption)
-                + "; no other member can replace it, so it was left in place; restore a backup"
+                + "; no other member can replace it, so it was left in place; \"jangada repair\""
+                + " rebuilds it without loss if the log is complete, and otherwise restore a backup"
                 + " into a new data directory";
     }
 

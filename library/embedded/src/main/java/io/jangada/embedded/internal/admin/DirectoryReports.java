@@ -110,8 +110,11 @@ record DirectoryReports(VerifiedDirectory verified, Inspection storage, boolean 
             case UNLOADABLE_SNAPSHOT -> "use a version of the application that reads this snapshot";
             case CORRUPT_STORE, DERIVABLE_STORE_FILE, FOREIGN_STORE, OTHER ->
                     verified.isOnlyMember()
-                            ? "restore a backup"
-                            : "remove the member, and add one with a new id and an empty directory";
+                            ? "put back an intact copy of what is lost; if there is none, keep this"
+                                    + " directory, and restore a backup into a new one"
+                            : "if the others have a quorum, remove the member, and add one with a"
+                                  + " new id and an empty directory; otherwise keep it, and recover"
+                                  + " from the lost quorum";
         };
     }
 }

@@ -10,7 +10,7 @@ public record Advice(Wording wording) {
     public String majority() {
         return "if a majority is refused, no change can commit: "
                 + wording.forceNewCluster("stop all members and ")
-                + ", or restore a backup";
+                + ", or restore a backup if that is newer";
     }
 
     private String lostMajority() {

@@ -70,6 +70,17 @@ public final class ServerWording implements Wording {
     }
 
     @Override
+    public String rebuildState() {
+        return "stop the member, and run \"jangada repair\" on its data directory";
+    }
+
+    @Override
+    public String lastResort() {
+        return "run \"jangada recover\" with the data directories and any backup, to find the copy"
+                + " that loses least";
+    }
+
+    @Override
     public String forceAgain() {
         return "start it once more with --force-new-cluster";
     }

@@ -54,6 +54,17 @@ public interface Wording {
      */
     String forceNewCluster(String stopFirst);
 
+    /** The clause that makes a member rebuild a damaged state machine from its own files. */
+    default String rebuildState() {
+        return "stop the member, move the state machine's data away, and start it on an empty"
+                + " machine";
+    }
+
+    /** The clause for data of which no member has an intact copy. */
+    default String lastResort() {
+        return "keep the data directories, and restore a backup into new ones";
+    }
+
     /** The clause that completes an interrupted {@link #forceNewCluster}. */
     String forceAgain();
 

@@ -72,8 +72,8 @@ public record ReadinessRules(
         if (driver.repairs().state().isHalted()) {
             return Readiness.notReady(
                     Cause.REPAIRING,
-                    "this member cannot apply the entries after index %d, because its store is damaged; it needs a snapshot from an intact member, or else a backup"
-                            .formatted(status.lastApplied()));
+                    "this member cannot apply the entries after index %d, because its store is damaged; %s"
+                            .formatted(status.lastApplied(), driver.repairs().state().remedy()));
         }
         if (driver.repairs().state().stage().isOutOfService()) {
             return Readiness.notReady(

@@ -1,6 +1,5 @@
 package io.jangada.node.internal.protocol;
 
-import io.jangada.node.internal.advice.ServerWording;
 import io.jangada.node.internal.wal.DamagedEntry;
 import io.jangada.node.internal.wire.PeerMessage;
 import io.jangada.node.internal.wire.RepairMessage;
@@ -143,8 +142,7 @@ final class CopySearch {
         long index = attempt.entry.index();
         if (isStuck() && !timers.isRunning(RuleTimer.REPAIR_WARNING)) {
             timers.start(RuleTimer.REPAIR_WARNING, WARNING_INTERVAL_NANOS);
-            state.warn(
-                    attempt.report(others()).describe(ServerWording.INSTANCE) + "; still asking");
+            state.emit(new ProtocolOutput.StillMissing(attempt.report(others())));
         }
         if (index <= status.lastApplied()) {
             state.emit(new ProtocolOutput.CompactPast(damaged.lastUpTo(status.lastApplied())));
@@ -177,8 +175,7 @@ final class CopySearch {
     private void stopIfHopeless(RepairAttempt attempt, ProtocolInput.RepairPolled peers) {
         if (timers.checkLasted(
                 RuleTimer.REPAIR_HOPELESS, isHopeless(attempt, peers), giveUpNanos())) {
-            String advice = "; put back an intact file, or restore the cluster from a backup";
-            state.emit(new ProtocolOutput.GiveUp(attempt.report(others()), advice));
+            state.emit(new ProtocolOutput.GiveUp(attempt.report(others())));
         }
     }
 

@@ -64,7 +64,10 @@ public sealed interface ProtocolOutput {
     record NeedSnapshot(long index) implements Repair {}
 
     /** Stop the member, because no copy exists. */
-    record GiveUp(MissingCopy missing, String advice) implements Repair {}
+    record GiveUp(MissingCopy missing) implements Repair {}
+
+    /** Warn that the search for a copy goes on. */
+    record StillMissing(MissingCopy missing) implements Repair {}
 
     /**
      * What to do about a damaged state until the next review.

@@ -165,9 +165,9 @@ public final class RecoveryReader {
                     new StartRefusal.MachineMismatch(
                             "the state machine has stored the entries up to index "
                                     + machine.index()
-                                    + ", but this directory is new or newly restored; delete the"
-                                    + " state machine's data, or use the directory that belongs to"
-                                    + " it"));
+                                    + ", but this directory is new or newly restored; use the"
+                                    + " directory that belongs to it, or else move the state"
+                                    + " machine's data away"));
         }
     }
 
@@ -278,12 +278,7 @@ public final class RecoveryReader {
         if (source == RecoverySource.REFUSE) {
             String missing = machineBehind == null ? "the file" : "the state machine's data";
             throw new RecoveryException(
-                    gap(
-                            machineBehind != null,
-                            why
-                                    + "; put "
-                                    + missing
-                                    + " back, or restore the directory from a backup"));
+                    gap(machineBehind != null, why + "; put " + missing + " back"));
         }
         lostSnapshot =
                 Stream.of(snapshotInventory().newestManifest, snapshotInventory().setAsideManifest)

@@ -2,6 +2,7 @@ package io.jangada.node.internal.repair;
 
 import io.jangada.node.VersionSupport;
 import io.jangada.node.boot.LogPosition;
+import io.jangada.node.internal.advice.Wording;
 import io.jangada.node.internal.apply.CommitDispatcher;
 import io.jangada.node.internal.apply.PatchMailbox;
 import io.jangada.node.internal.apply.TermHistory;
@@ -24,11 +25,15 @@ import io.jangada.raft.internal.check.Check;
 
 import org.jspecify.annotations.Nullable;
 
+import java.lang.System.Logger.Level;
+
 /**
  * Carries out what the protocol decides about a damaged log and a lost or damaged state. Owned by
  * the driver; any thread may read the counts.
  */
 public final class RepairCoordinator {
+    private static final System.Logger LOG = System.getLogger(RepairCoordinator.class.getName());
+
     private final MemberContext<?> member;
     private final ProtocolRunner runner;
     private final WriteAheadLog wal;
@@ -143,11 +148,21 @@ public final class RepairCoordinator {
             case ProtocolOutput.CompactPast(long index) -> snapshots.compactPast(index, now);
             case ProtocolOutput.NeedSnapshot(long index) -> neededByLog = index;
             case ProtocolOutput.ReplaceState plan -> state.execute(plan);
-            case ProtocolOutput.GiveUp(var missing, String advice) -> {
-                String reason = missing.describe(member.inbox().bootGuard().wording());
-                member.inbox().report(new DriverInbox.FatalError(reason + advice, null));
+            case ProtocolOutput.StillMissing(var missing) ->
+                    member.log().log(
+                            LOG, Level.WARNING, missing.describe(wording()) + "; still asking");
+            case ProtocolOutput.GiveUp(var missing) -> {
+                String reason =
+                        missing.describe(wording())
+                                + "; put back an intact file, or else "
+                                + wording().lastResort();
+                member.inbox().report(new DriverInbox.FatalError(reason, null));
             }
         }
+    }
+
+    private Wording wording() {
+        return member.inbox().bootGuard().wording();
     }
 
     /** Called when a download is durable. The snapshot may take the place of suspect entries. */

@@ -1,5 +1,6 @@
 package io.jangada.node.internal.repair;
 
+import io.jangada.node.internal.advice.Wording;
 import io.jangada.node.internal.apply.Applier;
 import io.jangada.node.internal.apply.CommitDispatcher;
 import io.jangada.node.internal.apply.MachineDamage;
@@ -105,14 +106,26 @@ public final class StateRepairer {
                                         ? "; this member cannot apply the entries after index "
                                                 + applier.lastApplied()
                                         : "; this member keeps serving what is intact")
-                                + (peers.others().isEmpty()
-                                        ? "; no other member can replace it, so restore a backup"
-                                                + (halted
-                                                        ? ""
-                                                        : ", or overwrite the unreadable data and"
-                                                                + " compact its history")
-                                        : ", and asks the other members for an intact copy")
+                                + "; "
+                                + remedy()
                                 + ". Check this member's disk");
+    }
+
+    /** The clause on the step that loses least of a damaged state. */
+    public String remedy() {
+        if (!peers.others().isEmpty()) {
+            return "it asks the other members for an intact copy";
+        }
+        Wording wording = peers.member().inbox().bootGuard().wording();
+        if (peers.member().wal().isWhole() || worker.newestFullIndex() > 0) {
+            return "no other member can replace it, but the log rebuilds it without loss: "
+                    + wording.rebuildState();
+        }
+        return "no other member can replace it, and the log is compacted, so "
+                + (damage.isHalted()
+                        ? ""
+                        : "overwrite the unreadable data and compact its history, or else ")
+                + wording.lastResort();
     }
 
     /** Whether the state machine has reported damage. Any thread. */

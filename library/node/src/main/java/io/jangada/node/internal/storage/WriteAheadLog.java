@@ -293,6 +293,11 @@ public final class WriteAheadLog implements AutoCloseable {
         return opened.identity().base().index();
     }
 
+    /** Whether the next start would find every entry from index 1 on. */
+    public boolean isWhole() {
+        return baseIndex() == 0 && !opened.boundaries().hasReset();
+    }
+
     /**
      * The lowest index for which {@link #compact} deletes as many segments as it does for {@code
      * upTo}; 0 if it deletes no segment with entries.

@@ -141,6 +141,11 @@ public final class WalSegmentBoundaries {
                         voteSequence);
     }
 
+    /** Whether a snapshot has replaced entries of the segments that remain. */
+    public synchronized boolean hasReset() {
+        return countBeforeReset > 0;
+    }
+
     /** See {@code WriteAheadLog.segmentBoundary}. */
     public synchronized long boundaryIndex(long upTo) {
         Boundary boundary = lastUpTo(upTo);

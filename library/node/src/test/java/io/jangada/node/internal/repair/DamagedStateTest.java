@@ -190,4 +190,26 @@ final class DamagedStateTest extends DurableClusterTestBase {
         assertThat(sole.fatal).isEmpty();
         assertThat(sole.storage.written.sum()).isEqualTo(31);
     }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void soleMemberAdvisesABackupOnlyIfItsLogIsCompacted(boolean compacted) {
+        world = VirtualCluster.durable(1, 1, OFTEN);
+        int sum = compacted ? 200 : 5;
+        add(sum);
+        VirtualMember sole = world.leader();
+        world.await(sole.member.saveSnapshot());
+        sole.storage.damaged = true;
+        world.await(sole.add(READS_DAMAGE));
+        world.until(() -> isRepairing(sole));
+
+        String advice = sole.member.readiness().reason();
+        assertThat(advice.contains("backup")).as(advice).isEqualTo(compacted);
+        assertThat(advice.contains("move the state machine's data away")).isEqualTo(!compacted);
+        if (!compacted) {
+            sole.storage.wipe();
+            sole.storage.damaged = false;
+            awaitSum(world.restart(sole), sum + READS_DAMAGE);
+        }
+    }
 }

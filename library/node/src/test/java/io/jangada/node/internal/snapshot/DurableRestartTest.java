@@ -209,7 +209,7 @@ class DurableRestartTest extends DurableClusterTestBase {
                                 : new SessionOutcome.ResponseUnavailable<Long>(index, Bytes.EMPTY));
         assertThat(again.counter.indexes).isEmpty();
         assertThat(again.counter.versions).containsExactly(2);
-        add(25);
+        add(200); // Until the log drops its first segment.
         assertThat(again.storage.written.results()).isEmpty();
     }
 

@@ -297,7 +297,8 @@ final class BootGuardTest {
         assertAccepted(boot(disk));
         BootGuard other = open(new MemoryDisk(), CLUSTER, MEMBER, INCARNATION + 1);
         assertRefused(other, Cause.OTHER_INCARNATION);
-        assertThat(peer.planReadmission(MEMBER).toString()).contains("empty its data directory");
+        assertThat(peer.planReadmission(MEMBER).toString())
+                .contains("move its data directory away");
 
         other.updateStatus(/* emptyLog= */ true, /* leads= */ false);
         assertRefused(other, Cause.OTHER_INCARNATION);

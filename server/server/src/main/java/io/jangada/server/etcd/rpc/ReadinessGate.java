@@ -173,8 +173,8 @@ final class ReadinessGate {
 
     private static String withAdvice(Readiness unverified) {
         return unverified.reason()
-                + "; ask another member, or start this one with --force-new-cluster if it has the"
-                + " newest log";
+                + "; ask another member, or start a majority; only if that is gone for good, run"
+                + " \"jangada recover\"";
     }
 
     /** A dispute is not retriable. In any other state, the client should try another member. */

@@ -416,8 +416,8 @@ public final class ModelDriver {
                     followUps.add(new ProtocolInput.Core(change));
                 }
             }
-            case ProtocolOutput.TransferAnswered ignored -> {}
-            case ProtocolOutput.Notice ignored -> {}
+            case ProtocolOutput.TransferAnswered _ -> {}
+            case ProtocolOutput.Notice _, ProtocolOutput.StillMissing _ -> {}
             default -> throw new IllegalStateException("the model cannot execute " + output);
         }
     }
@@ -436,7 +436,7 @@ public final class ModelDriver {
             }
             case Output.Restore restore ->
                     write(new ModelDisk.Write.Append(1, contentOf(restore.snapshot())));
-            case Output.FetchSnapshot ignored -> download = received;
+            case Output.FetchSnapshot _ -> download = received;
             case Output.ReadReady read -> {
                 probes.add("read-served");
                 reads.add(read);

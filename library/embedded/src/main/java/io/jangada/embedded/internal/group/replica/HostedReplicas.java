@@ -115,8 +115,9 @@ public final class HostedReplicas<R> {
         }
         return entry.hasRecord()
                 ? "its creation, move or restore is unfinished; repeat that call"
-                : "its catalog entry is damaged; replace the replica with addReplica, or remove it"
-                        + " with removeReplica";
+                : "its catalog entry is damaged; put an intact copy of that file back, or replace"
+                        + " the replica with addReplica while the others have a majority."
+                        + " removeReplica deletes its data";
     }
 
     public void requireLive(long group) {

@@ -248,7 +248,9 @@ public final class GroupCatalog {
         CatalogEntry present = get(group);
         if (present.hasReplica() && present.state() != State.RESERVED) {
             throw new ConflictException(
-                    group, "already exists, and a restore never overwrites data; delete it first");
+                    group,
+                    "already exists, and a restore never overwrites data; back it up, and then"
+                            + " delete it");
         }
         requireRoom(group);
     }

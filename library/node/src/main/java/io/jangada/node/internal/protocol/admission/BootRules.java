@@ -69,7 +69,7 @@ public record BootRules(
                 && claim.readmission() > readmissionInEffect(peer)) {
             return new Ruling.Deferred(
                     "this member has another data directory, with a re-admission that the cluster"
-                            + " does not know; if it is from an earlier cluster, empty it");
+                            + " does not know; if it is from an earlier cluster, move it away");
         }
         if (!readmitted
                 && known != null
@@ -161,8 +161,8 @@ public record BootRules(
         }
         if (!BootLineage.hasCompatibleLog(claim, refused.otherIncarnation())) {
             return new ReadmissionPlan.Rejected(
-                    ("the log of member %s may come from another cluster; empty its data directory,"
-                                    + " start it with %s, and try again")
+                    ("the log of member %s may come from another cluster; move its data directory"
+                                    + " away, start it with %s, and try again")
                             .formatted(peer, wording.joinSettings()));
         }
         Readmission configured = latest.get(peer);
