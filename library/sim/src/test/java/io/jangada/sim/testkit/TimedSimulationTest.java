@@ -95,6 +95,19 @@ class TimedSimulationTest {
     }
 
     @Test
+    void machineWhoseTimersFireInTheEntryOfTheirCommandPasses() {
+        class Brief extends Locks {
+            @Override
+            Duration lease() {
+                return expired % 2 == 0 ? Duration.ZERO : super.lease();
+            }
+        }
+        simulate(Brief::new)
+                .invariant(locks -> Long.bitCount(locks.held) == locks.timers.size())
+                .run();
+    }
+
+    @Test
     void namesOnTimerIfItThrows() {
         class Throwing extends Locks {
             @Override

@@ -25,9 +25,6 @@ public final class PeerCodecs {
     /** With this many entries, those of servers that are no members are dropped. */
     private static final int ENTRIES_MAX = 256;
 
-    /** The log has no record while no member reads more than this. */
-    private static final CodecSupport PLAIN = new CodecSupport("", 1, true, false);
-
     /** The cluster as this member knows it. */
     public interface Cluster {
         Members members();
@@ -117,12 +114,17 @@ public final class PeerCodecs {
         CodecSupport recorded = record.get(member);
         CodecSupport heard = advertised.get(member);
         if (heard == null) {
-            return record.isEmpty() && keepsRecord() && !cluster.isUnused() ? PLAIN : recorded;
+            return record.isEmpty() && keepsRecord() && !cluster.isUnused() ? plain() : recorded;
         }
         // Without a connection, either of the two may be the older.
         return recorded != null && cluster.isUnreachable(member)
                 ? heard.intersect(recorded)
                 : heard;
+    }
+
+    /** The log has no record while no member reads more than this. */
+    private CodecSupport plain() {
+        return new CodecSupport("", 1, !isAdvertised(each -> !each.sessions()), false);
     }
 
     private boolean keepsRecord() {

@@ -220,6 +220,27 @@ final class PeerCodecsTest {
     }
 
     @Test
+    void memberThatIsDownWhileTheOthersGainSessionsHoldsThemBack() {
+        class WithSessions extends Old {
+            @Override
+            public RaftCodec<Long> resultCodec() {
+                return RaftCodec.ofLong();
+            }
+        }
+        found(5, Old::new, Old::new);
+        apply(1, 1);
+        disconnect(3);
+        restart(2, Old::new);
+        for (long id = 1; id <= 2; id++) {
+            restart(id, WithSessions::new);
+            lead(id);
+        }
+        assertThat(codecs(1).isResultCodecMissing()).isTrue();
+        restart(3, WithSessions::new);
+        assertThat(codecs(1).isResultCodecMissing()).isFalse();
+    }
+
+    @Test
     void upgradedMemberThatIsDownHoldsNothingBack() {
         found(5, Old::new, Old::new);
         apply(1, 1);
