@@ -21,7 +21,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
 /**
- * Knows each group's members and acknowledged commands, and checks GL2 to GL5 of
+ * Knows each group's members and acknowledged commands, and checks GL2 to GL5 and GL7 of
  * docs/contributing/rules.md.
  */
 final class GroupOracle {
@@ -123,6 +123,26 @@ final class GroupOracle {
                 }
             }
         });
+    }
+
+    /** GL7: no host gets a new command applied while the replica on {@code old} is ready. */
+    void requireNewCommandsRefused(long id, SimMachine old) {
+        BooleanSupplier isReady =
+                () -> old.replica(id).filter(replica -> replica.status().isReady()).isPresent();
+        if (!world.runUntil(isReady, HostWorld.ELECTION_TIMEOUT.multipliedBy(5))) {
+            return;
+        }
+        world.run(HostWorld.ELECTION_TIMEOUT);
+        for (SimMachine machine : hostsOf(id)) {
+            CompletableFuture<Boolean> applied =
+                    propose(group(id), machine.host().group(id), - ++lastNumber);
+            world.await(machine, applied);
+            require(
+                    !applied.join(),
+                    "GL7",
+                    "group %d took a command that %s cannot read".formatted(id, old));
+        }
+        world.run.record("new command refused after a rollback");
     }
 
     /** GL2, for the groups whose voters are mostly on hosts that are well. */

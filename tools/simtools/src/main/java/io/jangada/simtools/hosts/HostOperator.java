@@ -60,6 +60,7 @@ public final class HostOperator {
                         this::moveAwayFromAbsentHost,
                         this::moveAwayFromAbsentHost,
                         this::upgrade,
+                        this::rollBack,
                         this::restartAll,
                         this::removeMember,
                         this::intrude);
@@ -365,6 +366,26 @@ public final class HostOperator {
     private void upgrade() {
         SimMachine machine = world.pick(world.machines);
         world.run.record("upgrade");
+        machine.isUpgraded = true;
+        machine.stop();
+        machine.start();
+    }
+
+    /** A replica may stop at what its log holds already, so the host is upgraded again. */
+    private void rollBack() {
+        SimMachine machine = world.pick(world.machines);
+        List<Long> groups = groupsOn(machine);
+        if (!machine.isUpgraded || groups.stream().anyMatch(id -> oracle.hostsOf(id).size() < 3)) {
+            return;
+        }
+        world.run.record("rollback");
+        machine.isUpgraded = false;
+        machine.stop();
+        machine.start();
+        for (long group : groups) {
+            oracle.requireMajorityKept(group);
+            oracle.requireNewCommandsRefused(group, machine);
+        }
         machine.isUpgraded = true;
         machine.stop();
         machine.start();

@@ -3,6 +3,8 @@ package io.jangada.simtools.hosts;
 import io.jangada.node.Image;
 import io.jangada.node.Loader;
 import io.jangada.node.RaftCodec;
+import io.jangada.node.TimedStateMachine;
+import io.jangada.node.Timers;
 import io.jangada.node.TypedStateMachine;
 import io.jangada.raft.Bytes;
 
@@ -14,7 +16,7 @@ import java.util.function.BooleanSupplier;
 /**
  * The state machine of the simulated groups. Only version 2 of its codec reads negative numbers.
  */
-final class NumberSet implements TypedStateMachine<Long, Long> {
+sealed class NumberSet implements TypedStateMachine<Long, Long> {
     private static final RaftCodec<Long> FIRST =
             RaftCodec.ofText(
                     "number",
@@ -24,6 +26,31 @@ final class NumberSet implements TypedStateMachine<Long, Long> {
             RaftCodec.<Long>ofText(
                             "number", number -> Long.toString(number), text -> Long.parseLong(text))
                     .withVersion(2, number -> number < 0);
+
+    /** An upgrade that adds timers, which only the new commands use. */
+    static final class Timed extends NumberSet implements TimedStateMachine<Long> {
+        private final Timers timers = Timers.create();
+
+        Timed(BooleanSupplier broken) {
+            super(/* upgraded= */ true, broken);
+        }
+
+        @Override
+        public Timers timers() {
+            return timers;
+        }
+
+        @Override
+        public Long apply(long index, Long number) {
+            if (number < 0) {
+                timers.schedule(number, timers.now().plusSeconds(1));
+            }
+            return super.apply(index, number);
+        }
+
+        @Override
+        public void onTimer(long index, long id) {}
+    }
 
     final SortedSet<Long> numbers = new TreeSet<>();
     private final boolean upgraded;

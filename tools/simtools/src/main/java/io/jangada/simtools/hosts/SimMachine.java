@@ -31,7 +31,7 @@ final class SimMachine {
     /** Its process runs as another user, and cannot read the secrets of the other machines. */
     boolean isStranger;
 
-    /** It has version 2 of the codec from its next start on. */
+    /** From its next start on, it has version 2 of the codec, and timers in even groups. */
     boolean isUpgraded;
 
     private final HostWorld world;
@@ -83,7 +83,7 @@ final class SimMachine {
         process = new SimProcess(world, this, KeyedRandom.of(world.choice.bits(), "process", 0));
         boolean upgraded = isUpgraded;
         RaftHostBuilder<Long> builder =
-                RaftHost.<Long>builder(replica -> newReplica(upgraded))
+                RaftHost.<Long>builder(replica -> newReplica(replica.group(), upgraded))
                         .cluster("simulated")
                         .directory(Path.of("/simulated"))
                         .address(address)
@@ -96,11 +96,15 @@ final class SimMachine {
         }
     }
 
-    private RaftNodeBuilder<Long> newReplica(boolean upgraded) throws IOException {
+    private RaftNodeBuilder<Long> newReplica(long group, boolean upgraded) throws IOException {
         if (isBroken) {
             throw new IOException("the application is broken");
         }
-        RaftNodeBuilder<Long> builder = RaftNode.builder(new NumberSet(upgraded, () -> isBroken));
+        NumberSet machine =
+                upgraded && group % 2 == 0
+                        ? new NumberSet.Timed(() -> isBroken)
+                        : new NumberSet(upgraded, () -> isBroken);
+        RaftNodeBuilder<Long> builder = RaftNode.builder(machine);
         return world.takesFrequentSnapshots
                 ? builder.snapshotAfterEntries(10).retainedEntries(1)
                 : builder;
