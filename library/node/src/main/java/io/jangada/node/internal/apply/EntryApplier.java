@@ -108,6 +108,9 @@ public final class EntryApplier<R> {
             duplicates = duplicates() + 1;
             return;
         }
+        if (index <= own.codecs().usedUntil()) { // This member may have started within the batch.
+            requireCodec(index, own.codecs().usedVersion());
+        }
         own.fragments().onCommand(id);
         if (isOwn(id)) {
             adapter.requireCoversStored(index - 1);
@@ -157,6 +160,7 @@ public final class EntryApplier<R> {
             timers.advance(index, time.millis(), own.clusterVersion());
         } else if (command instanceof NodeCommand.UseCodec use) {
             requireCodec(index, use.codecVersion());
+            own.onCodecUsed(index, use);
         }
         if (own.clusterVersion() > before) {
             announceClusterVersion();
@@ -171,7 +175,7 @@ public final class EntryApplier<R> {
                         : 1;
         if (version < needed && index > adapter.stored().index()) {
             throw new IllegalStateException(
-                    "the commands after index %d need version %d of the command codec, but this member has version %d; start it with a release that has version %2$d"
+                    "the commands from index %d on need version %d of the command codec, but this member has version %d; start it with a release that has version %2$d"
                             .formatted(index, needed, version));
         }
     }

@@ -107,9 +107,8 @@ public final class NodeState {
             case NodeCommand.RaiseVersion raise -> raise(raise);
             case NodeCommand.ExpireSessions expiry -> sessions.expire(expiry);
             case NodeCommand.AdvanceTime ignored -> {} // The TimerApplier needs its index.
-            case NodeCommand.RecordCodecs next -> codecs = codecs().merge(next.record());
-            case NodeCommand.UseCodec use ->
-                    codecs = codecs().merge(new CodecRecord(Map.of(), use.codecVersion()));
+            case NodeCommand.UseCodec _ -> {} // So does onCodecUsed.
+            case NodeCommand.RecordCodecs next -> codecs = codecs().withMembers(next.record().members());
             case NodeCommand.Unreadable unreadable ->
                     throw new IllegalArgumentException(unreadable.problem());
         }
@@ -135,6 +134,10 @@ public final class NodeState {
         boolean removes = !configuration.all().containsAll(removedMembers.members());
         removedMembers = removedMembers.after(configuration.all());
         return removes;
+    }
+
+    void onCodecUsed(long index, NodeCommand.UseCodec use) {
+        codecs = codecs().withUse(use.codecVersion(), index + use.count());
     }
 
     public CodecRecord codecs() {

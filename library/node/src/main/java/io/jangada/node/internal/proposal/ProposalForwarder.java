@@ -236,7 +236,7 @@ public final class ProposalForwarder<R> {
         List<Payload> marked = new ArrayList<>(commands);
         marked.addFirst(
                 EntryCodec.encode(
-                        new NodeCommand.UseCodec(PeerCodecs.CLUSTER_VERSION, codecVersion)));
+                        new NodeCommand.UseCodec(PeerCodecs.CLUSTER_VERSION, codecVersion, commands.size())));
         return marked;
     }
 

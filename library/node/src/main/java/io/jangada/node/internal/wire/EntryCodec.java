@@ -79,8 +79,8 @@ public final class EntryCodec {
     }
 
     public static Payload encode(NodeCommand.UseCodec use) {
-        ByteBuffer to = start(NO_MEMBER, use.clusterVersion(), USE_CODEC, Integer.BYTES);
-        return finish(to.putInt(use.codecVersion()));
+        ByteBuffer to = start(NO_MEMBER, use.clusterVersion(), USE_CODEC, 2 * Integer.BYTES);
+        return finish(to.putInt(use.codecVersion()).putInt(use.count()));
     }
 
     /**
@@ -118,7 +118,7 @@ public final class EntryCodec {
     }
 
     private static boolean isUseOfCodec(Bytes bytes) {
-        return bytes.size() == ProposalId.BYTES + Integer.BYTES
+        return bytes.size() == ProposalId.BYTES + 2 * Integer.BYTES
                 && bytes.longAt(Long.BYTES) == PeerCodecs.CLUSTER_VERSION
                 && bytes.longAt(2 * Long.BYTES) == USE_CODEC;
     }
@@ -190,8 +190,8 @@ public final class EntryCodec {
                             : malformed(version, "advances the time", from.remaining());
             case RECORD_CODECS -> decodeRecord(version, Bytes.copyOf(from));
             case USE_CODEC ->
-                    from.remaining() == Integer.BYTES
-                            ? new NodeCommand.UseCodec(version, from.getInt())
+                    from.remaining() == 2 * Integer.BYTES
+                            ? new NodeCommand.UseCodec(version, from.getInt(), from.getInt())
                             : malformed(version, "names a codec's version", from.remaining());
             default ->
                     new NodeCommand.Unreadable(

@@ -26,8 +26,8 @@ public sealed interface NodeCommand extends EntryContent {
     /** Replaces the record of what each member can read. */
     record RecordCodecs(int clusterVersion, CodecRecord record) implements NodeCommand {}
 
-    /** Precedes commands that need this version of the codec. Their proposer adds it. */
-    record UseCodec(int clusterVersion, int codecVersion) implements NodeCommand {}
+    /** The next {@code count} entries need this version of the codec. Their proposer adds it. */
+    record UseCodec(int clusterVersion, int codecVersion, int count) implements NodeCommand {}
 
     /** A malformed command, or one of a later release. A member stops at it. */
     record Unreadable(int clusterVersion, String problem) implements NodeCommand {}

@@ -281,6 +281,18 @@ final class PeerCodecsTest {
     }
 
     @Test
+    void rolledBackMemberStopsIfItsSnapshotEndsWithinABatchOfNewCommands() {
+        found(5, New::new, New::new);
+        lead(1);
+        Stream.generate(() -> member(1).add(-1)).limit(25).toList().forEach(cluster::await);
+        cluster.until(() -> member(3).member.status().snapshotIndex() > 0);
+        cluster.run(500 * MS);
+        restart(3, Old::new);
+        cluster.until(member(3).member::isStopped);
+        assertThat(member(3).fatal.toString()).contains("from index 21 on need version 2");
+    }
+
+    @Test
     void fullBatchesOfNewCommandsAreForwarded() {
         found(5, Timed::new, Timed::new);
         lead(1);
@@ -385,7 +397,7 @@ final class PeerCodecsTest {
         assertThat(CodecSupport.parse("order,1,0,0,later")).isEqualTo(OLD);
         assertThat(List.of("", "order,0,1", "order,9999999999,1", "a b,1,1"))
                 .allMatch(text -> CodecSupport.parse(text) == null);
-        for (String record : List.of("", "1\nx\n", "1\nx order,1,0\n")) {
+        for (String record : List.of("", "1\n0\nx\n", "1\n0\nx order,1,0\n")) {
             assertThatThrownBy(() -> CodecRecord.decode(Bytes.utf8(record)))
                     .isInstanceOf(IllegalArgumentException.class);
         }
