@@ -108,7 +108,8 @@ public final class NodeState {
             case NodeCommand.ExpireSessions expiry -> sessions.expire(expiry);
             case NodeCommand.AdvanceTime ignored -> {} // The TimerApplier needs its index.
             case NodeCommand.UseCodec _ -> {} // So does onCodecUsed.
-            case NodeCommand.RecordCodecs next -> codecs = codecs().withMembers(next.record().members());
+            case NodeCommand.RecordCodecs next ->
+                    codecs = codecs().withMembers(next.record().members());
             case NodeCommand.Unreadable unreadable ->
                     throw new IllegalArgumentException(unreadable.problem());
         }

@@ -211,7 +211,8 @@ public final class ProposalCoordinator<R> {
         recordedCodecs = Objects.requireNonNullElse(recordedCodecs, state.codecs().members());
         Map<ServerId, CodecSupport> known = member.inbox().codecs().toRecord();
         var entry =
-                new NodeCommand.RecordCodecs(PeerCodecs.CLUSTER_VERSION, CodecRecord.NONE.withMembers(known));
+                new NodeCommand.RecordCodecs(
+                        PeerCodecs.CLUSTER_VERSION, CodecRecord.NONE.withMembers(known));
         if (known.isEmpty()
                 || known.equals(recordedCodecs)
                 || member.isDiskFull()

@@ -236,7 +236,8 @@ public final class ProposalForwarder<R> {
         List<Payload> marked = new ArrayList<>(commands);
         marked.addFirst(
                 EntryCodec.encode(
-                        new NodeCommand.UseCodec(PeerCodecs.CLUSTER_VERSION, codecVersion, commands.size())));
+                        new NodeCommand.UseCodec(
+                                PeerCodecs.CLUSTER_VERSION, codecVersion, commands.size())));
         return marked;
     }
 

@@ -127,12 +127,16 @@ class TimersTest {
     }
 
     private VirtualMember start() {
+        startMembers();
+        return cluster.leader();
+    }
+
+    private void startMembers() {
         cluster.quiescing = true;
         cluster.codec = ResultCodec.ofLong();
         cluster.decorator = this::withTimers;
         cluster.all().forEach(each -> cluster.versions.putIfAbsent(each.id, LATEST));
         cluster.all().forEach(this::restart);
-        return cluster.leader();
     }
 
     private VirtualMember restart(VirtualMember old) {
@@ -185,9 +189,9 @@ class TimersTest {
 
     @Test
     void firstCommandOfNewClusterWaitsForVersionAndSeesTheTime() {
-        start();
-        assertThat(cluster.follower().member.clusterVersion()).isEqualTo(ClusterVersion.INITIAL);
-        long set = send(cluster.follower(), 300);
+        startMembers();
+        assertThat(cluster.get(2).member.clusterVersion()).isEqualTo(ClusterVersion.INITIAL);
+        long set = send(cluster.get(2), 300);
         assertIsNow(set);
         assertFiredOnAll(300L);
         assertThat(firings.getFirst().millis()).isBetween(set + 300, set + 320);
