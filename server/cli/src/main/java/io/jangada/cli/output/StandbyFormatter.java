@@ -104,10 +104,12 @@ public final class StandbyFormatter {
         if (status.getSource().isEmpty()) {
             return outcome;
         }
+        // Release 0.7.0 neither fences nor reports a first revision.
+        boolean isFenced = !isForced && status.getFirstRevision() != 0;
         return outcome
                 + line("keep all writers off the old source " + status.getSource())
                 + line(
-                        (isForced
+                        (!isFenced
                                         ? "it is not fenced"
                                         : status.getProblem().isEmpty()
                                                 ? "it is fenced"
