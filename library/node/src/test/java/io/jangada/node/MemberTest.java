@@ -293,7 +293,7 @@ class MemberTest {
         }
         addOnes(leader, 1);
 
-        assertThat(leader.counter.indexes).containsExactly(2L);
+        assertThat(leader.counter.indexes).containsExactly(3L);
         assertThat(world.all()).allMatch(one -> one.fatal.isEmpty());
     }
 

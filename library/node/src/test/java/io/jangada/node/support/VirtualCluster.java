@@ -131,7 +131,9 @@ public final class VirtualCluster {
             if (guarded) {
                 guard.onHandshakeStarted();
             }
-            running.values().forEach(this::exchangeVersions);
+            if (advertises) {
+                running.values().forEach(this::exchangeVersions);
+            }
         }
 
         private BootGuard openGuard(RecoveryResult.Recovered storage) {
@@ -363,6 +365,9 @@ public final class VirtualCluster {
     public int lateForwards;
 
     private boolean founded;
+
+    /** If false, a member that starts knows no peer to ask for repairs, as without a handshake. */
+    public boolean advertises = true;
 
     /** The number of forwards sent. */
     public int forwards;

@@ -34,9 +34,6 @@ public final class ReadDispatcher {
     private final LinkedHashMap<Long, PendingReads.ReadBatch> inFlight = new LinkedHashMap<>();
     private List<PendingReads.ReadBatch> rejected = new ArrayList<>();
 
-    /** The batches that wait for the cluster version. */
-    private final List<PendingReads.ReadBatch> held = new ArrayList<>();
-
     private long lastTicket;
     private boolean retryNow;
 
@@ -62,23 +59,10 @@ public final class ReadDispatcher {
             submit(batches);
         }
         if (!reads.isEmpty()) {
-            held.addAll(reads.take(now + member.config().requestTimeout()));
+            submit(reads.take(now + member.config().requestTimeout()));
             worked = true;
         }
-        return submitHeld() || worked;
-    }
-
-    /** A round without apply serves no state, and the raise of the version needs it. */
-    private boolean submitHeld() {
-        if (held.isEmpty()) {
-            return false;
-        }
-        List<PendingReads.ReadBatch> due = new ArrayList<>(held.size());
-        held.removeIf(batch ->
-                (versionSettled.getAsBoolean() || batch.kind == PendingReads.Kind.WITHOUT_APPLY)
-                        && due.add(batch));
-        submit(due);
-        return !due.isEmpty();
+        return worked;
     }
 
     /**
@@ -109,7 +93,7 @@ public final class ReadDispatcher {
 
     private void expire(long now) {
         for (Collection<PendingReads.ReadBatch> pending :
-                List.of(inFlight.values(), rejected, held)) {
+                List.of(inFlight.values(), rejected)) {
             pending.removeIf(batch -> {
                 boolean expired = batch.deadline <= now;
                 if (expired) {
@@ -125,11 +109,13 @@ public final class ReadDispatcher {
         if (batch == null) {
             return;
         }
-        batch.enter(Phase.APPLY);
-        if (batch.kind != PendingReads.Kind.WITHOUT_APPLY) {
+        if (batch.kind == PendingReads.Kind.WITHOUT_APPLY) {
+            reads.complete(batch, new ReadOutcome.Ready(readIndex));
+        } else if (versionSettled.getAsBoolean()) {
+            batch.enter(Phase.APPLY);
             member.applier().read(readIndex, batch);
         } else {
-            reads.complete(batch, new ReadOutcome.Ready(readIndex));
+            rejected.add(batch); // Its next index may include the raise of the version.
         }
     }
 
@@ -155,8 +141,6 @@ public final class ReadDispatcher {
         fail(reads.take(Long.MAX_VALUE), why);
         List<PendingReads.ReadBatch> rest = new ArrayList<>(inFlight.values());
         rest.addAll(rejected);
-        rest.addAll(held);
-        held.clear();
         inFlight.clear();
         rejected.clear();
         fail(rest, why);

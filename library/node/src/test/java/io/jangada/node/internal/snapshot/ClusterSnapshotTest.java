@@ -201,6 +201,7 @@ class ClusterSnapshotTest {
     @DisplayName(
             "R5: a member with a corrupt snapshot downloads another, and does not vote until then")
     void downloadsSnapshotWhenOwnIsCorruptAtRestart() {
+        world.advertises = false;
         add(50);
         world.run(100 * MS);
         VirtualMember leader = world.leader();

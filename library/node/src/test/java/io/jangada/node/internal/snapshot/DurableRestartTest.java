@@ -1,5 +1,6 @@
 package io.jangada.node.internal.snapshot;
 
+import io.jangada.node.ClusterVersion;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -96,7 +97,7 @@ class DurableRestartTest extends DurableClusterTestBase {
             follower.storage.losePower();
         }
         long stored = follower.storage.written.sum();
-        assertThat(stored).isEqualTo(powerFails ? 39 : 50);
+        assertThat(stored).isEqualTo(powerFails ? 38 : 50);
 
         VirtualMember again = world.restart(follower);
         awaitSum(again, 50);
@@ -119,7 +120,7 @@ class DurableRestartTest extends DurableClusterTestBase {
                 .isEqualTo(new ImageOutcome.Refused(Reason.BEHIND));
         assertThat(query).isNotDone();
         world.partitioned.clear();
-        assertThat(world.await(query)).isEqualTo(new QueryOutcome.Answered<>(31, 30L));
+        assertThat(world.await(query)).isEqualTo(new QueryOutcome.Answered<>(32, 30L));
     }
 
     @Test
@@ -128,9 +129,9 @@ class DurableRestartTest extends DurableClusterTestBase {
         VirtualMember leader = world.leader();
 
         assertThat(world.await(leader.member.saveSnapshot()))
-                .isEqualTo(new SaveSnapshotOutcome.Saved(6));
+                .isEqualTo(new SaveSnapshotOutcome.Saved(7));
         assertThat(leader.storage.flushed.sum()).isEqualTo(5);
-        assertThat(leader.member.status().firstLogIndex()).isEqualTo(7);
+        assertThat(leader.member.status().firstLogIndex()).isEqualTo(8);
         assertThat(leader.counter.snapshots).isZero();
     }
 
@@ -208,7 +209,7 @@ class DurableRestartTest extends DurableClusterTestBase {
                                 ? new SessionOutcome.Applied<>(index, 5L, true)
                                 : new SessionOutcome.ResponseUnavailable<Long>(index, Bytes.EMPTY));
         assertThat(again.counter.indexes).isEmpty();
-        assertThat(again.counter.versions).containsExactly(2);
+        assertThat(again.counter.versions).containsExactly(ClusterVersion.LATEST);
         add(200); // Until the log drops its first segment.
         assertThat(again.storage.written.results()).isEmpty();
     }
@@ -259,7 +260,7 @@ class DurableRestartTest extends DurableClusterTestBase {
         world.until(() -> follower.counter.sum == 5);
 
         VirtualMember again = world.restart(follower);
-        assertThat(again.member.status().lastLogIndex()).isEqualTo(1);
+        assertThat(again.member.status().lastLogIndex()).isEqualTo(2);
         add(1);
         awaitSum(again, 6);
         assertThat(again.counter.indexes).hasSize(1);
@@ -307,7 +308,7 @@ class DurableRestartTest extends DurableClusterTestBase {
         VirtualMember again = world.restart(one);
         add(1);
         awaitSum(again, 9);
-        assertThat(again.member.clusterVersion()).isEqualTo(2);
+        assertThat(again.member.clusterVersion()).isEqualTo(ClusterVersion.LATEST);
         assertThat(world.await(again.member.propose(request, FIVE)))
                 .isEqualTo(new SessionOutcome.Rejected<>(SessionError.EXPIRED));
     }

@@ -41,6 +41,7 @@ class LostSnapshotTest {
 
     @Test
     void leaderThatHasCompactedNothingOffersItsSnapshot() {
+        cluster.advertises = false;
         addWithLeaderSnapshotAfter(KEPT_ENTRIES - 10);
         assertThat(leader.member.status().firstLogIndex()).isOne();
 
