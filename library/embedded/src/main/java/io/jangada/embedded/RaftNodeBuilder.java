@@ -381,7 +381,12 @@ public final class RaftNodeBuilder<R> {
      * it. A cluster's version never falls, so pass 4 to keep the way back to release 0.8.0.
      */
     public RaftNodeBuilder<R> maxClusterVersion(int version) {
-        this.versions = VersionSupport.of("", version);
+        try {
+            this.versions = VersionSupport.of("", version);
+        } catch (IllegalArgumentException invalid) {
+            throw new IllegalArgumentException(
+                    "maxClusterVersion: " + invalid.getMessage(), invalid);
+        }
         return this;
     }
 

@@ -51,8 +51,13 @@ class RaftNodeBuilderTest {
         assertRefused(() -> empty().electionTimeout(Duration.ofMillis(9)), "electionTimeout in ms");
         assertRefused(() -> empty().heartbeatInterval(Duration.ofNanos(1)), "heartbeatInterval");
         assertRefused(() -> empty().requestTimeout(Duration.ofDays(366)), "requestTimeout must");
-        assertRefused(() -> empty().maxClusterVersion(99), "must be at most 5, was 99");
-        assertRefused(() -> empty().maxClusterVersion(2), "remove the hold under release 0.8.0");
+        assertRefused(
+                () -> empty().maxClusterVersion(99),
+                "maxClusterVersion: the allowed cluster version must be at most 5");
+        assertRefused(
+                () -> empty().maxClusterVersion(2),
+                "maxClusterVersion: the cluster version cannot be held below 4, was 2; remove the"
+                        + " hold");
         assertRefused(() -> empty().commandBytesMax(0), "commandBytesMax must be");
         assertRefused(() -> empty().snapshotAfterEntries(0), "snapshotAfterEntries must be");
         assertRefused(() -> empty().snapshotAfterBytes(0), "snapshotAfterBytes must be");

@@ -92,8 +92,7 @@ public final class ReadDispatcher {
     }
 
     private void expire(long now) {
-        for (Collection<PendingReads.ReadBatch> pending :
-                List.of(inFlight.values(), rejected)) {
+        for (Collection<PendingReads.ReadBatch> pending : List.of(inFlight.values(), rejected)) {
             pending.removeIf(batch -> {
                 boolean expired = batch.deadline <= now;
                 if (expired) {

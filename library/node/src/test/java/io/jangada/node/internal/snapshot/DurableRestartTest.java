@@ -1,11 +1,11 @@
 package io.jangada.node.internal.snapshot;
 
-import io.jangada.node.ClusterVersion;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.node.ClusterVersion;
 import io.jangada.node.DurableStateMachine.Position;
 import io.jangada.node.ImageOutcome;
 import io.jangada.node.OpenSessionOutcome;
