@@ -80,6 +80,15 @@ final class KeyTreeTest {
         }
     }
 
+    @Test
+    void doesNotMeasureALostRevision() {
+        put("a");
+        StoreFixtures.apply(store, new Fork(1, 1, History.Cause.RESTORED, 0, Fork.Jump.SHORT, 0));
+
+        assertThat(tree(KeyRange.ALL).usage(KeyRange.ALL, 2, 0)).isNotNull();
+        assertThat(tree(KeyRange.ALL).usage(KeyRange.ALL, 3, 0)).isNull();
+    }
+
     private void assertCounts(long revision, KeyRange... visible) {
         Map<String, Long> expected = new TreeMap<>();
         for (KeyRange keyRange : visible) {

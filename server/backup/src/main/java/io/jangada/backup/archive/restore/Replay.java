@@ -217,6 +217,9 @@ public final class Replay {
             if (point instanceof RestorePoint.AtRevision(long revision)
                     && reached.revision() < revision) {
                 applyPart(change, revision);
+                if (reached.revision() < revision) {
+                    throw stopsShort("the revision jumped from %d to %d".formatted(reached.revision(), moment.revision()));
+                }
             }
             return false;
         } else if (!change.isMark()) {

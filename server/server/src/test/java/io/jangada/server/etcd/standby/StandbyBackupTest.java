@@ -1,6 +1,7 @@
 package io.jangada.server.etcd.standby;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import com.google.protobuf.ByteString;
 
@@ -168,6 +169,9 @@ final class StandbyBackupTest {
             assertThat(verify(timeline).defects()).isEmpty();
             assertThat(restore(timeline, followed).keys()).isEqualTo(2);
             assertThat(restore(timeline, own).keys()).isEqualTo(3);
+            assertThatIOException()
+                    .isThrownBy(() -> restore(timeline, followed + 1))
+                    .withMessageContaining("the revision jumped from " + followed);
             String ofSource = save(source, followed);
             assertThat(ofSource).isNotEqualTo(timeline);
             assertThat(restore(ofSource, followed).keys()).isEqualTo(2);
