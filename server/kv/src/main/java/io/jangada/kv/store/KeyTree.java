@@ -126,7 +126,9 @@ public final class KeyTree {
             long compacted = oldest.revision();
             long current = history.revision();
             long at = revision == 0 ? current : revision;
-            if (at < Math.max(1, compacted) || at > current || history.histories().gapAt(at) != null) {
+            if (at < Math.max(1, compacted)
+                    || at > current
+                    || history.histories().gapAt(at) != null) {
                 return null;
             }
             UsageStep step = new UsageStep(new KeyTreePage(at, 0, () -> false));

@@ -218,7 +218,9 @@ public final class Replay {
                     && reached.revision() < revision) {
                 applyPart(change, revision);
                 if (reached.revision() < revision) {
-                    throw stopsShort("the revision jumped from %d to %d".formatted(reached.revision(), moment.revision()));
+                    throw stopsShort(
+                            "the revision jumped from %d to %d"
+                                    .formatted(reached.revision(), moment.revision()));
                 }
             }
             return false;
