@@ -100,7 +100,7 @@ final class ApplyFailureTest extends ClusterTestBase {
 
         @Override
         public Long apply(long index, Bytes command) {
-            timers.schedule(41, timers.now());
+            timers.schedule(41, timers.now().plusMillis(100));
             return index;
         }
 

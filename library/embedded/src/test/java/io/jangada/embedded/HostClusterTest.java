@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.jangada.embedded.internal.LibraryDirectory;
 import io.jangada.embedded.internal.group.coordination.GroupCoordinator;
 import io.jangada.raft.Bytes;
+import io.jangada.raft.ServerId;
+import io.jangada.raft.Standing;
 import io.jangada.testing.Await;
 import io.jangada.tls.internal.Authority;
 
@@ -275,6 +277,35 @@ class HostClusterTest extends HostTestBase {
         assertFails(host(b).addReplica(12, a), "drained");
         host(b).close();
         Await.until(() -> leaderships(c) == 12);
+    }
+
+    /** The node's own transfer is undone, which shows that the balancing has had its time. */
+    @Test
+    @Tag("slow")
+    void leaderThatTheApplicationChoseOutlastsTheBalancing() throws IOException {
+        createTwelveGroups();
+        long self = host(a).group(0).id();
+        long[] groups = LongStream.range(0, 12).filter(group -> !prefers(group, self)).toArray();
+        RaftNode<Long> chosen = host(a).group(groups[0]);
+        RaftNode<Long> control = host(a).group(groups[1]);
+        Await.until(() -> chosen.transferLeadership(self).handle((_, e) -> e == null).join());
+        long term = chosen.node().status().currentTerm();
+
+        for (int round = 0; round < 2; round++) {
+            Await.until(() -> {
+                for (String other : List.of(b, c)) {
+                    host(other)
+                            .group(groups[1])
+                            .node()
+                            .transferLeadership(new ServerId(self))
+                            .join();
+                }
+                return control.node().status().role() == Standing.LEADER;
+            });
+            Await.until(() -> control.node().status().role() != Standing.LEADER);
+        }
+        assertThat(chosen.node().status().role()).isEqualTo(Standing.LEADER);
+        assertThat(chosen.node().status().currentTerm()).isEqualTo(term);
     }
 
     @Test

@@ -205,7 +205,7 @@ final class DamagedStateTest extends DurableClusterTestBase {
 
         String advice = sole.member.readiness().reason();
         assertThat(advice.contains("backup")).as(advice).isEqualTo(compacted);
-        assertThat(advice.contains("move the state machine's data away")).isEqualTo(!compacted);
+        assertThat(advice.contains("the log rebuilds it without loss")).isEqualTo(!compacted);
         if (!compacted) {
             sole.storage.wipe();
             sole.storage.damaged = false;
