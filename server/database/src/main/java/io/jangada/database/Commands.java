@@ -47,6 +47,9 @@ public final class Commands {
     /** 3 and 4 are those of {@link AuthCodec}. */
     static final int VERSION_WITH_HISTORIES = 5;
 
+    /** From cluster version 5: a revocation or a checkpoint that ends with its last grant. */
+    static final int VERSION_WITH_LAST_GRANT = 6;
+
     static final int RANGE = 0;
     static final int PUT = 1;
     static final int DELETE_RANGE = 2;
@@ -126,7 +129,8 @@ public final class Commands {
                 };
         int bytes = 1 + FieldEncoder.unsignedBytes(quotaBytes) + CommandSizes.estimate(command);
         FieldEncoder to = AuthCodec.startEntry(caller, bytes);
-        to.oneByte(version(type));
+        long lastGrant = lastGrantOf(command);
+        to.oneByte(lastGrant == 0 ? version(type) : VERSION_WITH_LAST_GRANT);
         to.oneByte(type);
         to.unsigned(quotaBytes);
         switch (command) {
@@ -161,7 +165,18 @@ public final class Commands {
                 to.unsigned(fork.unconfirmed());
             }
         }
+        if (lastGrant != 0) {
+            to.signed(lastGrant);
+        }
         return to.bytes();
+    }
+
+    private static long lastGrantOf(Command command) {
+        return switch (command) {
+            case LeaseRevoke revoke -> revoke.lastGrant();
+            case LeaseCheckpoint checkpoint -> checkpoint.lastGrant();
+            default -> 0;
+        };
     }
 
     /** Returns the compares of a log entry that holds a transaction. */
@@ -327,11 +342,15 @@ public final class Commands {
         int version = from.oneByte();
         if (version != VERSION
                 && version != VERSION_WITH_LEASES
-                && version != VERSION_WITH_HISTORIES) {
+                && version != VERSION_WITH_HISTORIES
+                && version != VERSION_WITH_LAST_GRANT) {
             throw from.malformed("unknown format version " + version);
         }
         int type = from.oneByte();
-        if (version != version(type)) {
+        boolean hasLastGrant =
+                version == VERSION_WITH_LAST_GRANT
+                        && (type == LEASE_REVOKE || type == LEASE_CHECKPOINT);
+        if (version != version(type) && !hasLastGrant) {
             throw from.malformed(
                     "command type " + type + " does not exist in format version " + version);
         }
@@ -343,9 +362,11 @@ public final class Commands {
                     case TXN -> txn(1, from);
                     case COMPACT -> new Compact(from.signed());
                     case LEASE_GRANT -> new LeaseGrant(from.signed(), from.signed());
-                    case LEASE_REVOKE -> new LeaseRevoke(from.signed(), from.signed());
+                    case LEASE_REVOKE ->
+                            new LeaseRevoke(
+                                    from.signed(), from.signed(), lastGrant(from, hasLastGrant));
                     case LEASE_KEEPER -> new LeaseKeeper(from.signed());
-                    case LEASE_CHECKPOINT -> checkpoint(from);
+                    case LEASE_CHECKPOINT -> checkpoint(from, hasLastGrant);
                     case DISARM -> new Disarm();
                     case FORK -> fork(from);
                     default -> throw from.malformed("unknown command type " + type);
@@ -391,10 +412,18 @@ public final class Commands {
         return new DeleteRange(from.keyRange(), flags != 0);
     }
 
-    private static LeaseCheckpoint checkpoint(FieldDecoder from) {
+    private static LeaseCheckpoint checkpoint(FieldDecoder from, boolean hasLastGrant) {
         long keeper = from.signed();
         var leases = from.list(() -> new LeaseCheckpoint.Remaining(from.signed(), from.signed()));
-        return new LeaseCheckpoint(keeper, leases);
+        return new LeaseCheckpoint(keeper, leases, lastGrant(from, hasLastGrant));
+    }
+
+    private static long lastGrant(FieldDecoder from, boolean isPresent) {
+        long number = isPresent ? from.signed() : 0;
+        if (isPresent && number == 0) {
+            throw from.malformed("the last grant is 0");
+        }
+        return number;
     }
 
     private static Txn txn(int depth, FieldDecoder from) {

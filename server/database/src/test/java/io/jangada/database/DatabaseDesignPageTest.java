@@ -76,6 +76,8 @@ final class DatabaseDesignPageTest {
         assertThat(AUTH_COMMANDS).hasSameSizeAs(AuthCommand.class.getPermittedSubclasses());
         List<List<String>> encoded = new ArrayList<>();
         COMMANDS.forEach(command -> encoded.add(tags(command, Commands.encode(command, QUOTA))));
+        List.of(new LeaseRevoke(1, 1, 1), new LeaseCheckpoint(1, List.of(), 1))
+                .forEach(command -> encoded.add(tags(command, Commands.encode(command, QUOTA))));
         AUTH_COMMANDS.forEach(command -> encoded.add(tags(command, Commands.encode(command))));
         Bytes withCaller = Commands.withCaller(new Caller("u", 1), Commands.encode(PUT, QUOTA));
         encoded.add(List.of("" + withCaller.at(0), "", "`Caller`"));

@@ -43,11 +43,12 @@ final class RandomCommands {
             case 1 -> delete();
             case 2 -> txn(3);
             case 3 -> new LeaseGrant(number(), number());
-            case 4 -> new LeaseRevoke(number(), number());
+            case 4 -> new LeaseRevoke(number(), number(), number());
             case 5 ->
                     new LeaseCheckpoint(
                             number(),
-                            some(() -> new LeaseCheckpoint.Remaining(number(), number())));
+                            some(() -> new LeaseCheckpoint.Remaining(number(), number())),
+                            number());
             default -> new Compact(number());
         };
     }

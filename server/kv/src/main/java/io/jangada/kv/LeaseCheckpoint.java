@@ -8,11 +8,17 @@ import java.util.List;
  * Refusal#NOT_KEEPER}.
  *
  * @param keeper the id of the proposing {@link LeaseKeeper}
+ * @param lastGrant as in {@link LeaseRevoke}; leases that were granted later are skipped
  */
-public record LeaseCheckpoint(long keeper, List<Remaining> leases) implements Command {
+public record LeaseCheckpoint(long keeper, List<Remaining> leases, long lastGrant)
+        implements Command {
 
     public LeaseCheckpoint {
         leases = List.copyOf(leases);
+    }
+
+    public LeaseCheckpoint(long keeper, List<Remaining> leases) {
+        this(keeper, leases, 0);
     }
 
     /**

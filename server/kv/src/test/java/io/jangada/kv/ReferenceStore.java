@@ -95,7 +95,7 @@ final class ReferenceStore {
                         leases.put(id, new Lease(id, ++grants, ttl, ttl));
                         yield new Done(revision());
                     }
-                    case LeaseRevoke(long id, long by) ->
+                    case LeaseRevoke(long id, long by, long _) ->
                             by == 0 || by == keeper ? revoke(id) : Refusal.NOT_KEEPER;
                     case LeaseKeeper(long id) -> {
                         keeper = id;

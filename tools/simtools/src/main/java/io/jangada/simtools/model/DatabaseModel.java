@@ -100,7 +100,7 @@ public final class DatabaseModel {
         return switch (command) {
             case Operation operation -> check(caller, needs(operation));
             case LeaseGrant ignored -> auth.checkAuthenticated(caller);
-            case LeaseRevoke(long id, long keeper) when keeper == 0 ->
+            case LeaseRevoke(long id, long keeper, long _) when keeper == 0 ->
                     authorizeLease(caller, id, Permission.Type.WRITE);
             case Compact ignored -> auth.checkRoot(caller);
             case Disarm ignored -> auth.checkRoot(caller);

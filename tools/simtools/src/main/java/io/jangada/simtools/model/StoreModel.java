@@ -170,21 +170,29 @@ public final class StoreModel {
                 require(!leases.containsKey(id), Refusal.LEASE_EXISTS);
                 leases.put(id, new Lease(id, ++leaseGrants, ttl, ttl));
             }
-            case LeaseRevoke(long id, long keeper) -> {
+            case LeaseRevoke(long id, long keeper, long lastGrant) -> {
                 require(keeper == 0 || keeper == leaseKeeper, Refusal.NOT_KEEPER);
-                require(leases.remove(id) != null, Refusal.LEASE_NOT_FOUND);
+                require(isGranted(id, lastGrant), Refusal.LEASE_NOT_FOUND);
+                leases.remove(id);
                 keys.values().removeIf(kv -> kv.lease() == id);
             }
             case LeaseKeeper(long id) -> leaseKeeper = id;
-            case LeaseCheckpoint(long keeper, var remaining) -> {
+            case LeaseCheckpoint(long keeper, var remaining, long lastGrant) -> {
                 require(keeper == leaseKeeper, Refusal.NOT_KEEPER);
-                remaining.forEach(this::checkpoint);
+                remaining.stream()
+                        .filter(one -> isGranted(one.id(), lastGrant))
+                        .forEach(this::checkpoint);
             }
             case Disarm ignored -> {}
             case Fork fork ->
                     throw new IllegalArgumentException("the model has one history: " + fork);
         }
         return new Result.Done(pendingRevision());
+    }
+
+    private boolean isGranted(long id, long lastGrant) {
+        Lease lease = leases.get(id);
+        return lease != null && (lastGrant == 0 || lease.number() <= lastGrant);
     }
 
     private void checkpoint(LeaseCheckpoint.Remaining remaining) {

@@ -74,7 +74,7 @@ final class SimServer implements EngineDatabase.Checker, TimerHost {
                                         .plus(cluster.clockError)
                                         .plusNanos(cluster.fleet.nowNanos() + skewNanos),
                         choice::bits,
-                        () -> Math.min(cluster.allowedVersion, started.member().clusterVersion()),
+                        this::clusterVersion,
                         () -> cluster.allowedVersion,
                         () -> gate.isOpen() && started.member().hasCaughtUp());
         HistoryStarter part = new HistoryStarter(this, environment, fork);
@@ -95,6 +95,11 @@ final class SimServer implements EngineDatabase.Checker, TimerHost {
 
     SimHost<Result> host() {
         return process().host();
+    }
+
+    @Override
+    public int clusterVersion() {
+        return Math.min(cluster.allowedVersion, member().clusterVersion());
     }
 
     @Override

@@ -58,6 +58,8 @@ public final class LeaseExpirer {
     /** The state machine has applied everything that is committed. */
     private static final long IDLE = -1;
 
+    private static final int LAST_GRANT_CLUSTER_VERSION = 5;
+
     private static final long NANOS_PER_SECOND = 1_000_000_000;
 
     /** The most revocations in flight. */
@@ -322,7 +324,7 @@ public final class LeaseExpirer {
     private void revoke(TrackedLease lease) {
         lease.revocationPending = true;
         propose(
-                new LeaseRevoke(lease.id, ownerToken),
+                new LeaseRevoke(lease.id, ownerToken, lastGrant()),
                 status -> {
                     switch (status) {
                         case APPLIED -> drop(lease); // Whatever the result, the lease is gone.
@@ -401,7 +403,13 @@ public final class LeaseExpirer {
                 tracked.stream()
                         .map(each ->
                                 new LeaseCheckpoint.Remaining(each.id, seconds.applyAsLong(each)))
-                        .toList());
+                        .toList(),
+                lastGrant());
+    }
+
+    /** Keeps a command from a lease that is granted with the same ID while it is in flight. */
+    private long lastGrant() {
+        return host.clusterVersion() >= LAST_GRANT_CLUSTER_VERSION ? grants : 0;
     }
 
     /** Proposes a command as the lease owner. {@code callback} is called on the timer thread. */

@@ -21,6 +21,8 @@ public interface TimerHost {
 
     Store store();
 
+    int clusterVersion();
+
     void propose(Caller caller, Command command, Consumer<Outcome<Result>> callback);
 
     /**

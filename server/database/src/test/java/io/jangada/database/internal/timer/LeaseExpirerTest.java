@@ -2,6 +2,7 @@ package io.jangada.database.internal.timer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.database.Commands;
 import io.jangada.database.consistency.StoreTrust;
 import io.jangada.database.internal.timer.LeaseExpirer.LeaseQuery;
 import io.jangada.kv.Command;
@@ -16,6 +17,7 @@ import io.jangada.kv.Result;
 import io.jangada.kv.Value;
 import io.jangada.kv.auth.Caller;
 import io.jangada.kv.store.Store;
+import io.jangada.node.ClusterVersion;
 import io.jangada.node.Outcome;
 import io.jangada.node.Reason;
 import io.jangada.raft.ServerId;
@@ -45,6 +47,7 @@ class LeaseExpirerTest {
     private final List<Command> log = new ArrayList<>();
     private long seconds = 1_000;
     private long lastOwnerToken;
+    private int clusterVersion = ClusterVersion.LATEST;
 
     /** A member whose proposals and confirmations the test can hold back. */
     private final class FakeMember implements TimerHost {
@@ -78,6 +81,11 @@ class LeaseExpirerTest {
         @Override
         public StoreTrust trust() {
             return StoreTrust.TRUSTED;
+        }
+
+        @Override
+        public int clusterVersion() {
+            return clusterVersion;
         }
 
         @Override
@@ -386,6 +394,7 @@ class LeaseExpirerTest {
 
     @Test
     void pendingExpiryIsNotRepeatedAgainstTheNextGrant() {
+        clusterVersion = 4;
         one.becomeLeader(1);
         one.holdsProposals = true;
         assertGrantAfterExpirySurvives();
@@ -393,6 +402,7 @@ class LeaseExpirerTest {
 
     @Test
     void timedOutExpiryIsNotRepeatedAgainstTheNextGrant() {
+        clusterVersion = 4;
         one.becomeLeader(1);
         one.timesOut = true;
         assertGrantAfterExpirySurvives();
@@ -422,9 +432,8 @@ class LeaseExpirerTest {
         assertThat(exists(7)).isFalse();
     }
 
-    /** A documented limit: the command names the lease's ID, and not its grant. */
     @Test
-    void expiryInFlightEndsALeaseThatAClientRevokedAndGrantedAgain() {
+    void expiryInFlightSparesALeaseThatAClientRevokedAndGrantedAgain() {
         one.becomeLeader(1);
         apply(new LeaseGrant(7, 10));
         one.holdsProposals = true;
@@ -432,7 +441,32 @@ class LeaseExpirerTest {
         apply(new LeaseRevoke(7, 0));
         apply(new LeaseGrant(7, LONG_TTL));
         one.release();
+        assertThat(exists(7)).isTrue();
+    }
+
+    @Test
+    void checkpointInFlightSparesALeaseThatAClientRevokedAndGrantedAgain() {
+        one.becomeLeader(1);
+        apply(new LeaseGrant(7, 100));
+        one.holdsProposals = true;
+        one.tickUntil(1_050);
+        assertThat(one.held).isNotEmpty();
+        apply(new LeaseRevoke(7, 0));
+        apply(new LeaseGrant(7, LONG_TTL));
+        one.release();
+        assertThat(store.lease(7)).isEqualTo(new Lease(7, 2, LONG_TTL, LONG_TTL));
+    }
+
+    @Test
+    void proposesOnlyWhatTheLastReleaseReadsAtItsClusterVersion() {
+        clusterVersion = 4;
+        one.becomeLeader(1);
+        apply(new LeaseGrant(7, 100));
+        one.tickUntil(1_102);
         assertThat(exists(7)).isFalse();
+        assertThat(log)
+                .hasAtLeastOneElementOfType(LeaseCheckpoint.class)
+                .allMatch(command -> Commands.encode(command, QUOTA).at(0) == 2);
     }
 
     @Test

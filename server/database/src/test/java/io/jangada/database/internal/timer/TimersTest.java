@@ -14,6 +14,7 @@ import io.jangada.kv.Result;
 import io.jangada.kv.Value;
 import io.jangada.kv.auth.Caller;
 import io.jangada.kv.store.Store;
+import io.jangada.node.ClusterVersion;
 import io.jangada.node.Outcome;
 import io.jangada.node.internal.runtime.Agent;
 import io.jangada.raft.ServerId;
@@ -152,6 +153,11 @@ final class TimersTest implements TimerHost {
     @Override
     public StoreTrust trust() {
         return trust;
+    }
+
+    @Override
+    public int clusterVersion() {
+        return ClusterVersion.LATEST;
     }
 
     @Override

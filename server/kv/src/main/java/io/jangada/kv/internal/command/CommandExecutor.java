@@ -173,7 +173,7 @@ public final class CommandExecutor {
         if (revoke.keeper() != 0 && !leases.isKeeper(revoke.keeper())) {
             return Refusal.NOT_KEEPER;
         }
-        if (!leases.has(revoke.id())) {
+        if (!leases.has(revoke.id(), revoke.lastGrant())) {
             return Refusal.LEASE_NOT_FOUND;
         }
         LeaseTable.Snapshot before = leases.snapshot();
@@ -190,7 +190,11 @@ public final class CommandExecutor {
         if (!leases.isKeeper(checkpoint.keeper())) {
             return Refusal.NOT_KEEPER;
         }
-        checkpoint.leases().forEach(one -> leases.setRemaining(one.id(), one.seconds()));
+        for (LeaseCheckpoint.Remaining one : checkpoint.leases()) {
+            if (leases.has(one.id(), checkpoint.lastGrant())) {
+                leases.setRemaining(one.id(), one.seconds());
+            }
+        }
         return new Result.Done(history.revision());
     }
 

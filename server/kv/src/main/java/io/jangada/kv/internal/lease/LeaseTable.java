@@ -48,6 +48,12 @@ public final class LeaseTable {
         return find(id) != null;
     }
 
+    /** Whether the lease exists, and unless {@code lastGrant} is 0, is no later than that grant. */
+    public boolean has(long id, long lastGrant) {
+        Lease lease = find(id);
+        return lease != null && (lastGrant == 0 || lease.number() <= lastGrant);
+    }
+
     public long keeper() {
         return keeper;
     }

@@ -295,6 +295,7 @@ public final class Replica implements TimerHost {
     }
 
     /** See {@link Node#clusterVersion}. */
+    @Override
     public int clusterVersion() {
         return node.clusterVersion();
     }

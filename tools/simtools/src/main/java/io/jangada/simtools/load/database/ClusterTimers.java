@@ -2,8 +2,10 @@ package io.jangada.simtools.load.database;
 
 import io.jangada.kv.Compact;
 import io.jangada.kv.Lease;
+import io.jangada.kv.LeaseGrant;
 import io.jangada.kv.LeaseRevoke;
 import io.jangada.kv.Result;
+import io.jangada.node.ClusterVersion;
 import io.jangada.node.Outcome;
 import io.jangada.node.internal.member.Member;
 import io.jangada.raft.ServerId;
@@ -83,6 +85,11 @@ final class ClusterTimers implements HealingGoal {
         return revisionToCompact == 0;
     }
 
+    boolean isAtLatestClusterVersion() {
+        return members.values().stream()
+                .anyMatch(member -> member.clusterVersion() == ClusterVersion.LATEST);
+    }
+
     long newLeaseId() {
         return ++lastLeaseId;
     }
@@ -117,9 +124,12 @@ final class ClusterTimers implements HealingGoal {
 
     private void onApplied(ModelProposal proposal) {
         revisionCreatedAt.putIfAbsent(log.latest().store().revision(), now());
-        if (proposal instanceof ModelProposal.OfStore write
-                && write.command() instanceof LeaseRevoke revoke
-                && revoke.keeper() != 0) {
+        if (!(proposal instanceof ModelProposal.OfStore write)) {
+            return;
+        }
+        if (write.command() instanceof LeaseGrant grant) {
+            expiredAt.remove(grant.id());
+        } else if (write.command() instanceof LeaseRevoke revoke && revoke.keeper() != 0) {
             reporter.count(DatabaseCase.LEASE_EXPIRED);
             expiredAt.put(revoke.id(), now);
             checkPromise(revoke.id());

@@ -2,6 +2,7 @@ package io.jangada.simtools.load.database;
 
 import io.jangada.database.internal.timer.LeaseExpirer;
 import io.jangada.kv.LeaseGrant;
+import io.jangada.kv.LeaseRevoke;
 import io.jangada.kv.Result;
 import io.jangada.kv.auth.Caller;
 import io.jangada.node.Outcome;
@@ -12,6 +13,7 @@ import io.jangada.simtools.load.DatabaseCase;
 
 /**
  * A client that keeps one lease alive, often at the last moment, and takes another when it is gone.
+ * Sometimes it revokes the lease instead, and grants its ID again.
  */
 final class LeaseHolder {
     private static final long SECOND = 1_000_000_000L;
@@ -28,6 +30,9 @@ final class LeaseHolder {
 
     /** 0 while the client has no lease. */
     private long lease;
+
+    /** Whether the lease was granted at a cluster version whose expiries name their grant. */
+    private boolean mayGrantAgain;
 
     /** Identifies the latest call of {@link #actAfter}, which replaces all earlier ones. */
     private long plans;
@@ -46,7 +51,10 @@ final class LeaseHolder {
             return;
         }
         if (lease == 0) {
+            mayGrantAgain = timers.isAtLatestClusterVersion();
             grant(timers.newLeaseId(), member, timers.now());
+        } else if (mayGrantAgain && ttl != CHECKPOINTED_TTL && choice.happens(0.3)) {
+            grantAgain(lease, member);
         } else {
             renew(lease, member, timers.now());
         }
@@ -64,6 +72,23 @@ final class LeaseHolder {
                 });
     }
 
+    private void grantAgain(long id, int target) {
+        lease = 0;
+        ModelProposal revoke = new ModelProposal.OfStore(Caller.MEMBER, new LeaseRevoke(id, 0));
+        actAfter(2 * SECOND, choice.below(cluster.members()));
+        long plan = plans;
+        cluster.propose(
+                target,
+                load.log.register(revoke, ResultLimit.USUAL).encode(),
+                answer -> {
+                    if (answer instanceof Answer.Got<Outcome.Applied<Result>>
+                            && plan == plans
+                            && !load.isStopped()) {
+                        grant(id, target, timers.now());
+                    }
+                });
+    }
+
     private void grant(long id, int target, long sentAt) {
         ModelProposal grant = new ModelProposal.OfStore(Caller.MEMBER, new LeaseGrant(id, ttl));
         actAfter(2 * SECOND, choice.below(cluster.members()));
@@ -71,7 +96,8 @@ final class LeaseHolder {
                 target,
                 load.log.register(grant, ResultLimit.USUAL).encode(),
                 answer -> {
-                    if (answer instanceof Answer.Got<Outcome.Applied<Result>>) {
+                    if (answer instanceof Answer.Got<Outcome.Applied<Result>> got
+                            && got.value().result() instanceof Result.Done) {
                         hold(id, target, sentAt, ttl);
                     }
                 });

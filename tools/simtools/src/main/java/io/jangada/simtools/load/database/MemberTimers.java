@@ -131,6 +131,11 @@ final class MemberTimers implements TimerHost {
     }
 
     @Override
+    public int clusterVersion() {
+        return process.member().clusterVersion();
+    }
+
+    @Override
     public Store store() {
         return replica.store();
     }
