@@ -1,5 +1,6 @@
 package io.jangada.embedded;
 
+import java.nio.file.Files;
 import static io.jangada.embedded.WordCounts.COUNT;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -456,6 +457,23 @@ final class SubscriptionTest extends ClusterTestBase {
                     cluster.directory(1), OfflineTools.verify(cluster.directory(1)).clusterId(), 1);
             start(1, 1);
             assertFails(subscriber.ended, FailureReason.EVENTS_LOST, "restored or forced");
+        }
+    }
+
+    @Test
+    void refusesThePositionOfAnEarlierClusterWithTheSameName() throws IOException {
+        RaftPosition earlier;
+        start(1, 1);
+        try (var client = WordCounts.client(port(1)).build()) {
+            propose(client, List.of("a"));
+            earlier = client.queryWithPosition(COUNT, "").join().position();
+        }
+        cluster.stop(1);
+        Files.move(cluster.directory(1), root.resolve("earlier"));
+        start(1, 1);
+        try (var client = WordCounts.client(port(1)).build()) {
+            numbers(0, 10).forEach(word -> propose(client, List.of(word)));
+            assertFails(Recorder.of(client.subscribe(WORDS, earlier), 1).ended, FailureReason.EVENTS_LOST, "is another one");
         }
     }
 

@@ -54,22 +54,28 @@ public final class ClientPolls {
             return NodeOutcomes.readBarrier(node)
                     .thenApply(index -> success(new PollResponse(current(), List.of())));
         }
-        if (after.clusterId() != clusterId) {
-            throw RaftExceptions.of(
-                    FailureReason.EVENTS_LOST,
-                    "the position belongs to cluster id %x, not %x: the cluster was restored or forced, or is another one"
-                            .formatted(after.clusterId(), clusterId));
-        }
         return awaitApplied(after.index())
                 .thenCompose(applied ->
                         scheduler.await(
-                                () -> buffer.read(after, node.restoredIndex(), node.lastApplied()),
+                                () -> read(buffer, after),
                                 after))
                 .thenApply(this::success);
     }
 
-    /**
-     * Tells the waiting subscribers the current position. Call it before the client port closes,
+    private PollResponse read(EventBuffer<?> buffer, RaftPosition after) {
+ if (after.clusterId() != idAt(after.index())) {
+ throw RaftExceptions.of(FailureReason.EVENTS_LOST,
+ "the position belongs to cluster id %x, not %x: the cluster was restored or forced, or is another one".formatted(after.clusterId(), idAt(after.index())));
+ }
+ return buffer.read(after, node.restoredIndex(), node.lastApplied(), this::idAt);
+ }
+
+ private long idAt(long appliedIndex) {
+ return clusterId ^ node.originNonceAt(appliedIndex);
+ }
+
+ /**
+ * Tells the waiting subscribers the current position. Call it before the client port closes,
      * because members that have restarted cannot serve an older one.
      */
     public void reportProgress() {
@@ -109,7 +115,8 @@ public final class ClientPolls {
     }
 
     private RaftPosition current() {
-        return new RaftPosition(clusterId, node.lastApplied(), Integer.MAX_VALUE);
+        long applied = node.lastApplied();
+ return new RaftPosition(idAt(applied), applied, Integer.MAX_VALUE);
     }
 
     private ClientResponse success(PollResponse response) {

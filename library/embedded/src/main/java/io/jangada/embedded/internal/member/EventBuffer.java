@@ -1,5 +1,6 @@
 package io.jangada.embedded.internal.member;
 
+import java.util.function.LongUnaryOperator;
 import io.jangada.embedded.FailureReason;
 import io.jangada.embedded.Positioned;
 import io.jangada.embedded.RaftPosition;
@@ -43,8 +44,8 @@ public final class EventBuffer<E> {
             };
         }
 
-        RaftPosition in(long clusterId) {
-            return new RaftPosition(clusterId, index, ordinal);
+        RaftPosition in(LongUnaryOperator idAt) {
+ return new RaftPosition(idAt.applyAsLong(index), index, ordinal);
         }
     }
 
@@ -134,9 +135,10 @@ public final class EventBuffer<E> {
      * Returns the next 64 KiB of events, or one that is larger. Call it between two batches.
      *
      * @param restoredIndex the last entry whose effect the state machine got without applying it
-     * @throws io.jangada.embedded.RaftException if an event after the position may be missing
+ * @param idAt gives the cluster id of the position at an index
+ * @throws io.jangada.embedded.RaftException if an event after the position may be missing
      */
-    PollResponse read(RaftPosition after, long restoredIndex, long appliedIndex) {
+    PollResponse read(RaftPosition after, long restoredIndex, long appliedIndex, LongUnaryOperator idAt) {
         Key from = new Key(after.index(), after.ordinal());
         Key complete = max(dropped, Key.endOf(restoredIndex));
         if (from.compareTo(complete) < 0) {
@@ -159,8 +161,8 @@ public final class EventBuffer<E> {
             if (size > RESPONSE_BYTES && !found.isEmpty()) {
                 return new PollResponse(found.getLast().position(), found);
             }
-            found.add(new Positioned<>(event.getValue(), event.getKey().in(after.clusterId())));
+            found.add(new Positioned<>(event.getValue(), event.getKey().in(idAt)));
         }
-        return new PollResponse(Key.endOf(appliedIndex).in(after.clusterId()), found);
+        return new PollResponse(Key.endOf(appliedIndex).in(idAt), found);
     }
 }

@@ -15,10 +15,10 @@ class EventBufferTest {
         for (int i = 0; i < 10; i++) {
             buffer.add(7, "event");
         }
-        assertThatThrownBy(() -> buffer.read(new RaftPosition(1, 7, 0), 0, 7))
+        assertThatThrownBy(() -> buffer.read(new RaftPosition(1, 7, 0), 0, 7, _ -> 1))
                 .hasMessageContaining("is at ordinal 0 of index 7")
                 .hasMessageContaining("only after ordinal 2 of index 7");
-        assertThatThrownBy(() -> buffer.read(new RaftPosition(1, 7, 9), 7, 7))
+        assertThatThrownBy(() -> buffer.read(new RaftPosition(1, 7, 9), 7, 7, _ -> 1))
                 .hasMessageContaining("is at ordinal 9 of index 7")
                 .hasMessageContaining("only after the end of index 7");
     }

@@ -1,5 +1,6 @@
 package io.jangada.node.internal.apply;
 
+import io.jangada.node.internal.wire.ProposalId;
 import io.jangada.node.ClusterVersion;
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.VersionSupport;
@@ -20,7 +21,7 @@ import java.util.TreeMap;
 /**
  * All that a member replicates beside its state machine: the deduplication table, incomplete
  * commands, the snapshot counters, the cluster version, and from version 2 on the removed members
- * and the client sessions, from version 4 on the timers, and from 5 on the terms and the codecs. It
+ * and the client sessions, from version 4 on the timers, and from 5 on the terms, the codecs and the origin. It
  * depends only on the log, and a {@link SnapshotEnvelope} holds it.
  *
  * <p>The apply thread owns it, and any thread may call the public methods.
@@ -32,6 +33,7 @@ public final class NodeState {
     private static final int TIMERS_SECTION = 4;
     private static final int TERMS_SECTION = 5;
     private static final int CODECS_SECTION = 6;
+ private static final int ORIGIN_SECTION = 7;
 
     final SnapshotTrigger trigger;
     private volatile DeduplicationTable deduplication = new DeduplicationTable();
@@ -43,6 +45,7 @@ public final class NodeState {
     private TimerTable timers = new TimerTable();
     private volatile TermHistory terms = TermHistory.NONE;
     private volatile CodecRecord codecs = CodecRecord.NONE;
+ private volatile Origin origin = Origin.NONE;
 
     /** Creates the state before the first log entry, for a member with this support. */
     public NodeState(VersionSupport support, SnapshotPolicy policy) {
@@ -149,7 +152,17 @@ public final class NodeState {
         return terms;
     }
 
-    void onEntryApplied(long index, long term) {
+    public Origin origin() {
+ return origin;
+ }
+
+ void onProposal(long index, ProposalId id) {
+ if (origin.equals(Origin.NONE) && clusterVersion >= Origin.CLUSTER_VERSION) {
+ origin = new Origin(index, id.boot());
+ }
+ }
+
+ void onEntryApplied(long index, long term) {
         if (clusterVersion >= TermHistory.CLUSTER_VERSION && !terms.endsWith(term)) {
             terms = terms().with(new LogPosition(index, term));
         }
@@ -176,7 +189,10 @@ public final class NodeState {
         }
         if (!codecs.equals(CodecRecord.NONE)) {
             sections.put(CODECS_SECTION, List.of(codecs.encode()));
-        }
+ }
+ if (!origin.equals(Origin.NONE)) {
+ sections.put(ORIGIN_SECTION, List.of(origin.encode()));
+ }
         return sections;
     }
 
@@ -200,7 +216,9 @@ public final class NodeState {
         terms = starts == null ? TermHistory.NONE : TermHistory.decode(starts.readAll());
         ByteQueue record = unread.remove(CODECS_SECTION);
         codecs = record == null ? CodecRecord.NONE : CodecRecord.decode(record.readAll());
-        if (!unread.isEmpty()) {
+        ByteQueue first = unread.remove(ORIGIN_SECTION);
+ origin = first == null ? Origin.NONE : Origin.decode(first.readAll());
+ if (!unread.isEmpty()) {
             throw new IllegalArgumentException(
                     "the snapshot header has the unknown sections " + unread.keySet());
         }

@@ -274,7 +274,12 @@ public final class NodeRuntime<R> extends Node<R> {
         return member.context.applier().restoredIndex();
     }
 
-    public BootGuard bootGuard() {
+    /** Differs between clusters that were founded under one id. {@code index} must be applied. */
+ public long originNonceAt(long index) {
+ return member.context.applier().state().origin().nonceAt(index);
+ }
+
+ public BootGuard bootGuard() {
         return member.context.inbox().bootGuard();
     }
 
