@@ -1,5 +1,6 @@
 package io.jangada.node;
 
+import java.util.concurrent.CompletableFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -46,6 +47,7 @@ class SeedTest {
     /** Concatenates all commands. */
     private static final class ConcatenatingMachine implements StateMachine<String> {
         private String text = "";
+ private CompletableFuture<Boolean> mayLoad = CompletableFuture.completedFuture(true);
 
         @Override
         public String apply(long index, Bytes command) {
@@ -60,6 +62,7 @@ class SeedTest {
 
         @Override
         public Loader restorer() {
+ mayLoad.join();
             return Loader.whole(bytes -> text = bytes.text());
         }
     }
@@ -131,9 +134,23 @@ class SeedTest {
                 new LogPosition(5000, 70));
         try (Node<String> one = start(1, alone, new ConcatenatingMachine(), new LocalNetwork())) {
             assertThat(one.propose(Bytes.utf8("+")).get(30, TimeUnit.SECONDS))
-                    .isEqualTo(new Outcome.Applied<>(5002, "5002state+"));
+                    .isEqualTo(new Outcome.Applied<>(5003, "5003state+"));
             // A slow fsync of the vote costs another term.
             assertThat(one.status().currentTerm()).isGreaterThan(70);
+        }
+    }
+
+    /** The skipped indexes are no backlog, which would make the member refuse it as busy. */
+    @Test
+    void proposalWaitsWhileTheSeedIsLoaded() throws Exception {
+        Members alone = Members.of(new ServerId(1));
+        bootstrap(1, alone, "state");
+        ConcatenatingMachine machine = new ConcatenatingMachine();
+        machine.mayLoad = new CompletableFuture<>();
+        try (Node<String> one = start(1, alone, machine, new LocalNetwork())) {
+            var outcome = one.propose(Bytes.utf8("+"));
+            machine.mayLoad.complete(true);
+            assertThat(outcome.get(30, TimeUnit.SECONDS)).isInstanceOf(Outcome.Applied.class);
         }
     }
 

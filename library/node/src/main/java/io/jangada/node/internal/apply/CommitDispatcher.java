@@ -31,6 +31,9 @@ public final class CommitDispatcher<R> {
     private final LongUnaryOperator termAt;
     private volatile long commitIndex;
     private long dispatchedIndex;
+
+ /** The last snapshot that the applier was given. Its entries are no backlog. */
+ private volatile long restoredIndex;
     private long unappliedBytes;
     private boolean fetching;
 
@@ -62,7 +65,8 @@ public final class CommitDispatcher<R> {
             long index) {
         this.damaged = damaged;
         this.termAt = termAt;
-        this.commitIndex = index;
+        this.restoredIndex = index;
+ this.commitIndex = index;
         this.dispatchedIndex = index;
         this.wal = wal;
         this.applier = applier;
@@ -79,6 +83,7 @@ public final class CommitDispatcher<R> {
     /** Called when a snapshot replaces all entries up to {@code index}. */
     public void onRestored(long index) {
         paused = false;
+ restoredIndex = index;
         commitIndex = Math.max(commitIndex(), index);
         dispatchedIndex = index;
         restoreCount = restoreCount() + 1;
@@ -237,7 +242,12 @@ public final class CommitDispatcher<R> {
         return unappliedBytes;
     }
 
-    public long commitIndex() {
+    /** The committed entries that have yet to be applied one by one. Any thread. */
+ public long backlogEntries() {
+ return commitIndex - Math.max(restoredIndex, applier.lastApplied());
+ }
+
+ public long commitIndex() {
         return commitIndex;
     }
 }

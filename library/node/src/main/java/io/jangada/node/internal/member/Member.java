@@ -428,7 +428,7 @@ public final class Member<R> {
     }
 
     private boolean isApplierBehind() {
-        return driver.commits().commitIndex() - applier.lastApplied() > config.applyLagMax();
+        return driver.commits().backlogEntries() > config.applyLagMax();
     }
 
     /** Whether another member gets work done that this one does not, or may do so unseen. */

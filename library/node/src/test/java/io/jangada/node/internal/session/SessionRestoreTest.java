@@ -1,5 +1,6 @@
 package io.jangada.node.internal.session;
 
+import io.jangada.node.boot.LogPosition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.util.Objects.requireNonNull;
@@ -42,7 +43,7 @@ class SessionRestoreTest {
 
     private static Node<Long> restore(Path directory, Image backup) throws IOException {
         Identity identity = Identity.expected(1, SELF, 5, ALONE.voters().toString());
-        Seed.bootstrap(FileDisk.open(directory), identity, ALONE, backup, 2);
+        Seed.bootstrap(FileDisk.open(directory), identity, ALONE, backup, 2, new LogPosition(1L << 40, 1));
         Counter counter = new Counter();
         counter.codec = ResultCodec.ofLong();
         return Node.open(
