@@ -1,6 +1,5 @@
 package io.jangada.embedded;
 
-import java.nio.file.Files;
 import static io.jangada.embedded.WordCounts.COUNT;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -25,6 +24,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -473,7 +473,10 @@ final class SubscriptionTest extends ClusterTestBase {
         start(1, 1);
         try (var client = WordCounts.client(port(1)).build()) {
             numbers(0, 10).forEach(word -> propose(client, List.of(word)));
-            assertFails(Recorder.of(client.subscribe(WORDS, earlier), 1).ended, FailureReason.EVENTS_LOST, "is another one");
+            assertFails(
+                    Recorder.of(client.subscribe(WORDS, earlier), 1).ended,
+                    FailureReason.EVENTS_LOST,
+                    "is another one");
         }
     }
 

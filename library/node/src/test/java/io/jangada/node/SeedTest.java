@@ -1,6 +1,5 @@
 package io.jangada.node;
 
-import java.util.concurrent.CompletableFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -23,6 +22,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** Members that are bootstrapped from a snapshot. */
@@ -47,7 +47,7 @@ class SeedTest {
     /** Concatenates all commands. */
     private static final class ConcatenatingMachine implements StateMachine<String> {
         private String text = "";
- private CompletableFuture<Boolean> mayLoad = CompletableFuture.completedFuture(true);
+        private CompletableFuture<Boolean> mayLoad = CompletableFuture.completedFuture(true);
 
         @Override
         public String apply(long index, Bytes command) {
@@ -62,7 +62,7 @@ class SeedTest {
 
         @Override
         public Loader restorer() {
- mayLoad.join();
+            mayLoad.join();
             return Loader.whole(bytes -> text = bytes.text());
         }
     }

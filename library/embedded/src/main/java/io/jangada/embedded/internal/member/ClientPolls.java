@@ -55,27 +55,26 @@ public final class ClientPolls {
                     .thenApply(index -> success(new PollResponse(current(), List.of())));
         }
         return awaitApplied(after.index())
-                .thenCompose(applied ->
-                        scheduler.await(
-                                () -> read(buffer, after),
-                                after))
+                .thenCompose(applied -> scheduler.await(() -> read(buffer, after), after))
                 .thenApply(this::success);
     }
 
     private PollResponse read(EventBuffer<?> buffer, RaftPosition after) {
- if (after.clusterId() != idAt(after.index())) {
- throw RaftExceptions.of(FailureReason.EVENTS_LOST,
- "the position belongs to cluster id %x, not %x: the cluster was restored or forced, or is another one".formatted(after.clusterId(), idAt(after.index())));
- }
- return buffer.read(after, node.restoredIndex(), node.lastApplied(), this::idAt);
- }
+        if (after.clusterId() != idAt(after.index())) {
+            throw RaftExceptions.of(
+                    FailureReason.EVENTS_LOST,
+                    "the position belongs to cluster id %x, not %x: the cluster was restored or forced, or is another one"
+                            .formatted(after.clusterId(), idAt(after.index())));
+        }
+        return buffer.read(after, node.restoredIndex(), node.lastApplied(), this::idAt);
+    }
 
- private long idAt(long appliedIndex) {
- return clusterId ^ node.originNonceAt(appliedIndex);
- }
+    private long idAt(long appliedIndex) {
+        return clusterId ^ node.originNonceAt(appliedIndex);
+    }
 
- /**
- * Tells the waiting subscribers the current position. Call it before the client port closes,
+    /**
+     * Tells the waiting subscribers the current position. Call it before the client port closes,
      * because members that have restarted cannot serve an older one.
      */
     public void reportProgress() {
@@ -116,7 +115,7 @@ public final class ClientPolls {
 
     private RaftPosition current() {
         long applied = node.lastApplied();
- return new RaftPosition(idAt(applied), applied, Integer.MAX_VALUE);
+        return new RaftPosition(idAt(applied), applied, Integer.MAX_VALUE);
     }
 
     private ClientResponse success(PollResponse response) {

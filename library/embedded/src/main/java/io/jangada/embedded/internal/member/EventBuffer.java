@@ -1,6 +1,5 @@
 package io.jangada.embedded.internal.member;
 
-import java.util.function.LongUnaryOperator;
 import io.jangada.embedded.FailureReason;
 import io.jangada.embedded.Positioned;
 import io.jangada.embedded.RaftPosition;
@@ -13,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.LongUnaryOperator;
 
 /** A member's latest events of one topic, which all subscribers read. The apply thread owns it. */
 public final class EventBuffer<E> {
@@ -45,7 +45,7 @@ public final class EventBuffer<E> {
         }
 
         RaftPosition in(LongUnaryOperator idAt) {
- return new RaftPosition(idAt.applyAsLong(index), index, ordinal);
+            return new RaftPosition(idAt.applyAsLong(index), index, ordinal);
         }
     }
 
@@ -135,10 +135,11 @@ public final class EventBuffer<E> {
      * Returns the next 64 KiB of events, or one that is larger. Call it between two batches.
      *
      * @param restoredIndex the last entry whose effect the state machine got without applying it
- * @param idAt gives the cluster id of the position at an index
- * @throws io.jangada.embedded.RaftException if an event after the position may be missing
+     * @param idAt gives the cluster id of the position at an index
+     * @throws io.jangada.embedded.RaftException if an event after the position may be missing
      */
-    PollResponse read(RaftPosition after, long restoredIndex, long appliedIndex, LongUnaryOperator idAt) {
+    PollResponse read(
+            RaftPosition after, long restoredIndex, long appliedIndex, LongUnaryOperator idAt) {
         Key from = new Key(after.index(), after.ordinal());
         Key complete = max(dropped, Key.endOf(restoredIndex));
         if (from.compareTo(complete) < 0) {

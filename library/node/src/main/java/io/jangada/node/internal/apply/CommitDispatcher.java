@@ -32,8 +32,9 @@ public final class CommitDispatcher<R> {
     private volatile long commitIndex;
     private long dispatchedIndex;
 
- /** The last snapshot that the applier was given. Its entries are no backlog. */
- private volatile long restoredIndex;
+    /** The last snapshot that the applier was given. Its entries are no backlog. */
+    private volatile long restoredIndex;
+
     private long unappliedBytes;
     private boolean fetching;
 
@@ -66,7 +67,7 @@ public final class CommitDispatcher<R> {
         this.damaged = damaged;
         this.termAt = termAt;
         this.restoredIndex = index;
- this.commitIndex = index;
+        this.commitIndex = index;
         this.dispatchedIndex = index;
         this.wal = wal;
         this.applier = applier;
@@ -83,7 +84,7 @@ public final class CommitDispatcher<R> {
     /** Called when a snapshot replaces all entries up to {@code index}. */
     public void onRestored(long index) {
         paused = false;
- restoredIndex = index;
+        restoredIndex = index;
         commitIndex = Math.max(commitIndex(), index);
         dispatchedIndex = index;
         restoreCount = restoreCount() + 1;
@@ -243,11 +244,11 @@ public final class CommitDispatcher<R> {
     }
 
     /** The committed entries that have yet to be applied one by one. Any thread. */
- public long backlogEntries() {
- return commitIndex - Math.max(restoredIndex, applier.lastApplied());
- }
+    public long backlogEntries() {
+        return commitIndex - Math.max(restoredIndex, applier.lastApplied());
+    }
 
- public long commitIndex() {
+    public long commitIndex() {
         return commitIndex;
     }
 }

@@ -112,7 +112,7 @@ public final class EntryApplier<R> {
             requireCodec(index, own.codecs().usedVersion());
         }
         own.fragments().onCommand(id);
- own.onProposal(index, id);
+        own.onProposal(index, id);
         if (isOwn(id)) {
             adapter.requireCoversStored(index - 1);
         }

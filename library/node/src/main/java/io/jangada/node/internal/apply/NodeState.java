@@ -1,6 +1,5 @@
 package io.jangada.node.internal.apply;
 
-import io.jangada.node.internal.wire.ProposalId;
 import io.jangada.node.ClusterVersion;
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.VersionSupport;
@@ -10,6 +9,7 @@ import io.jangada.node.internal.codec.CodecRecord;
 import io.jangada.node.internal.session.SessionTable;
 import io.jangada.node.internal.timer.table.TimerTable;
 import io.jangada.node.internal.wire.NodeCommand;
+import io.jangada.node.internal.wire.ProposalId;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Members;
 
@@ -21,8 +21,8 @@ import java.util.TreeMap;
 /**
  * All that a member replicates beside its state machine: the deduplication table, incomplete
  * commands, the snapshot counters, the cluster version, and from version 2 on the removed members
- * and the client sessions, from version 4 on the timers, and from 5 on the terms, the codecs and the origin. It
- * depends only on the log, and a {@link SnapshotEnvelope} holds it.
+ * and the client sessions, from version 4 on the timers, and from 5 on the terms, the codecs and
+ * the origin. It depends only on the log, and a {@link SnapshotEnvelope} holds it.
  *
  * <p>The apply thread owns it, and any thread may call the public methods.
  */
@@ -33,7 +33,7 @@ public final class NodeState {
     private static final int TIMERS_SECTION = 4;
     private static final int TERMS_SECTION = 5;
     private static final int CODECS_SECTION = 6;
- private static final int ORIGIN_SECTION = 7;
+    private static final int ORIGIN_SECTION = 7;
 
     final SnapshotTrigger trigger;
     private volatile DeduplicationTable deduplication = new DeduplicationTable();
@@ -45,7 +45,7 @@ public final class NodeState {
     private TimerTable timers = new TimerTable();
     private volatile TermHistory terms = TermHistory.NONE;
     private volatile CodecRecord codecs = CodecRecord.NONE;
- private volatile Origin origin = Origin.NONE;
+    private volatile Origin origin = Origin.NONE;
 
     /** Creates the state before the first log entry, for a member with this support. */
     public NodeState(VersionSupport support, SnapshotPolicy policy) {
@@ -153,16 +153,16 @@ public final class NodeState {
     }
 
     public Origin origin() {
- return origin;
- }
+        return origin;
+    }
 
- void onProposal(long index, ProposalId id) {
- if (origin.equals(Origin.NONE) && clusterVersion >= Origin.CLUSTER_VERSION) {
- origin = new Origin(index, id.boot());
- }
- }
+    void onProposal(long index, ProposalId id) {
+        if (origin.equals(Origin.NONE) && clusterVersion >= Origin.CLUSTER_VERSION) {
+            origin = new Origin(index, id.boot());
+        }
+    }
 
- void onEntryApplied(long index, long term) {
+    void onEntryApplied(long index, long term) {
         if (clusterVersion >= TermHistory.CLUSTER_VERSION && !terms.endsWith(term)) {
             terms = terms().with(new LogPosition(index, term));
         }
@@ -189,10 +189,10 @@ public final class NodeState {
         }
         if (!codecs.equals(CodecRecord.NONE)) {
             sections.put(CODECS_SECTION, List.of(codecs.encode()));
- }
- if (!origin.equals(Origin.NONE)) {
- sections.put(ORIGIN_SECTION, List.of(origin.encode()));
- }
+        }
+        if (!origin.equals(Origin.NONE)) {
+            sections.put(ORIGIN_SECTION, List.of(origin.encode()));
+        }
         return sections;
     }
 
@@ -217,8 +217,8 @@ public final class NodeState {
         ByteQueue record = unread.remove(CODECS_SECTION);
         codecs = record == null ? CodecRecord.NONE : CodecRecord.decode(record.readAll());
         ByteQueue first = unread.remove(ORIGIN_SECTION);
- origin = first == null ? Origin.NONE : Origin.decode(first.readAll());
- if (!unread.isEmpty()) {
+        origin = first == null ? Origin.NONE : Origin.decode(first.readAll());
+        if (!unread.isEmpty()) {
             throw new IllegalArgumentException(
                     "the snapshot header has the unknown sections " + unread.keySet());
         }

@@ -18,7 +18,8 @@ public record Origin(long index, long nonce) {
     }
 
     Bytes encode() {
-        return Bytes.owned(ByteBuffer.allocate(2 * Long.BYTES).putLong(index).putLong(nonce).array());
+        return Bytes.owned(
+                ByteBuffer.allocate(2 * Long.BYTES).putLong(index).putLong(nonce).array());
     }
 
     static Origin decode(Bytes bytes) {

@@ -275,11 +275,11 @@ public final class NodeRuntime<R> extends Node<R> {
     }
 
     /** Differs between clusters that were founded under one id. {@code index} must be applied. */
- public long originNonceAt(long index) {
- return member.context.applier().state().origin().nonceAt(index);
- }
+    public long originNonceAt(long index) {
+        return member.context.applier().state().origin().nonceAt(index);
+    }
 
- public BootGuard bootGuard() {
+    public BootGuard bootGuard() {
         return member.context.inbox().bootGuard();
     }
 

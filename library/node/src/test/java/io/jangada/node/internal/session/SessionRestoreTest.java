@@ -1,6 +1,5 @@
 package io.jangada.node.internal.session;
 
-import io.jangada.node.boot.LogPosition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.util.Objects.requireNonNull;
@@ -15,6 +14,7 @@ import io.jangada.node.OpenSessionOutcome;
 import io.jangada.node.Seed;
 import io.jangada.node.SessionOutcome;
 import io.jangada.node.VersionSupport;
+import io.jangada.node.boot.LogPosition;
 import io.jangada.node.session.RequestId;
 import io.jangada.node.session.RequestTracker;
 import io.jangada.node.session.ResultCodec;
@@ -43,7 +43,8 @@ class SessionRestoreTest {
 
     private static Node<Long> restore(Path directory, Image backup) throws IOException {
         Identity identity = Identity.expected(1, SELF, 5, ALONE.voters().toString());
-        Seed.bootstrap(FileDisk.open(directory), identity, ALONE, backup, 2, new LogPosition(1L << 40, 1));
+        Seed.bootstrap(
+                FileDisk.open(directory), identity, ALONE, backup, 2, new LogPosition(1L << 40, 1));
         Counter counter = new Counter();
         counter.codec = ResultCodec.ofLong();
         return Node.open(
