@@ -32,12 +32,8 @@ public final class RequestValidator {
             case DeleteRange delete -> check(delete);
             case Txn txn -> check(txn, limits);
             case LeaseGrant grant -> grant.ttl() > TTL_MAX ? Refusal.LEASE_TTL_TOO_LARGE : null;
-            case Compact ignored -> null;
-            case LeaseRevoke ignored -> null;
-            case LeaseKeeper ignored -> null;
-            case LeaseCheckpoint ignored -> null;
-            case Disarm ignored -> null;
-            case Fork ignored -> null;
+            case Compact _, LeaseRevoke _, LeaseKeeper _, LeaseCheckpoint _, Disarm _, Fork _ ->
+                    null;
         };
     }
 
@@ -104,7 +100,7 @@ public final class RequestValidator {
         for (Operation operation : operations) {
             reads +=
                     switch (operation) {
-                        case Range ignored -> 1;
+                        case Range _ -> 1;
                         case Put put -> put.prevKv() ? 1 : 0;
                         case DeleteRange delete -> delete.prevKv() ? 1 : 0;
                         case Txn nested -> countReads(nested);

@@ -137,10 +137,11 @@ public final class AuthStore {
 
     private static boolean mayRestrictReads(AuthCommand command) {
         return switch (command) {
-            case AuthCommand.AddUser ignored -> false;
-            case AuthCommand.AddRole ignored -> false;
-            case AuthCommand.ChangePassword ignored -> false;
-            case AuthCommand.GrantRole ignored -> false;
+            case AuthCommand.AddUser _,
+                    AuthCommand.AddRole _,
+                    AuthCommand.ChangePassword _,
+                    AuthCommand.GrantRole _ ->
+                    false;
             // A grant replaces the role's permission for the same range.
             case AuthCommand.GrantPermission grant -> !grant.permission().type().reads();
             default -> true;
@@ -255,8 +256,8 @@ public final class AuthStore {
 
         @Nullable Refusal apply(AuthCommand command) {
             return switch (command) {
-                case AuthCommand.Enable ignored -> enable();
-                case AuthCommand.Disable ignored -> {
+                case AuthCommand.Enable _ -> enable();
+                case AuthCommand.Disable _ -> {
                     changed = enabled;
                     enabled = false;
                     yield null;

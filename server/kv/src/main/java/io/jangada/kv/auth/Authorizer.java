@@ -54,15 +54,11 @@ public final class Authorizer {
             case Txn txn -> checkOperation(caller, txn, store);
             case LeaseRevoke revoke when revoke.keeper() == 0 ->
                     checkLeaseWrite(caller, revoke.id(), store);
-            case LeaseGrant ignored -> authStore.get().checkCaller(caller);
-            case Compact ignored -> authStore.get().checkRoot(caller);
-            case Disarm ignored -> authStore.get().checkRoot(caller);
+            case LeaseGrant _ -> authStore.get().checkCaller(caller);
+            case Compact _, Disarm _ -> authStore.get().checkRoot(caller);
 
             // Only members propose these.
-            case LeaseRevoke ignored -> null;
-            case Fork ignored -> null;
-            case LeaseKeeper ignored -> null;
-            case LeaseCheckpoint ignored -> null;
+            case LeaseRevoke _, Fork _, LeaseKeeper _, LeaseCheckpoint _ -> null;
         };
     }
 

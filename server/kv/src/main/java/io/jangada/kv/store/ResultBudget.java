@@ -176,9 +176,7 @@ public final class ResultBudget {
                 }
                 yield sum;
             }
-            case Result.CompactResult ignored -> 0;
-            case Result.Done ignored -> 0;
-            case Refusal ignored -> 0;
+            case Result.CompactResult _, Result.Done _, Refusal _ -> 0;
         };
     }
 

@@ -72,13 +72,10 @@ final class ReadmissionGate {
         }
         return mayVote(admission)
                 || switch (message) {
-                    case Message.PreVote ignored -> false;
-                    case Message.PreVoteReply ignored -> false;
+                    case Message.PreVote _, Message.PreVoteReply _ -> false;
                     case Message.RequestVote ignored -> false;
-                    case Message.RequestVoteReply ignored -> false;
-                    case Message.TimeoutNow ignored -> false;
-                    case Message.FetchSnapshot ignored -> true;
-                    case Message.SnapshotChunk ignored -> true;
+                    case Message.RequestVoteReply _, Message.TimeoutNow _ -> false;
+                    case Message.FetchSnapshot _, Message.SnapshotChunk _ -> true;
                     // This member has lost its term, and so its promise to ignore old leaders.
                     default -> message.term() >= admission.catchUp().term();
                 };

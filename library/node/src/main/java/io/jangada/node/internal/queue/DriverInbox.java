@@ -248,10 +248,8 @@ public final class DriverInbox implements Transport.Receiver, Handshake.Source {
 
     private boolean offer(FrameReceived received) {
         return switch (received.frame().message()) {
-            case Message.AppendEntries ignored -> appends.offer(received);
-            case Message.Forward ignored -> appends.offer(received);
-            case Message.FetchSnapshot ignored -> chunks.offer(received);
-            case Message.SnapshotChunk ignored -> chunks.offer(received);
+            case Message.AppendEntries _, Message.Forward _ -> appends.offer(received);
+            case Message.FetchSnapshot _, Message.SnapshotChunk _ -> chunks.offer(received);
             default -> offerControl(received);
         };
     }

@@ -14,8 +14,7 @@ public enum TrafficClass {
     /** Classifies a frame by its message alone, without decoding its payloads. */
     public static TrafficClass of(Message message) {
         return switch (message) {
-            case Message.AppendEntries ignored -> APPEND;
-            case Message.Forward ignored -> APPEND;
+            case Message.AppendEntries _, Message.Forward _ -> APPEND;
             case Message.FetchSnapshot fetch ->
                     ofChunk(fetch.lastIncludedIndex(), fetch.lastIncludedTerm());
             case Message.SnapshotChunk chunk ->

@@ -272,12 +272,12 @@ public final class InvariantOracle {
             case Output.Commit(var index) -> server.commitIndex = index;
             case Output.ReadReady(var ticket, var readIndex) -> server.reads.remove(ticket);
             case Output.Refuse(var ticket, var why) -> server.reads.remove(ticket);
-            case Output.Send ignored -> {}
-            case Output.FetchSnapshot ignored -> {}
-            case Output.Reconfigured ignored -> {}
-            case Output.ChangeEnded ignored -> {}
-            case Output.Changed ignored -> {}
-            case Output.TransferEnded ignored -> {}
+            case Output.Send _,
+                    Output.FetchSnapshot _,
+                    Output.Reconfigured _,
+                    Output.ChangeEnded _,
+                    Output.Changed _,
+                    Output.TransferEnded _ -> {}
         }
     }
 

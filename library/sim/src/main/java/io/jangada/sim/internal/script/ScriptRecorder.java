@@ -82,7 +82,7 @@ public final class ScriptRecorder implements Witness {
     }
 
     private RecordedServer serverOf(ServerId id) {
-        return members.computeIfAbsent(id, ignored -> new RecordedServer());
+        return members.computeIfAbsent(id, _ -> new RecordedServer());
     }
 
     private void markUnreproducible(String description) {
@@ -109,12 +109,13 @@ public final class ScriptRecorder implements Witness {
      */
     private @Nullable ScriptStep step(ServerId id, RecordedServer server, Input input) {
         return switch (input) {
-            case Input.Tick ignored -> null;
-            case Input.Applied ignored -> null;
-            case Input.SnapshotTaken ignored -> null;
-            case Input.Compact ignored -> null;
-            case Input.ChangeMembers ignored -> null;
-            case Input.SnapshotReceived ignored -> null;
+            case Input.Tick _,
+                    Input.Applied _,
+                    Input.SnapshotTaken _,
+                    Input.Compact _,
+                    Input.ChangeMembers _,
+                    Input.SnapshotReceived _ ->
+                    null;
             case Input.ElectionElapsed() -> new ScriptStep.Elapse(id);
             case Input.LeaderSilent() -> new ScriptStep.Silence(id);
             case Input.HeartbeatDue() -> new ScriptStep.Heartbeat(id);
@@ -200,7 +201,7 @@ public final class ScriptRecorder implements Witness {
                     server.appends.add(new PendingAppend(append.write(), append.entries()));
             case Output.Send(var to, var message) ->
                     sent.put(new MessageKey(id, to, PeerCodec.withLeaderRound(message)), now);
-            case Output.Restore ignored -> markUnreproducible(id + " restores a snapshot");
+            case Output.Restore _ -> markUnreproducible(id + " restores a snapshot");
             default -> {}
         }
     }

@@ -135,7 +135,7 @@ public final class SpaceTimeDiagram {
 
     private static char symbol(Output output, char otherwise) {
         return switch (output) {
-            case Output.Commit ignored -> 'C';
+            case Output.Commit _ -> 'C';
             case Output.Changed(var role, var term, var leader) ->
                     role == Standing.LEADER && otherwise != 'C' ? 'L' : otherwise;
             default -> otherwise;
@@ -144,21 +144,18 @@ public final class SpaceTimeDiagram {
 
     private static char symbol(ScriptStep step) {
         return switch (step) {
-            case ScriptStep.Elapse ignored -> 'E';
-            case ScriptStep.Campaign ignored -> 'E';
-            case ScriptStep.Silence ignored -> 's';
-            case ScriptStep.QuorumSilent ignored -> 's';
-            case ScriptStep.Heartbeat ignored -> 'h';
-            case ScriptStep.Lost ignored -> 'x';
-            case ScriptStep.Propose ignored -> 'p';
-            case ScriptStep.Read ignored -> 'r';
-            case ScriptStep.Transfer ignored -> 't';
-            case ScriptStep.Hear ignored -> '<';
-            case ScriptStep.Save ignored -> 'd';
-            case ScriptStep.Force ignored -> 'd';
-            case ScriptStep.Crash ignored -> 'X';
-            case ScriptStep.Reboot ignored -> 'O';
-            case ScriptStep.Deliver ignored -> 'o';
+            case ScriptStep.Elapse _, ScriptStep.Campaign _ -> 'E';
+            case ScriptStep.Silence _, ScriptStep.QuorumSilent _ -> 's';
+            case ScriptStep.Heartbeat _ -> 'h';
+            case ScriptStep.Lost _ -> 'x';
+            case ScriptStep.Propose _ -> 'p';
+            case ScriptStep.Read _ -> 'r';
+            case ScriptStep.Transfer _ -> 't';
+            case ScriptStep.Hear _ -> '<';
+            case ScriptStep.Save _, ScriptStep.Force _ -> 'd';
+            case ScriptStep.Crash _ -> 'X';
+            case ScriptStep.Reboot _ -> 'O';
+            case ScriptStep.Deliver _ -> 'o';
         };
     }
 

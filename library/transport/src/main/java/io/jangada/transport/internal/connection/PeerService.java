@@ -399,10 +399,11 @@ public final class PeerService {
         private boolean isAdmitted(Frame frame) {
             return !peers.hasLeaderOtherThan(hello.from())
                     && switch (frame.message()) {
-                        case Message.Forward ignored -> false;
-                        case Message.ChangeMembers ignored -> false;
-                        case Message.FetchSnapshot ignored -> false;
-                        case Message.ReadIndex ignored -> false;
+                        case Message.Forward _,
+                                Message.ChangeMembers _,
+                                Message.FetchSnapshot _,
+                                Message.ReadIndex _ ->
+                                false;
                         default -> true;
                     };
         }

@@ -42,7 +42,7 @@ public final class CommandApplier {
 
     private static long countChanges(Result result) {
         return switch (result) {
-            case Result.PutResult ignored -> 1;
+            case Result.PutResult _ -> 1;
             case Result.DeleteResult delete -> delete.deleted();
             case Result.TxnResult txn -> {
                 long changes = 0;
@@ -51,10 +51,7 @@ public final class CommandApplier {
                 }
                 yield changes;
             }
-            case Result.RangeResult ignored -> 0;
-            case Result.CompactResult ignored -> 0;
-            case Result.Done ignored -> 0;
-            case Refusal ignored -> 0;
+            case Result.RangeResult _, Result.CompactResult _, Result.Done _, Refusal _ -> 0;
         };
     }
 }

@@ -69,14 +69,15 @@ final class QuotaAlarm {
         return switch (command) {
             case Put put -> SizeAccounting.cost(put.key(), put.value());
             case Txn txn -> Math.max(cost(txn.success()), cost(txn.failure()));
-            case LeaseGrant ignored -> LeaseTable.OVERHEAD;
-            case DeleteRange ignored -> 0;
-            case Compact ignored -> 0;
-            case LeaseRevoke ignored -> 0;
-            case LeaseKeeper ignored -> 0;
-            case LeaseCheckpoint ignored -> 0;
-            case Disarm ignored -> 0;
-            case Fork ignored -> 0;
+            case LeaseGrant _ -> LeaseTable.OVERHEAD;
+            case DeleteRange _,
+                    Compact _,
+                    LeaseRevoke _,
+                    LeaseKeeper _,
+                    LeaseCheckpoint _,
+                    Disarm _,
+                    Fork _ ->
+                    0;
         };
     }
 

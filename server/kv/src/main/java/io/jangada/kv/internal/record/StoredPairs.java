@@ -77,9 +77,7 @@ public final class StoredPairs extends AbstractList<KeyValue> implements AutoClo
             case Result.DeleteResult delete -> release(delete.prevs());
             case Result.TxnResult txn -> txn.results().forEach(StoredPairs::release);
             case Result.PutResult put -> releaseValue(put.prev());
-            case Result.CompactResult ignored -> {}
-            case Result.Done ignored -> {}
-            case Refusal ignored -> {}
+            case Result.CompactResult _, Result.Done _, Refusal _ -> {}
         }
     }
 

@@ -138,8 +138,7 @@ public enum TransitionInvariant {
 
     private static boolean isBackedByDisk(Message message, int to, ServerState sender) {
         return switch (message) {
-            case Message.PreVote ignored -> true;
-            case Message.Forward ignored -> true;
+            case Message.PreVote _, Message.Forward _ -> true;
             case Message.PreVoteReply(long term, boolean granted) ->
                     granted || hasTerm(sender, term);
             case Message.RequestVoteReply(long term, boolean granted) ->

@@ -416,8 +416,9 @@ public final class ModelDriver {
                     followUps.add(new ProtocolInput.Core(change));
                 }
             }
-            case ProtocolOutput.TransferAnswered _ -> {}
-            case ProtocolOutput.Notice _, ProtocolOutput.StillMissing _ -> {}
+            case ProtocolOutput.TransferAnswered _,
+                    ProtocolOutput.Notice _,
+                    ProtocolOutput.StillMissing _ -> {}
             default -> throw new IllegalStateException("the model cannot execute " + output);
         }
     }

@@ -335,10 +335,9 @@ final class MoveGenerator {
 
     private boolean isAboutVotes(int message) {
         return switch (servers.messages.value(message).message()) {
-            case Message.PreVote ignored -> true;
-            case Message.PreVoteReply ignored -> true;
+            case Message.PreVote _, Message.PreVoteReply _ -> true;
             case Message.RequestVote ignored -> true;
-            case Message.RequestVoteReply ignored -> true;
+            case Message.RequestVoteReply _ -> true;
             default -> false;
         };
     }
