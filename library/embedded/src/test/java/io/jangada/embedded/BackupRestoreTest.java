@@ -91,7 +91,7 @@ final class BackupRestoreTest extends ClusterTestBase {
         assertFails(
                 cluster.node(refuses.test(1) ? 1 : 2).readmitMember(3),
                 FailureReason.INVALID,
-                "empty its data directory, start it with join, and try again");
+                "move its data directory away, start it with join, and try again");
     }
 
     @Test
