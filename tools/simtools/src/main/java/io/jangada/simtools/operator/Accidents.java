@@ -57,6 +57,24 @@ public final class Accidents {
         SeparateClusters.inject(world, isolation(world, world.now(), address + 1, nanos));
     }
 
+    /**
+     * Lets the leader send entries that it does not get to write, to the member at this address
+     * only, and then cuts its power.
+     */
+    void loseLeadersLastEntries(Fleet fleet, SimWorld<?> world, int address) {
+        long nanos = choice.between(1, 4) * world.electionTimeout() / 4;
+        List<Integer> leaders = world.leadingHosts().stream().map(host -> host.number).toList();
+        for (int member = 1; member <= world.setup().members(); member++) {
+            if (leaders.contains(member)) {
+                SeparateClusters.inject(world, new Fault.SlowDisk(world.now(), nanos, member, 1e4));
+            } else if (member != address + 1) {
+                isolate(world, member - 1, nanos);
+            }
+        }
+        SeparateClusters.inject(world, new Fault.PowerCut(world.now() + nanos, leaders, 1));
+        fleet.run(nanos);
+    }
+
     private static Fault isolation(SimWorld<?> world, long at, int member, long nanos) {
         List<Fault.Link> links = new ArrayList<>();
         for (int peer = 1; peer <= world.setup().members(); peer++) {

@@ -31,6 +31,9 @@ final class CommittedEntries implements Extension {
     /** By host number: an entry that the member knows to be committed, also after a restart. */
     private final Map<Integer, LogPosition> known = new HashMap<>();
 
+    /** By term: the entry before the first one of its leader. Terms with two leaders have none. */
+    private final Map<Long, LogPosition> predecessors = new HashMap<>();
+
     private boolean mayLoseEntries;
     private boolean hasLostEntries;
 
@@ -75,7 +78,7 @@ final class CommittedEntries implements Extension {
         Status status = raft.status();
         LogPosition kept = known.get(host.number);
         cluster.fleet.require(
-                kept == null || !lacks(raft, kept.index(), kept.term()),
+                kept == null || !(lacks(raft, kept.index(), kept.term()) || snapshotLacks(raft, kept)),
                 "FK5",
                 () ->
                         "%s of %s has discarded the committed entry %s"
@@ -100,13 +103,33 @@ final class CommittedEntries implements Extension {
     private void checkLeader(SimHost<?> host, Raft raft, long term) {
         Member<?> member = Objects.requireNonNull(host.member());
         Map.Entry<Long, Long> last = terms.lastEntry();
-        if (!leadersByTerm.computeIfAbsent(term, first -> member).equals(member)) {
+        if (!leadersByTerm.containsKey(term)) {
+            long before = raft.status().lastLogIndex();
+            while (raft.term(before) == term) {
+                before--;
+            }
+            predecessors.put(term, new LogPosition(before, raft.term(before)));
+        }
+        if (!leadersByTerm.computeIfAbsent(term, _ -> member).equals(member)) {
+            predecessors.remove(term);
             onLoss(host, raft.status().lastLogIndex());
         } else if (last != null
                 && term >= last.getValue()
                 && lacks(raft, last.getKey(), last.getValue())) {
             onLoss(host, last.getKey());
         }
+    }
+
+    /** Follows the leaders back from the start of the log to an entry before it. */
+    private boolean snapshotLacks(Raft raft, LogPosition entry) {
+        long base = raft.status().firstLogIndex() - 1;
+        long term = raft.term(base);
+        LogPosition before = predecessors.get(term);
+        while (before != null && entry.index() <= before.index()) {
+            term = before.term();
+            before = predecessors.get(term);
+        }
+        return entry.index() < base && before != null && term != entry.term();
     }
 
     /** A compacted entry counts as present, because its term is unknown. */

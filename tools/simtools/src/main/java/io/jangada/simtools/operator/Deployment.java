@@ -52,6 +52,12 @@ final class Deployment implements Workload<Result> {
 
     boolean isForced;
 
+    /** The addresses of the members that keep entries which this cluster has lost. */
+    List<Integer> holders = List.of();
+
+    /** The cluster among whose {@link #holders} this one's survivor was, or null. */
+    @Nullable Deployment holderOf;
+
     /**
      * Whether it was forced from a cluster that had gone back in time, whose last writes it
      * applies.

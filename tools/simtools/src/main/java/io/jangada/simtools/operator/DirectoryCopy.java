@@ -1,5 +1,11 @@
 package io.jangada.simtools.operator;
 
+import io.jangada.node.internal.offline.LogReplay;
+import io.jangada.node.internal.snapshotfile.Manifest;
+import io.jangada.node.internal.storage.Inspection;
+import io.jangada.node.internal.storage.Repair;
+import java.util.List;
+import io.jangada.sim.internal.disk.StoredRecord;
 import io.jangada.database.DurableDatabase;
 import io.jangada.database.ForkRequest;
 import io.jangada.kv.History;
@@ -66,6 +72,67 @@ record DirectoryCopy(SimDisk disk, MemoryEngineDirectory engines, @Nullable Fork
                 empty.disk,
                 empty.engines,
                 ForkRequest.jump(History.Cause.RESTORED, identity.clusterId()));
+    }
+
+    /**
+     * Damages an entry, and cuts the log before it. Returns null if that leaves nothing to repair,
+     * or too little. A sole member then forks.
+     */
+    @Nullable DirectoryCopy damageAndCut(boolean isAlone, Choice choice) {
+        SimDisk cut = disk.copy();
+        List<StoredRecord> entries = StoredRecord.readAll(cut).stream().filter(StoredRecord::isEntry).toList();
+        if (isAlone) {
+            // Without the configuration that made it the only member, it would need a force.
+            entries = entries.reversed().stream().takeWhile(each -> !each.isConfiguration()).toList().reversed();
+        }
+        if (entries.isEmpty()) {
+            return null;
+        }
+        entries.get(entries.size() - (int) choice.spread(1, entries.size())).damage(cut, choice);
+        try (DurableDatabase database = new DurableDatabase(engines.copy(), 1 << 16)) {
+            Repair.Plan plan = Repair.carryOut(cut, null, isAlone, database.open());
+            if (plan.impossible() != null || plan.damages().isEmpty()) {
+                return null;
+            }
+            return new DirectoryCopy(cut.copy(), engines, isAlone ? afterLoss(0, database, choice) : fork);
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
+
+    private ForkRequest afterLoss(long unconfirmed, DurableDatabase stored, Choice choice) {
+        return new ForkRequest(History.Cause.REPAIRED, choice.bits(), true, unconfirmed)
+                .replacing(fork, stored.store().histories());
+    }
+
+    /**
+     * Replaces the files of a member with peers by one snapshot of its store and its log. Returns
+     * null if it has a full snapshot, whose header only the simulator's own members read.
+     */
+    @Nullable DirectoryCopy rebuild(Identity identity, Members members, Limits limits, Choice choice) {
+        SimDisk old = disk.copy();
+        DirectoryCopy empty = empty();
+        try (DurableDatabase stored = new DurableDatabase(engines.copy(), 1 << 16);
+                DurableDatabase replayed = new DurableDatabase(engines.copy(), 1 << 16)) {
+            Inspection inspection = Inspection.of(old, null, false, stored::open);
+            for (Manifest snapshot : inspection.snapshots()) {
+                if (!inspection.isCheckpoint(old, snapshot)) {
+                    return null;
+                }
+            }
+            LogReplay.Outcome replay = LogReplay.run(old, inspection, replayed, () -> {});
+            if (replay.position().index() == 0) {
+                return null;
+            }
+            long unconfirmed =
+                    UnconfirmedTail.read(old).count(inspection, stored.position().index(), replay.position().index());
+            LogPosition start = new LogPosition(replay.lastKnown().index(), replay.lastKnown().term());
+            Image state = SeparateClusters.asSnapshot(start.index(), replayed.snapshot());
+            Seed.bootstrap(empty.disk, identity, members, state, replay.clusterVersion(), start, limits);
+            return new DirectoryCopy(empty.disk, empty.engines, afterLoss(unconfirmed, stored, choice));
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
     }
 
     /** Forces a cluster of this member. The first attempt may lose its power. */

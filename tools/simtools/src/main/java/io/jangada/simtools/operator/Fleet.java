@@ -1,5 +1,6 @@
 package io.jangada.simtools.operator;
 
+import io.jangada.node.SnapshotPolicy;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.sim.chance.Choice;
@@ -51,9 +52,14 @@ final class Fleet {
                         drawn.proposalsMax(),
                         drawn.troubled(),
                         drawn.narrow(),
-                        drawn.snapshots(),
+                        withoutRateLimit(drawn.snapshots()),
                         drawn.pace());
         current = deploy(new Site(this), Deployment.FOUNDED_CLUSTER_ID, false);
+    }
+
+    /** A survivor whose store is ahead of its cut log serves only once it has a checkpoint. */
+    private static SnapshotPolicy withoutRateLimit(SnapshotPolicy drawn) {
+        return new SnapshotPolicy(drawn.bytes(), drawn.entries(), drawn.time(), drawn.keepBytes(), drawn.keepEntries(), 1 << 30, drawn.fetchTimeout());
     }
 
     /** Returns a new cluster, none of whose members has started. */

@@ -44,12 +44,13 @@ final class Operator {
         }
         Deployment before = fleet.current;
         boolean isAlone = before.addresses().size() == 1;
-        switch (choice.below(isAlone ? 7 : 14)) {
+        switch (choice.below(isAlone ? 8 : 16)) {
             case 0, 1, 2 -> restoreAll();
-            case 3, 7, 8 -> forceSurvivor();
+            case 3, 8, 12, 13 -> forceSurvivor();
             case 4 -> cloneAndForce();
             case 5 -> rollBackAll();
             case 6 -> wipeAll();
+            case 7 -> repairOne();
             case 9 -> restoreOneAlone();
             case 10 -> rollBackOne();
             case 11 -> wipeOne();
@@ -158,7 +159,11 @@ final class Operator {
         note(old.isForced ? "second force" : "force");
         if (old.addresses().size() > 1 && choice.happens(0.7)) {
             note("force of a lagging survivor");
-            long nanos = choice.between(1, 5) * fleet.electionTimeoutNanos();
+            if (choice.happens(0.5)) {
+                note("leader loses its last entries");
+                accidents.loseLeadersLastEntries(fleet, old.world, address);
+            }
+            long nanos = choice.between(1, 8) * fleet.electionTimeoutNanos();
             accidents.isolate(old.world, address, nanos);
             fleet.run(nanos);
         }
@@ -189,10 +194,20 @@ final class Operator {
 
         Identity identity = old.world.identity(old.host(address).id, choice.bits() | 1);
 
+        next.holderOf = old.holders.contains(address) ? old : null;
+        DirectoryCopy survivor = old.directory(address).copy();
+        DirectoryCopy repaired =
+                switch (choice.below(4)) {
+                    case 0 -> survivor.damageAndCut(false, choice);
+                    case 1 -> survivor.rebuild(identity, old.world.founders(), fleet.setup.limits(), choice);
+                    default -> null;
+                };
+        if (repaired != null) {
+            note(repaired.engines().equals(survivor.engines()) ? "force after a cut" : "force after a rebuild");
+        }
         next.directory(address)
                 .replaceWith(
-                        old.directory(address)
-                                .copy()
+                        Objects.requireNonNullElse(repaired, survivor)
                                 .force(
                                         identity,
                                         old.world.founders(),
@@ -202,6 +217,32 @@ final class Operator {
         fleet.current = next;
         next.start(address);
         accidents.disturb(next.world);
+    }
+
+    /** A sole member forks. One with peers must not help the laggard to win an election. */
+    private void repairOne() {
+        Deployment old = fleet.current;
+        List<Integer> others = new ArrayList<>(old.addresses());
+        int address = others.remove(/* index */ choice.below(others.size()));
+        List<Integer> laggards = others.subList(0, others.size() / 2);
+        laggards.forEach(old.site::stop);
+        letClientsWork();
+        old.stopAll();
+        DirectoryCopy cut = old.directory(address).copy().damageAndCut(others.isEmpty(), choice);
+        if (cut != null && others.isEmpty()) {
+            note("repair of a sole member");
+            fleet.current = fleet.deploy(old.site, old.clusterId, true);
+        } else if (cut != null) {
+            note("repair beside lagging members");
+            old.world.handshakes().allowRefusalOf(_ -> true);
+        }
+        if (cut != null) {
+            fleet.current.directory(address).replaceWith(cut);
+        }
+        fleet.current.start(address);
+        laggards.forEach(old::start);
+        fleet.run(choice.between(2, 6) * fleet.electionTimeoutNanos());
+        others.subList(laggards.size(), others.size()).forEach(old::start);
     }
 
     private void wipeOne() {
@@ -248,11 +289,19 @@ final class Operator {
         replaceOne(victim, older);
         laggards.forEach(cluster::start);
         fleet.run(choice.between(2, 6) * fleet.electionTimeoutNanos());
+        if (choice.happens(0.5)) {
+            letClientsWork();
+            for (int at : cluster.addresses()) {
+                SimServer server = cluster.directory(at).process();
+                var _ = server == null ? null : server.member().saveSnapshot();
+            }
+            letClientsWork();
+        }
         holders.forEach(cluster::start);
         fleet.run(3 * fleet.electionTimeoutNanos());
-        if (holders.stream()
-                .anyMatch(at ->
-                        cluster.world.handshakes().guard(cluster.host(at)).divergence() != null)) {
+        holders.removeIf(at -> cluster.world.handshakes().guard(cluster.host(at)).divergence() == null);
+        cluster.holders = holders;
+        if (!holders.isEmpty()) {
             fleet.count("lost entries kept");
         }
     }
@@ -298,7 +347,7 @@ final class Operator {
 
     private void forkAfterLoss(Deployment cluster) {
         note("fork after a loss");
-        int address = draw(cluster.addresses());
+        int address = draw(cluster.holders.isEmpty() || choice.happens(0.3) ? cluster.addresses() : cluster.holders);
         cluster.stopAll();
         if (!backups.isEmpty() && choice.happens(0.5)) {
             restoreAll();

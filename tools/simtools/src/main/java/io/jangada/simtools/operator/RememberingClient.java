@@ -223,7 +223,9 @@ final class RememberingClient {
     private void respond(SimServer server, long request, Runnable then) {
         Runnable unlessExcused =
                 () -> {
-                    if (request == requests && !server.cluster.committed.hasLostEntries()) {
+                    if (request == requests && server.cluster.committed.hasLostEntries()) {
+                        list(server); // The client learns the second meaning of a revision.
+                    } else if (request == requests) {
                         then.run();
                     }
                 };
@@ -294,7 +296,7 @@ final class RememberingClient {
         Result.RangeResult all = (Result.RangeResult) server.store().range(Range.of(KeyRange.ALL));
         fleet.require(
                 (isComplete && all.kvs().equals(List.copyOf(cache.values())))
-                        || fleet.memory.isExcused(revision),
+                        || (fleet.memory.isExcused(revision) && !source.equals(server.cluster.holderOf)),
                 "FK2",
                 () ->
                         "%s resumed its watch after revision %d and has %s, but %s has %s"

@@ -23,6 +23,8 @@ final class OperatorSimulationTest {
                                 "backup of a fork",
                                 "restore of the same backup again",
                                 "force of a lagging survivor",
+"force after a cut",
+"force after a rebuild",
                                 "two clusters under one name",
                                 "lost entries kept",
                                 "compare succeeded",
