@@ -1,5 +1,8 @@
 package io.jangada.cli.tool;
 
+import java.util.HashMap;
+import java.util.Map;
+import java.util.List;
 import io.jangada.api.internal.ProgressLine;
 import io.jangada.backup.archive.restore.Downloads;
 import io.jangada.backup.archive.restore.RestorePoint;
@@ -21,6 +24,9 @@ import java.util.StringJoiner;
 /** {@code jangada backup list|verify|export}: the tools for a continuous backup. */
 @SuppressWarnings("SystemOut")
 final class BackupCommand {
+    /** The first printed timeline of each cluster ID and latest history. */
+    private final Map<List<Long>, String> timelineNames = new HashMap<>();
+
     private final ToolArguments arguments;
     private final String from;
     private long matchedHashes;
@@ -75,12 +81,22 @@ final class BackupCommand {
         return intact;
     }
 
-    private static boolean print(Timeline timeline, TimelineReport report) throws IOException {
+    private boolean print(Timeline timeline, TimelineReport report) throws IOException {
         System.out.printf(
                 "%s (full backups: %d, files of changes: %d)%n",
                 timeline, report.fullBackups(), report.changeFiles());
-        for (History history : HistoryFile.list(timeline)) {
-            System.out.println("  " + describe(history));
+        List<History> histories = HistoryFile.list(timeline);
+        histories.forEach(history -> System.out.println("  " + describe(history)));
+        // A standby, which is another cluster, has the histories of its source by design.
+        String twin =
+                histories.isEmpty()
+                        ? null
+                        : timelineNames.putIfAbsent(
+                                List.of(timeline.clusterId(), histories.getLast().id()), timeline.name());
+        if (twin != null) {
+            System.out.printf(
+                    "  branches off %s without a fork, as a clone or a rollback does: the same revision may be another change there%n",
+                    twin);
         }
         for (TimelineReport.Span span : report.spans()) {
             System.out.printf("  restorable from %s to %s%n", span.first(), span.last());

@@ -1,5 +1,6 @@
 package io.jangada.cli.tool;
 
+import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -48,6 +49,34 @@ final class BackupNowTest {
         CommandResult old = TestCommands.run("backup", "verify", "--from", target, "--max-age=1ns");
         assertThat(old.out()).contains("beyond --max-age 1ns");
         assertThat(old.exit()).isOne();
+    }
+
+    @Test
+    void listNamesTheTimelineFromWhichACloneBranches() throws Exception {
+        Path original = folder.resolve("original");
+        Path clone = folder.resolve("clone");
+        String target = folder.resolve("target").toString();
+        putAndBackUp(original, target, "common");
+        try (Stream<Path> files = Files.walk(original)) {
+            for (Path file : files.toList()) {
+                Files.copy(file, clone.resolve(original.relativize(file)));
+            }
+        }
+        putAndBackUp(original, target, "of the original");
+        assertThat(TestCommands.run("backup", "list", "--from", target).out()).doesNotContain("branches off");
+        putAndBackUp(clone, target, "of the clone");
+
+        assertThat(TestCommands.run("backup", "list", "--from", target).out()).containsOnlyOnce("branches off");
+    }
+
+    private static void putAndBackUp(Path data, String target, String value) throws Exception {
+        String state = "--initial-cluster-state=" + (Files.exists(data) ? "existing" : "new");
+        try (TestMember member = TestMember.start(data, "--backup-to=" + target, state);
+                Client client = member.client().build()) {
+            Await.until(() -> member.replica().store().histories().current() != null);
+            client.put("key", value);
+            backUp(member);
+        }
     }
 
     @Test
