@@ -1,8 +1,5 @@
 package io.jangada.cli.tool;
 
-import java.util.HashMap;
-import java.util.Map;
-import java.util.List;
 import io.jangada.api.internal.ProgressLine;
 import io.jangada.backup.archive.restore.Downloads;
 import io.jangada.backup.archive.restore.RestorePoint;
@@ -19,6 +16,9 @@ import io.jangada.server.datadir.ScratchDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.StringJoiner;
 
 /** {@code jangada backup list|verify|export}: the tools for a continuous backup. */
@@ -92,10 +92,12 @@ final class BackupCommand {
                 histories.isEmpty()
                         ? null
                         : timelineNames.putIfAbsent(
-                                List.of(timeline.clusterId(), histories.getLast().id()), timeline.name());
+                                List.of(timeline.clusterId(), histories.getLast().id()),
+                                timeline.name());
         if (twin != null) {
             System.out.printf(
-                    "  branches off %s without a fork, as a clone or a rollback does: the same revision may be another change there%n",
+                    "  branches off %s without a fork, as a clone or a rollback does: the same"
+                            + " revision may be another change there%n",
                     twin);
         }
         for (TimelineReport.Span span : report.spans()) {

@@ -1,6 +1,5 @@
 package io.jangada.cli.tool;
 
-import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -19,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.Stream;
 
 /** The call behind {@code backup now}, and what the tools then show. */
 final class BackupNowTest {
@@ -63,10 +63,12 @@ final class BackupNowTest {
             }
         }
         putAndBackUp(original, target, "of the original");
-        assertThat(TestCommands.run("backup", "list", "--from", target).out()).doesNotContain("branches off");
+        assertThat(TestCommands.run("backup", "list", "--from", target).out())
+                .doesNotContain("branches off");
         putAndBackUp(clone, target, "of the clone");
 
-        assertThat(TestCommands.run("backup", "list", "--from", target).out()).containsOnlyOnce("branches off");
+        assertThat(TestCommands.run("backup", "list", "--from", target).out())
+                .containsOnlyOnce("branches off");
     }
 
     private static void putAndBackUp(Path data, String target, String value) throws Exception {

@@ -78,7 +78,8 @@ final class CommittedEntries implements Extension {
         Status status = raft.status();
         LogPosition kept = known.get(host.number);
         cluster.fleet.require(
-                kept == null || !(lacks(raft, kept.index(), kept.term()) || snapshotLacks(raft, kept)),
+                kept == null
+                        || !(lacks(raft, kept.index(), kept.term()) || snapshotLacks(raft, kept)),
                 "FK5",
                 () ->
                         "%s of %s has discarded the committed entry %s"

@@ -1,11 +1,5 @@
 package io.jangada.simtools.operator;
 
-import io.jangada.node.internal.offline.LogReplay;
-import io.jangada.node.internal.snapshotfile.Manifest;
-import io.jangada.node.internal.storage.Inspection;
-import io.jangada.node.internal.storage.Repair;
-import java.util.List;
-import io.jangada.sim.internal.disk.StoredRecord;
 import io.jangada.database.DurableDatabase;
 import io.jangada.database.ForkRequest;
 import io.jangada.kv.History;
@@ -14,10 +8,14 @@ import io.jangada.node.ClusterVersion;
 import io.jangada.node.Image;
 import io.jangada.node.Seed;
 import io.jangada.node.boot.LogPosition;
+import io.jangada.node.internal.offline.LogReplay;
 import io.jangada.node.internal.offline.UnconfirmedTail;
+import io.jangada.node.internal.snapshotfile.Manifest;
+import io.jangada.node.internal.storage.Inspection;
 import io.jangada.node.internal.storage.NewCluster;
 import io.jangada.node.internal.storage.Recovery;
 import io.jangada.node.internal.storage.RecoveryResult;
+import io.jangada.node.internal.storage.Repair;
 import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Limits;
 import io.jangada.raft.Members;
@@ -25,11 +23,13 @@ import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.check.ViolationError;
 import io.jangada.sim.internal.cluster.SeparateClusters;
 import io.jangada.sim.internal.disk.SimDisk;
+import io.jangada.sim.internal.disk.StoredRecord;
 
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.List;
 
 /**
  * A data directory that no member runs on, and the tools that write one. As in the server, the
@@ -80,10 +80,15 @@ record DirectoryCopy(SimDisk disk, MemoryEngineDirectory engines, @Nullable Fork
      */
     @Nullable DirectoryCopy damageAndCut(boolean isAlone, Choice choice) {
         SimDisk cut = disk.copy();
-        List<StoredRecord> entries = StoredRecord.readAll(cut).stream().filter(StoredRecord::isEntry).toList();
+        List<StoredRecord> entries =
+                StoredRecord.readAll(cut).stream().filter(StoredRecord::isEntry).toList();
         if (isAlone) {
             // Without the configuration that made it the only member, it would need a force.
-            entries = entries.reversed().stream().takeWhile(each -> !each.isConfiguration()).toList().reversed();
+            entries =
+                    entries.reversed().stream()
+                            .takeWhile(each -> !each.isConfiguration())
+                            .toList()
+                            .reversed();
         }
         if (entries.isEmpty()) {
             return null;
@@ -94,7 +99,8 @@ record DirectoryCopy(SimDisk disk, MemoryEngineDirectory engines, @Nullable Fork
             if (plan.impossible() != null || plan.damages().isEmpty()) {
                 return null;
             }
-            return new DirectoryCopy(cut.copy(), engines, isAlone ? afterLoss(0, database, choice) : fork);
+            return new DirectoryCopy(
+                    cut.copy(), engines, isAlone ? afterLoss(0, database, choice) : fork);
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }
@@ -109,7 +115,8 @@ record DirectoryCopy(SimDisk disk, MemoryEngineDirectory engines, @Nullable Fork
      * Replaces the files of a member with peers by one snapshot of its store and its log. Returns
      * null if it has a full snapshot, whose header only the simulator's own members read.
      */
-    @Nullable DirectoryCopy rebuild(Identity identity, Members members, Limits limits, Choice choice) {
+    @Nullable DirectoryCopy rebuild(
+            Identity identity, Members members, Limits limits, Choice choice) {
         SimDisk old = disk.copy();
         DirectoryCopy empty = empty();
         try (DurableDatabase stored = new DurableDatabase(engines.copy(), 1 << 16);
@@ -125,11 +132,18 @@ record DirectoryCopy(SimDisk disk, MemoryEngineDirectory engines, @Nullable Fork
                 return null;
             }
             long unconfirmed =
-                    UnconfirmedTail.read(old).count(inspection, stored.position().index(), replay.position().index());
-            LogPosition start = new LogPosition(replay.lastKnown().index(), replay.lastKnown().term());
+                    UnconfirmedTail.read(old)
+                            .count(
+                                    inspection,
+                                    stored.position().index(),
+                                    replay.position().index());
+            LogPosition start =
+                    new LogPosition(replay.lastKnown().index(), replay.lastKnown().term());
             Image state = SeparateClusters.asSnapshot(start.index(), replayed.snapshot());
-            Seed.bootstrap(empty.disk, identity, members, state, replay.clusterVersion(), start, limits);
-            return new DirectoryCopy(empty.disk, empty.engines, afterLoss(unconfirmed, stored, choice));
+            Seed.bootstrap(
+                    empty.disk, identity, members, state, replay.clusterVersion(), start, limits);
+            return new DirectoryCopy(
+                    empty.disk, empty.engines, afterLoss(unconfirmed, stored, choice));
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }

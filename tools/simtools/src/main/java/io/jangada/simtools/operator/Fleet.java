@@ -1,8 +1,8 @@
 package io.jangada.simtools.operator;
 
-import io.jangada.node.SnapshotPolicy;
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.node.SnapshotPolicy;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.check.Violation;
 import io.jangada.sim.internal.chance.KeyedRandom;
@@ -59,7 +59,14 @@ final class Fleet {
 
     /** A survivor whose store is ahead of its cut log serves only once it has a checkpoint. */
     private static SnapshotPolicy withoutRateLimit(SnapshotPolicy drawn) {
-        return new SnapshotPolicy(drawn.bytes(), drawn.entries(), drawn.time(), drawn.keepBytes(), drawn.keepEntries(), 1 << 30, drawn.fetchTimeout());
+        return new SnapshotPolicy(
+                drawn.bytes(),
+                drawn.entries(),
+                drawn.time(),
+                drawn.keepBytes(),
+                drawn.keepEntries(),
+                1 << 30,
+                drawn.fetchTimeout());
     }
 
     /** Returns a new cluster, none of whose members has started. */

@@ -199,11 +199,16 @@ final class Operator {
         DirectoryCopy repaired =
                 switch (choice.below(4)) {
                     case 0 -> survivor.damageAndCut(false, choice);
-                    case 1 -> survivor.rebuild(identity, old.world.founders(), fleet.setup.limits(), choice);
+                    case 1 ->
+                            survivor.rebuild(
+                                    identity, old.world.founders(), fleet.setup.limits(), choice);
                     default -> null;
                 };
         if (repaired != null) {
-            note(repaired.engines().equals(survivor.engines()) ? "force after a cut" : "force after a rebuild");
+            note(
+                    repaired.engines().equals(survivor.engines())
+                            ? "force after a cut"
+                            : "force after a rebuild");
         }
         next.directory(address)
                 .replaceWith(
@@ -299,7 +304,8 @@ final class Operator {
         }
         holders.forEach(cluster::start);
         fleet.run(3 * fleet.electionTimeoutNanos());
-        holders.removeIf(at -> cluster.world.handshakes().guard(cluster.host(at)).divergence() == null);
+        holders.removeIf(
+                at -> cluster.world.handshakes().guard(cluster.host(at)).divergence() == null);
         cluster.holders = holders;
         if (!holders.isEmpty()) {
             fleet.count("lost entries kept");
@@ -347,7 +353,11 @@ final class Operator {
 
     private void forkAfterLoss(Deployment cluster) {
         note("fork after a loss");
-        int address = draw(cluster.holders.isEmpty() || choice.happens(0.3) ? cluster.addresses() : cluster.holders);
+        int address =
+                draw(
+                        cluster.holders.isEmpty() || choice.happens(0.3)
+                                ? cluster.addresses()
+                                : cluster.holders);
         cluster.stopAll();
         if (!backups.isEmpty() && choice.happens(0.5)) {
             restoreAll();

@@ -296,7 +296,8 @@ final class RememberingClient {
         Result.RangeResult all = (Result.RangeResult) server.store().range(Range.of(KeyRange.ALL));
         fleet.require(
                 (isComplete && all.kvs().equals(List.copyOf(cache.values())))
-                        || (fleet.memory.isExcused(revision) && !source.equals(server.cluster.holderOf)),
+                        || (fleet.memory.isExcused(revision)
+                                && !source.equals(server.cluster.holderOf)),
                 "FK2",
                 () ->
                         "%s resumed its watch after revision %d and has %s, but %s has %s"
