@@ -101,7 +101,13 @@ final class ArchitectureTest {
                                 .that(
                                         JavaClass.Predicates.assignableTo(
                                                 "io.jangada.node.internal.advice.Wording")));
-        // Of its module it uses only values, texts and the observer, so no port can bring effects
+        ArchitectureRules.pure()
+                .check(
+                        ProjectModule.NODE
+                                .classes()
+                                .that(JavaClass.Predicates.simpleName("ForkTerms")));
+        // Of its module it uses only values, texts, arithmetic and the observer, so no port can
+        // bring effects
         // in.
         assertThat(
                         protocol.stream()
@@ -115,7 +121,12 @@ final class ArchitectureTest {
                                                         "io.jangada.node(?!.internal.(protocol|wire)).*"))
                                 .map(JavaClass::getSimpleName))
                 .containsOnly(
-                        "Observer", "ReadmissionPlan", "Ruling", "TransferOutcome", "Wording");
+                        "ForkTerms",
+                        "Observer",
+                        "ReadmissionPlan",
+                        "Ruling",
+                        "TransferOutcome",
+                        "Wording");
     }
 
     @Test

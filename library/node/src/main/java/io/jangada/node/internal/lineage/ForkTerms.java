@@ -2,8 +2,6 @@ package io.jangada.node.internal.lineage;
 
 import io.jangada.node.boot.LogPosition;
 
-import java.time.Instant;
-
 /**
  * Where the log of a restored or forced cluster continues. Nothing records how far the lost log
  * went, so the wall clock stands in for it: the term follows from the time, and the index from the
@@ -11,7 +9,9 @@ import java.time.Instant;
  * four million entries a second.
  */
 public final class ForkTerms {
-    private static final long EPOCH_MILLIS = Instant.parse("2020-01-01T00:00:00Z").toEpochMilli();
+    /** The start of the year 2020. */
+    private static final long EPOCH_MILLIS = 1_577_836_800_000L;
+
     private static final long MILLIS_PER_TERM = 10;
 
     /** A double holds every index exactly until the year 2091. */
