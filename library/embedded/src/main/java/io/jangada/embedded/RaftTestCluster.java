@@ -18,7 +18,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
@@ -152,13 +151,14 @@ public final class RaftTestCluster<M extends StateMachine<R>, R> implements Auto
         for (long id = 1; id <= size; id++) {
             restart(id);
         }
-        await(
+        TestWaits.await(
                 "all members to be ready",
                 WAIT_TIMEOUT,
                 () ->
                         statuses().stream()
                                 .allMatch(each ->
-                                        each.isReady() && each.clusterVersion() >= allowedVersion));
+                                        each.isReady() && each.clusterVersion() >= allowedVersion),
+                this::describe);
     }
 
     private Path directoryOf(long id) {
@@ -280,10 +280,11 @@ public final class RaftTestCluster<M extends StateMachine<R>, R> implements Auto
         requireOpen();
         List<PeerConnection> cut =
                 network.separate(LoopbackNetwork.requireSide(ids, addresses.size()));
-        await(
+        TestWaits.await(
                 "the connections to close",
                 WAIT_TIMEOUT,
-                () -> cut.stream().allMatch(LoopbackNetwork::isClosed));
+                () -> cut.stream().allMatch(LoopbackNetwork::isClosed),
+                this::describe);
     }
 
     /** Ends the partition, if there is one. The members then reconnect by themselves. */
@@ -345,10 +346,6 @@ public final class RaftTestCluster<M extends StateMachine<R>, R> implements Auto
 
     private List<RaftStatus> statuses() {
         return running.values().stream().map(member -> member.node().status()).toList();
-    }
-
-    private void await(String what, Duration timeout, BooleanSupplier condition) {
-        TestWaits.await(what, timeout, condition, this::describe);
     }
 
     private String describe() {

@@ -197,7 +197,7 @@ final class QuorumRecoveryTest extends ClusterTestBase {
         NewCluster next = new NewCluster(77, _ -> record.initialConfiguration());
         assertThat(
                         Recovery.forceNewCluster(
-                                failing, record.expectedIdentity(), next, Limits.DEFAULT))
+                                failing, record.expectedIdentity(), next, Limits.DEFAULT, null))
                 .isInstanceOf(RecoveryResult.Refused.class);
     }
 }

@@ -154,7 +154,9 @@ public abstract class Node<R> implements AutoCloseable {
      * @param id usually from a {@link RequestTracker}
      * @param command the same bytes in every attempt, at most {@link Config#commandBytesMax()}
      */
-    public abstract CompletableFuture<SessionOutcome<R>> propose(RequestId id, Bytes command);
+    public CompletableFuture<SessionOutcome<R>> propose(RequestId id, Bytes command) {
+        return propose(id, command, command);
+    }
 
     /**
      * Like {@link #propose(RequestId, Bytes)}, for a command whose bytes differ between attempts,
@@ -188,7 +190,9 @@ public abstract class Node<R> implements AutoCloseable {
      * future completes with {@link ReadOutcome.Refused}, after about {@link
      * Config#requestTimeout()} at the latest. Retrying is always safe.
      */
-    public abstract CompletableFuture<ReadOutcome> read();
+    public CompletableFuture<ReadOutcome> read() {
+        return read(ReadMode.READ_INDEX);
+    }
 
     /**
      * Like {@link #read()}, in the given mode. {@link ReadMode#LEASE} is faster but relies on

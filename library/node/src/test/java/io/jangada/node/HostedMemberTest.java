@@ -146,8 +146,8 @@ final class HostedMemberTest {
         member.setScrubPolicy(new ScrubPolicy(Duration.ofMillis(1), 1 << 30));
         cluster.run(SECOND / 2);
 
-        assertThat(member.context.wal().scrubbedBytes()).isZero();
-        cluster.until(() -> member.context.wal().scrubPasses() > 0);
+        assertThat(member.context.wal().scrubber().bytesRead()).isZero();
+        cluster.until(() -> member.context.wal().scrubber().passes() > 0);
     }
 
     @Test

@@ -70,7 +70,8 @@ public final class TestTransport implements Transport.Receiver, Incarnations, Au
                     Duration.ofSeconds(2),
                     40);
 
-    public static final RateLimitedLog WARNINGS = new RateLimitedLog(System.getLogger("test"));
+    public static final RateLimitedLog WARNINGS =
+            new RateLimitedLog(System.getLogger("test"), Runnable::run, "");
 
     public record Received(ServerId from, Frame frame) {}
 

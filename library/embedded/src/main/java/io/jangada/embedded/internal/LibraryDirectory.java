@@ -126,11 +126,6 @@ public class LibraryDirectory extends DataDirectory<IOException> {
     }
 
     @Override
-    public IOException unreadable(Path file, IOException cause) {
-        return cause;
-    }
-
-    @Override
     public void close() throws IOException {
         if (lock != null) {
             lock.close();

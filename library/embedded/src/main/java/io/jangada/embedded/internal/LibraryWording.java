@@ -25,11 +25,6 @@ public class LibraryWording implements Wording {
     }
 
     @Override
-    public String clusterNameSetting() {
-        return "cluster name";
-    }
-
-    @Override
     public String joinSettings() {
         return "join";
     }
@@ -47,11 +42,6 @@ public class LibraryWording implements Wording {
     @Override
     public String updateAddressCommand() {
         return "jangada raft members update ID ADDRESS";
-    }
-
-    @Override
-    public boolean canUpdateAddress() {
-        return true;
     }
 
     @Override

@@ -162,7 +162,7 @@ public final class VirtualCluster {
             worked |= applying && member.applier().doWork();
             worked |= servingSnapshots && member.snapshotWorker().doWork();
             if (!recorderStalled) {
-                worked |= member.flightRecorder().doWork();
+                worked |= member.driver.recorder().doWork();
             }
             return worked;
         }

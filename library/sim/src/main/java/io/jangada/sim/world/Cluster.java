@@ -53,60 +53,35 @@ public interface Cluster<R> {
 
     /**
      * Like {@link #propose}, but a refusal arrives as the member's own {@link Outcome.Refused} with
-     * its reason. A cluster that does not override this reports refusals as failures.
+     * its reason.
      */
-    default void submit(int member, Bytes command, Consumer<Answer<Outcome<R>>> done) {
-        propose(
-                member,
-                command,
-                answer ->
-                        done.accept(
-                                switch (answer) {
-                                    case Answer.Got<Outcome.Applied<R>> got ->
-                                            new Answer.Got<>(got.value());
-                                    case Answer.Failed<Outcome.Applied<R>> failed ->
-                                            new Answer.Failed<>(failed.how());
-                                }));
-    }
+    void submit(int member, Bytes command, Consumer<Answer<Outcome<R>>> done);
 
     /**
      * Makes any request of a member, numbered from 0, such as one in a client session, and passes
      * its outcome to {@code done}.
-     *
-     * @throws UnsupportedOperationException in a cluster that does not override this
      */
-    default <T> void call(
+    <T> void call(
             int member,
             Function<Requests<R>, CompletableFuture<T>> request,
-            Consumer<Answer<T>> done) {
-        throw new UnsupportedOperationException(getClass().getName() + " has no members to call");
-    }
+            Consumer<Answer<T>> done);
 
     /** Like {@link #read}, but without a read index: the member's state may be stale. */
-    default <T> void readLocal(
-            int member, Function<StateMachine<R>, T> look, Consumer<Answer<T>> done) {
-        read(member, look, done);
-    }
+    <T> void readLocal(int member, Function<StateMachine<R>, T> look, Consumer<Answer<T>> done);
 
     /**
      * Steps the wall clock of a machine, numbered from 0, in either direction. Only a {@link
      * io.jangada.node.TimedStateMachine} depends on it.
-     *
-     * @throws UnsupportedOperationException in a cluster that does not override this
      */
-    default void stepWallClock(int member, long millis) {
-        throw new UnsupportedOperationException(getClass().getName() + " has no wall clocks");
-    }
+    void stepWallClock(int member, long millis);
 
     /** Counts one occurrence of {@code what} in the run's {@link Coverage}. */
-    default void count(String what) {}
+    void count(String what);
 
     /**
      * Fails the run: {@code invariant}, as numbered in docs/contributing/rules.md, does not hold.
      */
-    default void report(String invariant, String sentence) {
-        throw new IllegalStateException(invariant + ": " + sentence);
-    }
+    void report(String invariant, String sentence);
 
     /** What {@link #call} can ask of a member. The methods are those of {@link Node}. */
     interface Requests<R> {

@@ -23,9 +23,9 @@ final class StateDigestTest {
     void stateDigestIsRestoredFromSnapshot() {
         InvariantOracle oracle = new InvariantOracle(List.of(new ServerId(1), new ServerId(2)));
         MonitoredStateMachine<Long> one =
-                new MonitoredStateMachine<>(new Adding(), oracle, new ServerId(1));
+                MonitoredStateMachine.of(new Adding(), oracle, new ServerId(1));
         MonitoredStateMachine<Long> other =
-                new MonitoredStateMachine<>(new Adding(), oracle, new ServerId(2));
+                MonitoredStateMachine.of(new Adding(), oracle, new ServerId(2));
         for (int index = 1; index <= 12; index++) {
             one.apply(index, Bytes.utf8("1"));
         }

@@ -184,9 +184,4 @@ public final class ServerDirectory extends DataDirectory<StartupException> {
                 ? refusal(String.valueOf(cause.getMessage()))
                 : new StartupException("data directory " + path + " cannot be used", cause);
     }
-
-    @Override
-    public StartupException unreadable(Path file, IOException cause) {
-        return new StartupException(file + " cannot be read", cause);
-    }
 }

@@ -38,7 +38,7 @@ class HostPowerCutTest {
                     catalog -> catalog.reserve(FOUNDER),
                     catalog -> catalog.markLive(7, FOUNDER.record()),
                     catalog -> catalog.setHosts(7, List.of("http://127.0.0.1:2")),
-                    catalog -> catalog.remove(catalog.get(7)),
+                    catalog -> catalog.remove(catalog.get(7), CatalogEntry.State.REMOVED),
                     catalog -> catalog.reserve(JOINER),
                     catalog -> catalog.markLive(7, JOINER.record()),
                     catalog -> catalog.delete(JOINER),

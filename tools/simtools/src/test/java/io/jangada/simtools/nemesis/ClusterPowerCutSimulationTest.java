@@ -60,7 +60,7 @@ final class ClusterPowerCutSimulationTest {
     /** Makes each fsync take 2 to 20 ms, so that much data is not yet durable at most times. */
     private static Setup withSlowDisks(Setup setup) {
         Setup.Pace pace = setup.pace();
-        return setup.withPace(
+        Setup.Pace slow =
                 new Setup.Pace(
                         pace.threadMin(),
                         pace.threadMax(),
@@ -68,6 +68,17 @@ final class ClusterPowerCutSimulationTest {
                         SECOND / 50,
                         pace.netMin(),
                         pace.netMax(),
-                        pace.ordered()));
+                        pace.ordered());
+        return new Setup(
+                setup.members(),
+                setup.voters(),
+                setup.core(),
+                setup.limits(),
+                setup.applyLagMax(),
+                setup.proposalsMax(),
+                setup.troubled(),
+                setup.narrow(),
+                setup.snapshots(),
+                slow);
     }
 }

@@ -7,6 +7,7 @@ import io.jangada.sim.internal.seed.LoadSize;
 import io.jangada.sim.internal.seed.Scene;
 import io.jangada.sim.internal.seed.SceneGenerator;
 import io.jangada.sim.internal.world.Fault;
+import io.jangada.sim.internal.world.Setup;
 import io.jangada.sim.seed.Family;
 import io.jangada.sim.world.World;
 import io.jangada.simtools.load.KeyValueLoad;
@@ -63,9 +64,20 @@ final class DiskErrorSimulationTest {
         Scene calm = SceneGenerator.scene(Family.CALM, SEED, seconds * SECOND);
         LoadSize busy = new LoadSize(3, 4, SECOND / 20, 256);
         List<Fault> faults = List.of(new Fault.NthFault(0, 1, kind, number));
-        World.Run run =
-                KeyValueLoad.world(new Scene(SEED, calm.setup().withMembers(3), busy, faults))
-                        .run();
+        Setup drawn = calm.setup();
+        Setup three =
+                new Setup(
+                        3,
+                        Math.min(3, drawn.voters()),
+                        drawn.core(),
+                        drawn.limits(),
+                        drawn.applyLagMax(),
+                        drawn.proposalsMax(),
+                        drawn.troubled(),
+                        drawn.narrow(),
+                        drawn.snapshots(),
+                        drawn.pace());
+        World.Run run = KeyValueLoad.world(new Scene(SEED, three, busy, faults)).run();
         if (run.coverage().of("disk fails at a number") == 0) {
             return false;
         }

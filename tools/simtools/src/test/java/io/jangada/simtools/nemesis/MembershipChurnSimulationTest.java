@@ -63,8 +63,19 @@ final class MembershipChurnSimulationTest {
             at += choice.between(3 * election, 6 * election);
         }
         faults.sort(Comparator.comparingLong(Fault::at));
-        World.Run run =
-                KeyValueLoad.world(new Scene(seed, setup.lasting(at), drawn.load(), faults)).run();
+        Setup lasting =
+                new Setup(
+                        setup.members(),
+                        setup.voters(),
+                        setup.core(),
+                        setup.limits(),
+                        setup.applyLagMax(),
+                        setup.proposalsMax(),
+                        at,
+                        setup.narrow(),
+                        setup.snapshots(),
+                        setup.pace());
+        World.Run run = KeyValueLoad.world(new Scene(seed, lasting, drawn.load(), faults)).run();
         tally.count("runs");
         tally.count(LEADERS, run.leaders());
         FaultScenarioRun.record(tally, "seed " + seed, run, Stream.of(DONE, CRASHES, "healed"));

@@ -20,6 +20,15 @@ public record RestoreSettings(
     private static final long SKIPPED_INDEXES_MAX = 1L << 48;
     private static final long SKIPPED_TERMS_MAX = 1L << 32;
 
+    public RestoreSettings {
+        Arguments.requireNonNull("token", token);
+        Arguments.requireRange("skippedIndexes", skippedIndexes, 0, SKIPPED_INDEXES_MAX);
+        Arguments.requireRange("skippedTerms", skippedTerms, 0, SKIPPED_TERMS_MAX);
+        skippedGroups = Set.copyOf(Arguments.requireNonNull("groups", skippedGroups));
+        skippedGroups.forEach(
+                group -> Arguments.requireRange("each skipped group", group, 0, Long.MAX_VALUE));
+    }
+
     public RestoreSettings withSourceCluster(String name) {
         return new RestoreSettings(
                 Arguments.requireClusterName(name),
@@ -31,36 +40,20 @@ public record RestoreSettings(
 
     public RestoreSettings withToken(String token) {
         return new RestoreSettings(
-                sourceCluster,
-                Arguments.requireNonNull("token", token),
-                skippedIndexes,
-                skippedTerms,
-                skippedGroups);
+                sourceCluster, token, skippedIndexes, skippedTerms, skippedGroups);
     }
 
     public RestoreSettings withSkippedIndexes(long count) {
-        return new RestoreSettings(
-                sourceCluster,
-                token,
-                Arguments.requireRange("skippedIndexes", count, 0, SKIPPED_INDEXES_MAX),
-                skippedTerms,
-                skippedGroups);
+        return new RestoreSettings(sourceCluster, token, count, skippedTerms, skippedGroups);
     }
 
     public RestoreSettings withSkippedTerms(long count) {
-        return new RestoreSettings(
-                sourceCluster,
-                token,
-                skippedIndexes,
-                Arguments.requireRange("skippedTerms", count, 0, SKIPPED_TERMS_MAX),
-                skippedGroups);
+        return new RestoreSettings(sourceCluster, token, skippedIndexes, count, skippedGroups);
     }
 
     public RestoreSettings withSkippedGroups(Set<Long> groups) {
-        Set<Long> copy = Set.copyOf(Arguments.requireNonNull("groups", groups));
-        copy.forEach(
-                group -> Arguments.requireRange("each skipped group", group, 0, Long.MAX_VALUE));
-        return new RestoreSettings(sourceCluster, token, skippedIndexes, skippedTerms, copy);
+
+        return new RestoreSettings(sourceCluster, token, skippedIndexes, skippedTerms, groups);
     }
 
     /** For one group, if the source names the cluster of many hosts. */

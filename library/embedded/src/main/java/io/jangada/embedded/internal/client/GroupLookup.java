@@ -1,6 +1,5 @@
 package io.jangada.embedded.internal.client;
 
-import io.jangada.embedded.FailureReason;
 import io.jangada.embedded.Membership;
 import io.jangada.embedded.RaftException;
 import io.jangada.embedded.internal.member.RaftExceptions;
@@ -43,8 +42,7 @@ public interface GroupLookup {
         @Override
         public RunningMember<?> member(long group) {
             if (group != ClientRequest.NO_GROUP) {
-                throw RaftExceptions.of(
-                        FailureReason.INVALID,
+                throw RaftExceptions.invalid(
                         "group %d is unknown: this is a single RaftNode, so name no group"
                                 .formatted(group));
             }

@@ -35,8 +35,7 @@ public final class ServedGroups {
 
     public void requireCluster(String expected) {
         if (!expected.equals(cluster)) {
-            throw RaftExceptions.of(
-                    FailureReason.INVALID,
+            throw RaftExceptions.invalid(
                     "this member belongs to cluster \"%s\", not %s"
                             .formatted(cluster, Arguments.quote(expected)));
         }

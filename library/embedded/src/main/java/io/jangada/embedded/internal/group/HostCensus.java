@@ -89,8 +89,7 @@ final class HostCensus {
             throw refusal;
         }
         if (!callerHasGroups && (isRefill || isSubjectSilent)) {
-            throw RaftExceptions.of(
-                    FailureReason.INVALID,
+            throw RaftExceptions.invalid(
                     "no group of host %s was found, but the called host has no group and may not know; call one that shared a group with it"
                             .formatted(PeerUrls.toAddress(subject)));
         }

@@ -22,8 +22,7 @@ public record HostGroups(HostRuntime<?> host) implements GroupLookup {
     @Override
     public RunningMember<?> member(long group) {
         if (group < 0) {
-            throw RaftExceptions.of(
-                    FailureReason.INVALID,
+            throw RaftExceptions.invalid(
                     "this is a RaftHost, so name a group (on the command line, with --group)");
         }
         try {

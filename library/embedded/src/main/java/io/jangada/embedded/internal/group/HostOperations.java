@@ -48,14 +48,10 @@ public final class HostOperations<R> {
     private final TaskWindow window;
 
     HostOperations(
-            HostCalls calls,
-            RequestGate gate,
-            ReplicaTools<R> tools,
-            HostBackup<R> backups,
-            Executor callbacks) {
+            HostCalls calls, ReplicaTools<R> tools, HostBackup<R> backups, Executor callbacks) {
         this.settings = calls.settings();
         this.calls = calls;
-        this.gate = gate;
+        this.gate = calls.gate();
         this.replicas = tools.replicas();
         this.tools = tools;
         this.backups = backups;

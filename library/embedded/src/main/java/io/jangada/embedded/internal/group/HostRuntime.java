@@ -188,7 +188,7 @@ public final class HostRuntime<R> {
         staleReplicas = new StaleReplicaCheck(calls, replicas, lifecycle);
         ReplicaTools<R> tools = new ReplicaTools<>(storage, opener, replicas);
         backups = new HostBackup<>(calls, tools, healthExchange, callbacks, lifecycle);
-        operations = new HostOperations<>(calls, gate, tools, backups, callbacks);
+        operations = new HostOperations<>(calls, tools, backups, callbacks);
     }
 
     private static HostStorage openStorage(

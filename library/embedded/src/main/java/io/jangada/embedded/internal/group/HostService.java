@@ -1,6 +1,5 @@
 package io.jangada.embedded.internal.group;
 
-import io.jangada.embedded.FailureReason;
 import io.jangada.embedded.internal.Arguments;
 import io.jangada.embedded.internal.PeerUrls;
 import io.jangada.embedded.internal.admin.Authorizer;
@@ -63,14 +62,12 @@ record HostService(
                 && (certificate == null
                         || sender == null
                         || !tls.proof().test(certificate, sender.host()))) {
-            throw RaftExceptions.of(
-                    FailureReason.INVALID,
+            throw RaftExceptions.invalid(
                     "the caller's certificate does not name the host of "
                             + Arguments.quote(request.sender()));
         }
         if (!request.receiver().equals(calls.settings().url())) {
-            throw RaftExceptions.of(
-                    FailureReason.INVALID,
+            throw RaftExceptions.invalid(
                     "it must be named by this address, not by "
                             + Arguments.quote(PeerUrls.toAddress(request.receiver())));
         }

@@ -80,8 +80,6 @@ public abstract class DataDirectory<E extends Exception> implements Closeable {
 
     public abstract E unusable(IOException cause);
 
-    public abstract E unreadable(Path file, IOException cause);
-
     /** How the product names members, commands and settings in advice. */
     public Wording wording() {
         return ServerWording.INSTANCE;

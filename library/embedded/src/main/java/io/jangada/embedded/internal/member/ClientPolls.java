@@ -41,8 +41,7 @@ public final class ClientPolls {
     public CompletableFuture<ClientResponse> pollTopic(ClientRequest request) {
         EventBuffer<?> buffer = topics.get(request.query());
         if (buffer == null) {
-            throw RaftExceptions.of(
-                    FailureReason.INVALID,
+            throw RaftExceptions.invalid(
                     "the topic %s is unknown; this member's builder publishes %s"
                             .formatted(
                                     Arguments.quote(request.query()),

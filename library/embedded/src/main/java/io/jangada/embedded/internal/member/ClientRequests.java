@@ -1,7 +1,6 @@
 package io.jangada.embedded.internal.member;
 
 import io.jangada.embedded.FailureReason;
-import io.jangada.embedded.RaftException;
 import io.jangada.embedded.RaftOutcome;
 import io.jangada.embedded.internal.Arguments;
 import io.jangada.embedded.internal.remote.ClientRequest;
@@ -175,7 +174,7 @@ public record ClientRequests<R>(
     Supplier<Bytes> prepare(ClientRequest request, Bytes argument) {
         QueryHandler<?, ?> handler = queries.get(request.query());
         if (handler == null) {
-            throw invalid(
+            throw RaftExceptions.invalid(
                     "the query %s is unknown; this member's builder has registered %s"
                             .formatted(
                                     Arguments.quote(request.query()),
@@ -203,13 +202,9 @@ public record ClientRequests<R>(
 
     static void requireCodec(String what, RaftCodec<?> own, String clients) {
         if (!clients.equals(own.name()) && !clients.equals(RaftCodec.ofBytes().name())) {
-            throw invalid(
+            throw RaftExceptions.invalid(
                     "the member's codec for %s is \"%s\", but the client's is %s"
                             .formatted(what, own.name(), Arguments.quote(clients)));
         }
-    }
-
-    private static RaftException invalid(String message) {
-        return RaftExceptions.of(FailureReason.INVALID, message);
     }
 }

@@ -106,8 +106,7 @@ public record ConfigurationChanges(MembershipRequests requests, Duration request
                             FailureReason.TIMED_OUT,
                             "the learner on %s has not caught up; call again to keep waiting, or name another target"
                                     .formatted(String.join(" and ", promoted)));
-            case BAD_CONFIGURATION ->
-                    RaftExceptions.of(FailureReason.INVALID, "the group already has 64 members");
+            case BAD_CONFIGURATION -> RaftExceptions.invalid("the group already has 64 members");
             default ->
                     RaftExceptions.of(
                             FailureReason.BUSY,

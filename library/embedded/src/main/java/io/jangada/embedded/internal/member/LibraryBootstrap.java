@@ -21,6 +21,7 @@ import io.jangada.raft.ServerId;
 import io.jangada.transport.Address;
 import io.jangada.transport.TransportLimits;
 import io.jangada.transport.internal.codec.JoinInfo;
+import io.jangada.transport.internal.text.ExceptionMessages;
 
 import org.jspecify.annotations.Nullable;
 
@@ -168,11 +169,7 @@ public final class LibraryBootstrap implements MemberBootstrap, MemberApplicatio
 
     /** gRPC's own text is often only "io exception". */
     private static String describe(IOException failure) {
-        Throwable root = failure;
-        while (root.getCause() != null) {
-            root = root.getCause();
-        }
-        return Arguments.quote(String.valueOf(root.getMessage()));
+        return Arguments.quote(String.valueOf(ExceptionMessages.root(failure).getMessage()));
     }
 
     private void checkOwner(ClusterRecord stored) throws IOException {

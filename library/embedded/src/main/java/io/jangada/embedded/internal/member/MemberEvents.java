@@ -174,7 +174,7 @@ public final class MemberEvents implements NodeListener, Stop {
         return stopReason;
     }
 
-    synchronized boolean hasFailed() {
+    public synchronized boolean hasFailed() {
         return latest.containsKey(Kind.FAILED);
     }
 

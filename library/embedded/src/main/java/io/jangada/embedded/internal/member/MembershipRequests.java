@@ -66,13 +66,12 @@ public record MembershipRequests(
         return switch (guard.planReadmission(id)) {
             case ReadmissionPlan.Ready(var readmission) ->
                     new MembershipChange.Readmit(id, readmission);
-            case ReadmissionPlan.Rejected(String reason) ->
-                    throw RaftExceptions.of(FailureReason.INVALID, reason);
+            case ReadmissionPlan.Rejected(String reason) -> throw RaftExceptions.invalid(reason);
         };
     }
 
     static RaftException invalid(ServerId id, String why) {
-        return RaftExceptions.of(FailureReason.INVALID, "member " + id.value() + " " + why);
+        return RaftExceptions.invalid("member " + id.value() + " " + why);
     }
 
     ServerId self() {
@@ -135,8 +134,7 @@ public record MembershipRequests(
             try {
                 return Addresses.of(members);
             } catch (Malformed foreign) {
-                throw RaftExceptions.of(
-                        FailureReason.INVALID,
+                throw RaftExceptions.invalid(
                         "the configuration's addresses cannot be read: " + foreign.what());
             }
         }

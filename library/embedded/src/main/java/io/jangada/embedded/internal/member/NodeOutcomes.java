@@ -71,12 +71,10 @@ public final class NodeOutcomes {
                             FailureReason.UNSUPPORTED,
                             "sessions need StateMachine.resultCodec() on every member");
             case STALE_SEQUENCE ->
-                    RaftExceptions.of(
-                            FailureReason.INVALID,
+                    RaftExceptions.invalid(
                             "the session has already declared this sequence number complete");
             case COMMAND_MISMATCH ->
-                    RaftExceptions.of(
-                            FailureReason.INVALID,
+                    RaftExceptions.invalid(
                             "the session has used this sequence number for another command");
         };
     }

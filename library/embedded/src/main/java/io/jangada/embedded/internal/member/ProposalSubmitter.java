@@ -1,6 +1,5 @@
 package io.jangada.embedded.internal.member;
 
-import io.jangada.embedded.FailureReason;
 import io.jangada.embedded.RaftException;
 import io.jangada.embedded.RaftOutcome;
 import io.jangada.embedded.RaftProposer;
@@ -164,6 +163,6 @@ public final class ProposalSubmitter<R> {
     }
 
     private static RaftException invalid(@Nullable String message) {
-        return RaftExceptions.of(FailureReason.INVALID, String.valueOf(message));
+        return RaftExceptions.invalid(String.valueOf(message));
     }
 }

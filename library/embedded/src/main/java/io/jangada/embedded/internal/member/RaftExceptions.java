@@ -12,6 +12,10 @@ import org.jspecify.annotations.Nullable;
 public final class RaftExceptions {
     private RaftExceptions() {}
 
+    public static RaftException invalid(String message) {
+        return of(FailureReason.INVALID, message);
+    }
+
     /** Returns the failure of a request that has had no effect. */
     public static RaftException of(FailureReason reason, String message) {
         return of(reason, message, false);

@@ -10,7 +10,6 @@ import io.jangada.node.Config;
 import io.jangada.node.StateMachine;
 import io.jangada.node.internal.advice.Advice;
 import io.jangada.node.internal.boot.BootGuard;
-import io.jangada.node.internal.codec.PeerCodecs;
 import io.jangada.node.internal.member.NodeRuntime;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
@@ -183,10 +182,6 @@ public final class RunningMember<R> {
                 + (urls.isEmpty() ? "" : " at " + PeerUrls.toAddress(urls.getFirst()));
     }
 
-    public PeerCodecs codecs() {
-        return node.codecs();
-    }
-
     public StateMachine<R> machine() {
         return machine;
     }
@@ -201,10 +196,6 @@ public final class RunningMember<R> {
 
     public boolean isRemoved() {
         return events.removal().isDone();
-    }
-
-    public boolean hasFailed() {
-        return events.hasFailed();
     }
 
     /** After this, {@link #close} waits neither for pending proposals nor for a successor. */

@@ -7,23 +7,8 @@ public final class NodeWording implements Wording {
     private NodeWording() {}
 
     @Override
-    public String id(long member) {
-        return Long.toHexString(member);
-    }
-
-    @Override
-    public String storageFile(String name) {
-        return name;
-    }
-
-    @Override
     public String memberListSetting() {
         return "initial members";
-    }
-
-    @Override
-    public String clusterNameSetting() {
-        return "cluster name";
     }
 
     @Override
@@ -44,11 +29,6 @@ public final class NodeWording implements Wording {
     @Override
     public String updateAddressCommand() {
         return "Node.changeMembers";
-    }
-
-    @Override
-    public boolean canUpdateAddress() {
-        return true;
     }
 
     @Override

@@ -7,16 +7,6 @@ public final class ServerWording implements Wording {
     private ServerWording() {}
 
     @Override
-    public String id(long member) {
-        return Long.toHexString(member);
-    }
-
-    @Override
-    public String storageFile(String name) {
-        return name;
-    }
-
-    @Override
     public String memberListSetting() {
         return "--initial-cluster";
     }
@@ -44,11 +34,6 @@ public final class ServerWording implements Wording {
     @Override
     public String updateAddressCommand() {
         return "member update";
-    }
-
-    @Override
-    public boolean canUpdateAddress() {
-        return true;
     }
 
     @Override

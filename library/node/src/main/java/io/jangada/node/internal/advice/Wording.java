@@ -9,7 +9,9 @@ import java.util.Collection;
  * is a result of {@link #id}. Implementations are immutable.
  */
 public interface Wording {
-    String id(long member);
+    default String id(long member) {
+        return Long.toHexString(member);
+    }
 
     default String id(ServerId member) {
         return id(member.value());
@@ -20,13 +22,17 @@ public interface Wording {
     }
 
     /** A file of the storage, as the operator finds it. */
-    String storageFile(String name);
+    default String storageFile(String name) {
+        return name;
+    }
 
     /** The setting that lists the founders. */
     String memberListSetting();
 
     /** The setting that tells apart clusters with the same founders. */
-    String clusterNameSetting();
+    default String clusterNameSetting() {
+        return "cluster name";
+    }
 
     /** Completes "start it with". */
     String joinSettings();
@@ -38,7 +44,9 @@ public interface Wording {
 
     String updateAddressCommand();
 
-    boolean canUpdateAddress();
+    default boolean canUpdateAddress() {
+        return true;
+    }
 
     /**
      * The clause that replaces a member.

@@ -109,18 +109,12 @@ public final class StateDigests {
 
     /** Returns an agent that hashes one chunk before each turn of the snapshot thread's agent. */
     public Agent before(Agent snapshotWorker) {
-        return new Agent() {
-            @Override
-            public boolean doWork() {
-                boolean hashed = hashNextChunk();
-                return snapshotWorker.doWork() || hashed;
-            }
-
-            @Override
-            public long patience(long usualNanos) {
-                return snapshotWorker.patience(usualNanos);
-            }
-        };
+        return Agent.of(
+                () -> {
+                    boolean hashed = hashNextChunk();
+                    return snapshotWorker.doWork() || hashed;
+                },
+                snapshotWorker::patience);
     }
 
     private boolean hashNextChunk() {

@@ -138,7 +138,7 @@ public final class Driver<R> implements Agent, ProtocolRunner {
                                 instruments.probes(),
                                 recorder.recordSteps(instruments.observer()),
                                 config.priority(),
-                                wal.payloadBytesMax(),
+                                wal.limits().payloadBytesMax(),
                                 guard::hasHandshake,
                                 QuiescenceCoordinator.isEnabled(member)));
         Raft raft = protocol.core();
@@ -191,7 +191,7 @@ public final class Driver<R> implements Agent, ProtocolRunner {
                         raft,
                         hint,
                         new LogPosition(machine.index(), machine.term()),
-                        wal::firstSuspectIndex,
+                        wal.suspects()::first,
                         repairs::askForTerm,
                         this::onDiverged);
         this.requestQueues = new ArrayList<>(applyRequests);
@@ -551,7 +551,7 @@ public final class Driver<R> implements Agent, ProtocolRunner {
                 admission,
                 diskFull,
                 monitor.disk().isSlow(),
-                member.wal().firstSuspectIndex(),
+                member.wal().suspects().first(),
                 snapshots.installer().isStateLost(),
                 monitor.apply().isBehind(),
                 member.applier().lastApplied(),
@@ -717,7 +717,7 @@ public final class Driver<R> implements Agent, ProtocolRunner {
         reads.failAll(Reason.STOPPED);
         member.applier().stop();
         leadership.stop();
-        membership.stop();
+        membership.changes().failAll();
         snapshots.saver().discardDeferred();
         DriverInbox.failRequests(member.inbox().drain());
         requestQueues.forEach(RequestQueue::stop);

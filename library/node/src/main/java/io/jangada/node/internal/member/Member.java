@@ -106,10 +106,7 @@ public final class Member<R> {
      * Callbacks that wake the thread of an {@link Agent} after work was queued for it. Any thread
      * may call them, and they must not block.
      */
-    public record Wakes(Runnable driver, Runnable apply, Runnable snapshot, Consumer<Lane> disk) {
-        /** No callbacks, for a caller that polls all agents. */
-        public static final Wakes NONE = new Wakes(() -> {}, () -> {}, () -> {}, ignored -> {});
-    }
+    public record Wakes(Runnable driver, Runnable apply, Runnable snapshot, Consumer<Lane> disk) {}
 
     /** A larger command is split, even if it fits an entry. */
     private static final int UNSPLIT_BYTES_MAX = 4 << 20;
@@ -277,7 +274,7 @@ public final class Member<R> {
                         budget.idle.hintPauseNanos());
         this.sessions = new SessionProposer<>(this, applier.entries().sessions().hasCodec());
         budget.open();
-        wal.setScrubPolicy(ScrubPolicy.DEFAULT);
+        wal.scrubber().setPolicy(ScrubPolicy.DEFAULT);
     }
 
     private static <R> StateMachine<R> adapt(
@@ -402,7 +399,7 @@ public final class Member<R> {
 
     /** The largest command that fits into one log entry. */
     private int entryCommandBytesMax() {
-        return wal.payloadBytesMax() - ProposalId.BYTES;
+        return wal.limits().payloadBytesMax() - ProposalId.BYTES;
     }
 
     /** Whether a proposal may use the room that the log has left on a full disk. */
@@ -429,11 +426,6 @@ public final class Member<R> {
 
     private boolean isApplierBehind() {
         return driver.commits().backlogEntries() > config.applyLagMax();
-    }
-
-    /** Whether another member gets work done that this one does not, or may do so unseen. */
-    public boolean isOutpaced() {
-        return driver.monitor().isOutpaced();
     }
 
     /** See {@link Node#isBusy}. */
@@ -657,39 +649,23 @@ public final class Member<R> {
 
     /** Returns the agent that does one kind of the write-ahead log's I/O. */
     public Agent disk(Lane lane) {
-        return new Agent() {
-            @Override
-            public boolean doWork() {
-                return wal.doWork(lane);
-            }
-
-            @Override
-            public long patience(long usual) {
-                return wal.patience(lane, usual);
-            }
-        };
+        return Agent.of(() -> wal.doWork(lane), usual -> wal.patience(lane, usual));
     }
 
     /**
      * Returns the agent that applies committed entries. It makes all calls to the state machine.
      */
     public Agent applier() {
-        return new Agent() {
-            @Override
-            public boolean doWork() {
-                driver.monitor().apply().onTurnStarted();
-                boolean worked = applier.doWork();
-                indexWaiters.completeApplied();
-                worked |= queries.runQueued();
-                driver.onApplierTurnEnded();
-                return worked;
-            }
-
-            @Override
-            public long patience(long usual) {
-                return applier.patience(usual);
-            }
-        };
+        return Agent.of(
+                () -> {
+                    driver.monitor().apply().onTurnStarted();
+                    boolean worked = applier.doWork();
+                    indexWaiters.completeApplied();
+                    worked |= queries.runQueued();
+                    driver.onApplierTurnEnded();
+                    return worked;
+                },
+                applier::patience);
     }
 
     /**
@@ -708,11 +684,6 @@ public final class Member<R> {
     public Agent catchUpWorker(Runnable wake) {
         catchUp.setWake(wake);
         return catchUp;
-    }
-
-    /** Returns the agent that writes the flight recorder's buffered records to its file. */
-    public Agent flightRecorder() {
-        return driver.recorder();
     }
 
     /** See {@link Node#status}. */
@@ -754,7 +725,7 @@ public final class Member<R> {
 
     /** See {@link Node#setScrubPolicy}. */
     public void setScrubPolicy(ScrubPolicy policy) {
-        wal.setScrubPolicy(Objects.requireNonNull(policy, "policy"));
+        wal.scrubber().setPolicy(Objects.requireNonNull(policy, "policy"));
     }
 
     /** See {@link Node#metrics}. */

@@ -10,18 +10,8 @@ import io.jangada.node.internal.queue.DriverInbox;
 import java.util.Optional;
 
 /** Reads the metrics from the parts of a member. */
-final class MemberMetrics implements NodeMetrics {
-    private final Driver<?> driver;
-    private final MemberContext<?> context;
-    private final QueryRunner queries;
-    private final DriverInbox inbox;
-
-    MemberMetrics(Driver<?> driver, MemberContext<?> context, QueryRunner queries) {
-        this.driver = driver;
-        this.context = context;
-        this.queries = queries;
-        this.inbox = context.inbox();
-    }
+record MemberMetrics(Driver<?> driver, MemberContext<?> context, QueryRunner queries)
+        implements NodeMetrics {
 
     @Override
     public boolean isRunning() {
@@ -45,6 +35,7 @@ final class MemberMetrics implements NodeMetrics {
 
     @Override
     public int inboxFrames() {
+        DriverInbox inbox = context.inbox();
         return inbox.controlFrames() + inbox.appendFrames() + inbox.chunkFrames();
     }
 
@@ -55,6 +46,7 @@ final class MemberMetrics implements NodeMetrics {
 
     @Override
     public long bufferedBytes() {
+        DriverInbox inbox = context.inbox();
         return context.wal().recentBytes() + inbox.appendBytes() + inbox.chunkBytes();
     }
 
@@ -105,12 +97,12 @@ final class MemberMetrics implements NodeMetrics {
 
     @Override
     public long scrubbedBytes() {
-        return context.wal().scrubbedBytes();
+        return context.wal().scrubber().bytesRead();
     }
 
     @Override
     public long scrubPasses() {
-        return context.wal().scrubPasses();
+        return context.wal().scrubber().passes();
     }
 
     @Override

@@ -288,9 +288,9 @@ public final class NodeRuntime<R> extends Node<R> {
         return member.context.inbox().codecs();
     }
 
-    /** See {@link Member#isOutpaced}. */
+    /** Whether another member gets work done that this one does not, or may do so unseen. */
     public boolean isOutpaced() {
-        return member.isOutpaced();
+        return member.driver.monitor().isOutpaced();
     }
 
     /** Whether this member's disk is full, and another member's is not. */
@@ -306,18 +306,12 @@ public final class NodeRuntime<R> extends Node<R> {
     }
 
     private static Agent beforeEachTurn(Runnable action, Agent agent) {
-        return new Agent() {
-            @Override
-            public boolean doWork() {
-                action.run();
-                return agent.doWork();
-            }
-
-            @Override
-            public long patience(long usual) {
-                return agent.patience(usual);
-            }
-        };
+        return Agent.of(
+                () -> {
+                    action.run();
+                    return agent.doWork();
+                },
+                agent::patience);
     }
 
     /** See {@link Node#open(Path, Config, StateMachine, Function, Stop, VersionSupport)}. */
@@ -454,11 +448,6 @@ public final class NodeRuntime<R> extends Node<R> {
     }
 
     @Override
-    public CompletableFuture<SessionOutcome<R>> propose(RequestId id, Bytes command) {
-        return propose(id, command, command);
-    }
-
-    @Override
     public CompletableFuture<SessionOutcome<R>> propose(
             RequestId id, Bytes command, Bytes identity) {
         return admits(command, 1)
@@ -499,11 +488,6 @@ public final class NodeRuntime<R> extends Node<R> {
     @Override
     public boolean isBusy() {
         return member.isBusy();
-    }
-
-    @Override
-    public CompletableFuture<ReadOutcome> read() {
-        return read(ReadMode.READ_INDEX);
     }
 
     @Override

@@ -162,8 +162,4 @@ public final class MembershipCoordinator {
         versionRaiser.onLeaderChanged(member.clock().now());
         member.transport().leader(runner.leader().id());
     }
-
-    public void stop() {
-        changes.failAll();
-    }
 }

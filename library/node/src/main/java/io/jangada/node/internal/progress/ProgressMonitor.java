@@ -140,7 +140,7 @@ public final class ProgressMonitor {
         boolean forwarding = followed != null && member.proposals().pending() > 0;
         if (forward.update(elapsedNanos, isLeader, forwarding, member.proposals().appliedSequence())
                 && followed != null) {
-            int largeBytes = Math.min(Probe.LARGE_BYTES, member.wal().payloadBytesMax());
+            int largeBytes = Math.min(Probe.LARGE_BYTES, member.wal().limits().payloadBytesMax());
             int bytes = forward.stall() == null ? Probe.BYTES_MIN : largeBytes;
             var probe = new Probe(protocol.core().durableTerm(), bytes);
             member.sender().send(followed, new PeerMessage.Progress(probe));

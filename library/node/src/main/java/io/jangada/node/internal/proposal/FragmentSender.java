@@ -43,10 +43,11 @@ public final class FragmentSender {
      *     sequence number
      */
     public FragmentSender(Settings core, WriteAheadLog wal, LongToIntFunction assembledBytes) {
-        long payloadBytes = Math.min(core.appendBytesMax(), wal.payloadBytesMax());
+        long payloadBytes = Math.min(core.appendBytesMax(), wal.limits().payloadBytesMax());
         this.partBytes = (int) Math.max(1, payloadBytes - Fragment.HEADER_BYTES);
         this.windowBytesMax =
-                Math.clamp(wal.queueBytesMax() / WINDOWS_PER_QUEUE, 1, core.windowBytesMax());
+                Math.clamp(
+                        wal.limits().queueBytesMax() / WINDOWS_PER_QUEUE, 1, core.windowBytesMax());
         this.windowBytes = windowBytesMax;
         this.timeoutNanos = core.electionTimeoutMin();
         this.assembledBytes = assembledBytes;

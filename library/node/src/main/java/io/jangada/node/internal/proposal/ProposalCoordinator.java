@@ -100,7 +100,8 @@ public final class ProposalCoordinator<R> {
                         config.core().appendBytesMax());
         this.sessionExpirer =
                 new SessionExpirer(
-                        applier.state().sessions(), wal.payloadBytesMax() - ProposalId.BYTES);
+                        applier.state().sessions(),
+                        wal.limits().payloadBytesMax() - ProposalId.BYTES);
     }
 
     public EntryPhaseTracker phases() {
@@ -233,7 +234,8 @@ public final class ProposalCoordinator<R> {
 
     /** A leader's own proposals can wait, whereas it drops forwarded ones at a full queue. */
     private boolean leavesRoomForForwards() {
-        return wal.queuedBytes() <= Math.max(ForwardWindow.BYTES_MIN, wal.queueBytesMax() / 2)
+        return wal.queuedBytes()
+                        <= Math.max(ForwardWindow.BYTES_MIN, wal.limits().queueBytesMax() / 2)
                 || !leader.isSelf();
     }
 
@@ -267,7 +269,7 @@ public final class ProposalCoordinator<R> {
 
     /** Like {@link #proposeEmptyEntry}, but a link that loses large packets loses this one. */
     public void proposeTestEntry() {
-        int bytes = Math.min(Probe.LARGE_BYTES, wal.payloadBytesMax()) - ProposalId.BYTES;
+        int bytes = Math.min(Probe.LARGE_BYTES, wal.limits().payloadBytesMax()) - ProposalId.BYTES;
         // Recovery would take zeros for a torn write.
         proposeDuplicate(Bytes.utf8("p".repeat(bytes)));
     }
@@ -310,7 +312,8 @@ public final class ProposalCoordinator<R> {
      */
     public boolean admitsForward(List<Payload> forwarded) {
         for (Payload payload : forwarded) {
-            if (!EntryCodec.isForwardable(payload) || payload.size() > wal.payloadBytesMax()) {
+            if (!EntryCodec.isForwardable(payload)
+                    || payload.size() > wal.limits().payloadBytesMax()) {
                 return false;
             }
         }

@@ -63,7 +63,7 @@ public final class ProposalForwarder<R> {
         this.fragments =
                 new FragmentSender(
                         config.core(), member.wal(), member.applier().entries()::assembledBytes);
-        this.window = new ForwardWindow(member.wal().queueBytesMax());
+        this.window = new ForwardWindow(member.wal().limits().queueBytesMax());
     }
 
     /** Resends all sent proposals because they may be lost. Duplicates are harmless. */

@@ -140,7 +140,7 @@ public final class RepairCoordinator {
                     copier.store(entries, copies, source);
             case ProtocolOutput.SendCopies(var to, var request) -> copier.send(to, request);
             case ProtocolOutput.Trust(long upTo) -> {
-                long trusted = wal.trustUpTo(upTo);
+                long trusted = wal.suspects().trustUpTo(upTo);
                 if (trusted > 0) {
                     runner.step(new ProtocolInput.SuspectsTrusted(trusted));
                 }
@@ -168,11 +168,11 @@ public final class RepairCoordinator {
     /** Called when a download is durable. The snapshot may take the place of suspect entries. */
     public void onDownloaded(Snapshot snapshot, long now) {
         long index = snapshot.lastIncludedIndex();
-        boolean coversSuspects = wal.mayTrustUpTo(index);
+        boolean coversSuspects = wal.suspects().mayTrustUpTo(index);
         if (coversSuspects) {
             runner.step(new ProtocolInput.SuspectsCovered(snapshot));
         }
-        boolean replacesSuspects = coversSuspects && wal.firstSuspectIndex() > index;
+        boolean replacesSuspects = coversSuspects && wal.suspects().first() > index;
         if (replacesSuspects) {
             snapshots.installer().needSnapshotFor(index);
         }
@@ -203,7 +203,7 @@ public final class RepairCoordinator {
     }
 
     private void reviewSuspects() {
-        if (runner.protocol().isRepairing() || wal.firstSuspectIndex() != Long.MAX_VALUE) {
+        if (runner.protocol().isRepairing() || wal.suspects().first() != Long.MAX_VALUE) {
             runner.step(new ProtocolInput.SuspectsReviewed(peers.canRepair()));
         }
     }

@@ -129,6 +129,6 @@ final class SnapshotRequester {
     private boolean mayDownload(Snapshot offer, long senderTerm) {
         long index = offer.lastIncludedIndex();
         return index >= installer.neededIndex()
-                && protocol.mayDownload(offer, senderTerm, wal.mayTrustUpTo(index));
+                && protocol.mayDownload(offer, senderTerm, wal.suspects().mayTrustUpTo(index));
     }
 }

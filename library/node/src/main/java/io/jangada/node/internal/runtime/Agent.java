@@ -1,5 +1,8 @@
 package io.jangada.node.internal.runtime;
 
+import java.util.function.BooleanSupplier;
+import java.util.function.LongUnaryOperator;
+
 /**
  * A passive component of a member that works only when {@link #doWork} is called. In production an
  * agent has its own thread or shares an event loop; the simulator runs the agents in an order of
@@ -22,5 +25,20 @@ public interface Agent {
      */
     default long patience(long usual) {
         return usual;
+    }
+
+    /** Returns an agent whose two methods are these functions. */
+    static Agent of(BooleanSupplier turn, LongUnaryOperator patience) {
+        return new Agent() {
+            @Override
+            public boolean doWork() {
+                return turn.getAsBoolean();
+            }
+
+            @Override
+            public long patience(long usual) {
+                return patience.applyAsLong(usual);
+            }
+        };
     }
 }

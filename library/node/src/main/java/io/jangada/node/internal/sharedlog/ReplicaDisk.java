@@ -17,31 +17,16 @@ import java.util.concurrent.CompletableFuture;
  * operations to the replica's files, in an order that a replay preserves. The caller does not
  * change a file while a write to it is in flight.
  */
-final class ReplicaDisk implements SparseDisk {
+record ReplicaDisk(
+        Disk files,
+        ReplicaWrites writes,
+        LogHealth health,
+        RedoAppender appender,
+        RedoCheckpointer checkpointer,
+        WriteWaiter waiter)
+        implements SparseDisk {
     /** A write on a full disk may still fit into the ring, and be merely slow. */
     private static final int STALLS_MAX = 10;
-
-    private final Disk files;
-    private final ReplicaWrites writes;
-    private final LogHealth health;
-    private final RedoAppender appender;
-    private final RedoCheckpointer checkpointer;
-    private final WriteWaiter waiter;
-
-    ReplicaDisk(
-            Disk files,
-            ReplicaWrites writes,
-            LogHealth health,
-            RedoAppender appender,
-            RedoCheckpointer checkpointer,
-            WriteWaiter waiter) {
-        this.waiter = waiter;
-        this.files = files;
-        this.writes = writes;
-        this.health = health;
-        this.appender = appender;
-        this.checkpointer = checkpointer;
-    }
 
     @Override
     public void submit(Operation operation, Completion done) {

@@ -73,7 +73,8 @@ final class DiskSpacePolicy {
      * That segment takes its own size, and its entries may add as much to the snapshot.
      */
     boolean isSpaceLow(long estimatedBytes) {
-        return wal.isDiskFull() || wal.usableBytes() - 2 * wal.segmentBytes() < estimatedBytes;
+        return wal.isDiskFull()
+                || wal.usableBytes() - 2 * wal.limits().segmentBytes() < estimatedBytes;
     }
 
     /**

@@ -159,13 +159,10 @@ public final class SnapshotWorker implements Agent {
 
     /**
      * Downloads a snapshot, trying {@code others} before the leader. A repeated call is harmless.
+     * It tries to import a snapshot of at most {@code importBytesMax}.
      */
-    public void download(ServerId leader, Snapshot snapshot, List<ServerId> others) {
-        download(leader, snapshot, others, 0);
-    }
-
-    /** Likewise, but tries to import a snapshot of at most {@code importBytesMax}. */
-    void download(ServerId leader, Snapshot snapshot, List<ServerId> others, long importBytesMax) {
+    public void download(
+            ServerId leader, Snapshot snapshot, List<ServerId> others, long importBytesMax) {
         submit(new DownloadTask(leader, snapshot, others, importBytesMax));
     }
 

@@ -106,25 +106,17 @@ public final class Recovery {
      * complete once the log holds the new configuration. After a crash in between, {@link #open}
      * refuses and this method completes the change. If the change is already complete and {@code
      * expected} names the previous cluster, this method behaves like {@link #open}.
-     */
-    public static RecoveryResult forceNewCluster(
-            Disk disk, Identity expected, NewCluster newCluster, Limits limits) {
-        return new Recovery(disk, expected, true, limits, newCluster, null).run();
-    }
-
-    /**
-     * Like {@link #forceNewCluster(Disk, Identity, NewCluster, Limits)}, for a member with a {@code
-     * DurableStateMachine}. If the machine has applied entries that the log lacks, the new cluster
-     * continues from the machine's state.
      *
-     * @param openMachine as for {@link #open(Disk, Identity, boolean, Limits, Supplier)}
+     * @param openMachine as for {@link #open(Disk, Identity, boolean, Limits, Supplier)}, or null
+     *     for a machine in memory. If the machine has applied entries that the log lacks, the new
+     *     cluster continues from the machine's state
      */
     public static RecoveryResult forceNewCluster(
             Disk disk,
             Identity expected,
             NewCluster newCluster,
             Limits limits,
-            Supplier<? extends MachinePosition> openMachine) {
+            @Nullable Supplier<? extends MachinePosition> openMachine) {
         return new Recovery(disk, expected, true, limits, newCluster, openMachine).run();
     }
 

@@ -94,39 +94,29 @@ public final class Repair {
      * @param expected the identity that the directory should have; null to accept any
      * @param alone whether there is no other member. Otherwise a lost vote cannot be recreated,
      *     since the member might vote twice in one term (Raft thesis §3.4)
-     */
-    public static Plan plan(Disk disk, @Nullable Identity expected, boolean alone)
-            throws IOException {
-        return new Repair(disk, alone, null).analyze(expected);
-    }
-
-    /**
-     * Like {@link #plan(Disk, Identity, boolean)}, for a member whose {@code DurableStateMachine}
-     * is at {@code machine}. The entries that the machine has stored count as kept.
+     * @param machine the position of a {@code DurableStateMachine}, whose entries count as kept;
+     *     null for a machine in memory
      */
     public static Plan plan(
-            Disk disk, @Nullable Identity expected, boolean alone, MachinePosition machine)
+            Disk disk,
+            @Nullable Identity expected,
+            boolean alone,
+            @Nullable MachinePosition machine)
             throws IOException {
         return new Repair(disk, alone, machine).analyze(expected);
     }
 
     /** Works out a repair like {@link #plan} and carries it out, if one is needed and possible. */
-    public static Plan carryOut(Disk disk, @Nullable Identity expected, boolean alone)
-            throws IOException {
-        return new Repair(disk, alone, null).analyzeAndCarryOut(expected);
-    }
-
-    /** Like {@link #carryOut(Disk, Identity, boolean)}, with a {@code DurableStateMachine}. */
     public static Plan carryOut(
-            Disk disk, @Nullable Identity expected, boolean alone, MachinePosition machine)
+            Disk disk,
+            @Nullable Identity expected,
+            boolean alone,
+            @Nullable MachinePosition machine)
             throws IOException {
-        return new Repair(disk, alone, machine).analyzeAndCarryOut(expected);
-    }
-
-    private Plan analyzeAndCarryOut(@Nullable Identity expected) throws IOException {
-        Plan plan = analyze(expected);
+        Repair repair = new Repair(disk, alone, machine);
+        Plan plan = repair.analyze(expected);
         if (plan.impossible == null && !plan.damages.isEmpty()) {
-            carryOut();
+            repair.carryOut();
         }
         return plan;
     }

@@ -12,11 +12,11 @@ import io.jangada.node.internal.wal.WalEntryCache;
 import io.jangada.node.internal.wal.WalFetcher;
 import io.jangada.node.internal.wal.WalLanes;
 import io.jangada.node.internal.wal.WalListener;
+import io.jangada.node.internal.wal.WalScrubber;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Limits;
 import io.jangada.node.storage.MachinePosition;
 import io.jangada.node.storage.Payload;
-import io.jangada.node.storage.ScrubPolicy;
 import io.jangada.raft.Entries;
 import io.jangada.raft.internal.HardState;
 import io.jangada.raft.internal.check.Check;
@@ -120,24 +120,9 @@ public final class WriteAheadLog implements AutoCloseable {
         return opened.lostSnapshot();
     }
 
-    /** The first suspect index, or {@link Long#MAX_VALUE} if there is none. Raft thread only. */
-    public long firstSuspectIndex() {
-        return suspects.first();
-    }
-
-    /**
-     * Ends the suspicion of the entries up to {@code index}, as far as damaged entries are its only
-     * cause. Raft thread only.
-     *
-     * @return the last entry that was suspect and no longer is; 0 if there is none
-     */
-    public long trustUpTo(long index) {
-        return suspects.trustUpTo(index);
-    }
-
-    /** Whether {@link #trustUpTo} would return {@code index}. Raft thread only. */
-    public boolean mayTrustUpTo(long index) {
-        return suspects.mayTrustUpTo(index);
+    /** Raft thread only. */
+    public SuspectEntries suspects() {
+        return suspects;
     }
 
     /**
@@ -154,19 +139,9 @@ public final class WriteAheadLog implements AutoCloseable {
         return added;
     }
 
-    /** Sets how {@link Lane#PREPARE} scrubs the log, which at first it does not. Any thread. */
-    public void setScrubPolicy(ScrubPolicy policy) {
-        lanes().scrubber.setPolicy(policy);
-    }
-
-    /** The bytes that scrubbing has read. */
-    public long scrubbedBytes() {
-        return lanes().scrubber.bytesRead();
-    }
-
-    /** The passes over the log that scrubbing has completed. */
-    public long scrubPasses() {
-        return lanes().scrubber.passes();
+    /** Scrubs the log on {@link Lane#PREPARE}, once it has a policy. Any thread. */
+    public WalScrubber scrubber() {
+        return lanes().scrubber;
     }
 
     private WalLanes lanes() {
@@ -189,7 +164,7 @@ public final class WriteAheadLog implements AutoCloseable {
      * terms, replace them in place. The suspect entries after them are kept.
      *
      * @param write the number of this append; starts at 1 and increases with each append or reset
-     * @param payloads one for each entry, each at most {@link #payloadBytesMax} bytes
+     * @param payloads one for each entry, each at most {@link Limits#payloadBytesMax} bytes
      * @param truncates whether the log already contains index {@code entries.first()} and must be
      *     truncated there first
      * @throws IllegalStateException if the entries would leave a gap or overwrite compacted ones,
@@ -340,14 +315,8 @@ public final class WriteAheadLog implements AutoCloseable {
         return started(snapshots);
     }
 
-    /** The maximum payload size of an entry, in bytes. */
-    public int payloadBytesMax() {
-        return limits.payloadBytesMax();
-    }
-
-    /** The queued bytes above which {@link #full} is true. */
-    public long queueBytesMax() {
-        return limits.queueBytesMax();
+    public Limits limits() {
+        return limits;
     }
 
     /**
@@ -463,11 +432,6 @@ public final class WriteAheadLog implements AutoCloseable {
     /** {@link Disk#usableBytes} as of the last turn of {@link Lane#PREPARE}. */
     public long usableBytes() {
         return lanes().preallocator.usableBytes();
-    }
-
-    /** The size of a new segment file in bytes. */
-    public long segmentBytes() {
-        return limits.segmentBytes();
     }
 
     /**

@@ -39,23 +39,17 @@ public final class WakeSignal implements Runnable {
      * turns. Use it for one agent only.
      */
     public Agent deferDuring(Agent agent) {
-        return new Agent() {
-            @Override
-            public boolean doWork() {
-                deferred = true;
-                try {
-                    return agent.doWork();
-                } finally {
-                    deferred = false;
-                    wake();
-                }
-            }
-
-            @Override
-            public long patience(long defaultNanos) {
-                return agent.patience(defaultNanos);
-            }
-        };
+        return Agent.of(
+                () -> {
+                    deferred = true;
+                    try {
+                        return agent.doWork();
+                    } finally {
+                        deferred = false;
+                        wake();
+                    }
+                },
+                agent::patience);
     }
 
     /** With all cores busy, a producer often queues more work meanwhile, which saves a park. */

@@ -26,11 +26,17 @@ public final class SuspectEntries {
         return remaining.isEmpty() ? Long.MAX_VALUE : remaining.first();
     }
 
+    /** Whether {@link #trustUpTo} would return {@code index}. */
     public boolean mayTrustUpTo(long index) {
         return index >= first() && index <= remaining.last() && index < resendFrom;
     }
 
-    /** See {@code WriteAheadLog.trustUpTo}. */
+    /**
+     * Ends the suspicion of the entries up to {@code index}, as far as damaged entries are its only
+     * cause.
+     *
+     * @return the last entry that was suspect and no longer is; 0 if there is none
+     */
     public long trustUpTo(long index) {
         long trusted = Math.min(Math.min(index, resendFrom - 1), remaining.last());
         if (trusted < first()) {

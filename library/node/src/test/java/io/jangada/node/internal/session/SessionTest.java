@@ -283,7 +283,7 @@ final class SessionTest {
 
         var reader = new StorageReader(leader.disk, Inspection.of(leader.disk, null, false));
         Counter restored = new Counter();
-        assertThat(reader.loadNewestSnapshot(restored, _ -> {})).isTrue();
+        assertThat(reader.readNewestSnapshot(restored.restorer(), _ -> {})).isTrue();
         assertThat(restored.sum).isEqualTo(5);
         assertThatThrownBy(() -> reader.readCommand(session.index()))
                 .hasMessageContaining("opens or closes a session");

@@ -90,7 +90,7 @@ class ClusterSnapshotTest {
         assertThat(index).isGreaterThan(before);
         Snapshot later =
                 new Snapshot(index, leader.member.status().currentTerm(), leader.member.members());
-        follower.member.context.snapshotWorker().download(leader.id, later, List.of());
+        follower.member.context.snapshotWorker().download(leader.id, later, List.of(), 0);
         world.until(() -> follower.member.status().snapshotIndex() == index);
 
         follower.applying = true;

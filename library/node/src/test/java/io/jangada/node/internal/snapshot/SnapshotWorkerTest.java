@@ -205,7 +205,7 @@ final class SnapshotWorkerTest {
         assertThat(writer.worker.patience(Long.MAX_VALUE)).as("until the scrub").isEqualTo(second);
         assertThat(downloader.worker.patience(Long.MAX_VALUE)).isEqualTo(Long.MAX_VALUE);
 
-        downloader.worker.download(S1, snapshot, List.of());
+        downloader.worker.download(S1, snapshot, List.of(), 0);
         downloader.doWork();
         assertThat(downloader.worker.patience(second)).isEqualTo(50_000_000);
     }
@@ -279,7 +279,7 @@ final class SnapshotWorkerTest {
     @Test
     void downloadsFromMemberThatHasSnapshot() {
         Snapshot wanted = writer.write(5);
-        downloader.worker.download(S1, wanted, List.of(S3, S1));
+        downloader.worker.download(S1, wanted, List.of(S3, S1), 0);
         exchangeMessages();
 
         assertThat(downloader.events).containsExactly(new DriverInbox.SnapshotDownloaded(wanted));
@@ -297,7 +297,7 @@ final class SnapshotWorkerTest {
     void downloadUsesDiskHalfOfTheTime() {
         long milli = 1_000_000;
         Snapshot wanted = writer.write(5, "0123456789abcdef".repeat(100_000));
-        downloader.worker.download(S1, wanted, List.of(S1));
+        downloader.worker.download(S1, wanted, List.of(S1), 0);
         downloader.disk.onFsync =
                 () -> {
                     now += 100 * milli;
@@ -316,7 +316,7 @@ final class SnapshotWorkerTest {
     @Test
     void reportsDownloadProgress() {
         Snapshot wanted = writer.write(5);
-        downloader.worker.download(S1, wanted, List.of(S1));
+        downloader.worker.download(S1, wanted, List.of(S1), 0);
         List<Long> seen = new ArrayList<>();
         for (int round = 0; round < 8; round++) {
             downloader.doWork();
@@ -338,10 +338,10 @@ final class SnapshotWorkerTest {
     @Test
     void doesNotDownloadExistingSnapshot() {
         Snapshot wanted = writer.write(5);
-        downloader.worker.download(S1, wanted, List.of(S1));
+        downloader.worker.download(S1, wanted, List.of(S1), 0);
         exchangeMessages();
         downloader.events.clear();
-        downloader.worker.download(S1, wanted, List.of(S1));
+        downloader.worker.download(S1, wanted, List.of(S1), 0);
         downloader.doWork();
 
         assertThat(downloader.events).containsExactly(new DriverInbox.SnapshotDownloaded(wanted));
@@ -351,7 +351,7 @@ final class SnapshotWorkerTest {
     void reportsNewerLocalSnapshotWhenOfferedOlderOne() {
         downloader.write(9);
         downloader.events.clear();
-        downloader.worker.download(S1, new Snapshot(5, 1, THREE), List.of(S1));
+        downloader.worker.download(S1, new Snapshot(5, 1, THREE), List.of(S1), 0);
         downloader.doWork();
 
         assertThat(downloader.events)
@@ -361,12 +361,12 @@ final class SnapshotWorkerTest {
     @Test
     void abortsDownloadWithoutSourceUntilOfferedAgain() {
         Snapshot wanted = new Snapshot(5, 1, THREE);
-        downloader.worker.download(S1, wanted, List.of(S3, S1));
+        downloader.worker.download(S1, wanted, List.of(S3, S1), 0);
         exchangeMessages();
         assertThat(downloader.events).isEmpty();
 
         writer.write(5);
-        downloader.worker.download(S1, wanted, List.of(S3, S1));
+        downloader.worker.download(S1, wanted, List.of(S3, S1), 0);
         exchangeMessages();
         assertThat(downloader.events).containsExactly(new DriverInbox.SnapshotDownloaded(wanted));
     }
@@ -379,16 +379,16 @@ final class SnapshotWorkerTest {
     void backsOffAfterDownloadRunsOutOfSpace() {
         Snapshot wanted = writer.write(5);
         downloader.disk.full = true;
-        downloader.worker.download(S1, wanted, List.of(S1));
+        downloader.worker.download(S1, wanted, List.of(S1), 0);
         exchangeMessages();
         downloader.disk.full = false;
         now += 4_000_000_000L;
-        downloader.worker.download(S1, wanted, List.of(S1));
+        downloader.worker.download(S1, wanted, List.of(S1), 0);
         exchangeMessages();
         assertThat(downloader.events).isEmpty();
 
         now += 1_000_000_000L;
-        downloader.worker.download(S1, wanted, List.of(S1));
+        downloader.worker.download(S1, wanted, List.of(S1), 0);
         exchangeMessages();
         assertThat(downloader.events).containsExactly(new DriverInbox.SnapshotDownloaded(wanted));
     }
@@ -424,11 +424,11 @@ final class SnapshotWorkerTest {
      */
     @Test
     void switchesToNewerOfferWhenDownloadStalls() {
-        downloader.worker.download(S1, new Snapshot(5, 1, THREE), List.of(S3, S1));
+        downloader.worker.download(S1, new Snapshot(5, 1, THREE), List.of(S3, S1), 0);
         Snapshot next = writer.write(9);
         for (int i = 0; i < 100 && downloader.events.isEmpty(); i++) {
             now += FETCH_TIMEOUT / 4;
-            downloader.worker.download(S1, next, List.of(S3, S1));
+            downloader.worker.download(S1, next, List.of(S3, S1), 0);
             downloader.doWork();
             for (DriverInbox.SendRequested request : downloader.sent()) {
                 if (request.to().equals(S1)) {
@@ -448,7 +448,7 @@ final class SnapshotWorkerTest {
     @Test
     void doesNotAbandonCompleteDownloadForNewerOffer() {
         Snapshot wanted = writer.write(5);
-        downloader.worker.download(S1, wanted, List.of(S1));
+        downloader.worker.download(S1, wanted, List.of(S1), 0);
         boolean began = false;
         while (!began || !downloader.worker.downloadProgress().equals(DownloadProgress.NONE)) {
             downloader.doWork();
@@ -462,7 +462,7 @@ final class SnapshotWorkerTest {
         }
         assertThat(downloader.events).doesNotContain(new DriverInbox.SnapshotDownloaded(wanted));
         now += 10 * FETCH_TIMEOUT;
-        downloader.worker.download(S1, writer.write(9), List.of(S1));
+        downloader.worker.download(S1, writer.write(9), List.of(S1), 0);
         downloader.doWork();
 
         assertThat(downloader.events).contains(new DriverInbox.SnapshotDownloaded(wanted));
@@ -470,7 +470,7 @@ final class SnapshotWorkerTest {
 
     @Test
     void writesOwnSnapshotAfterCatchingUpWithoutDownload() {
-        downloader.worker.download(S1, new Snapshot(5, 1, THREE), List.of(S1, S3));
+        downloader.worker.download(S1, new Snapshot(5, 1, THREE), List.of(S1, S3), 0);
         downloader.doWork();
         assertThat(downloader.sent()).as("the requests are never answered").isNotEmpty();
 
@@ -497,7 +497,7 @@ final class SnapshotWorkerTest {
             downloader.worker.doWork();
         }
         Snapshot wanted = writer.write(9);
-        downloader.worker.download(S1, wanted, List.of(S1));
+        downloader.worker.download(S1, wanted, List.of(S1), 0);
         exchangeMessages();
 
         assertThat(downloader.events).containsExactly(new DriverInbox.SnapshotDownloaded(wanted));

@@ -268,7 +268,7 @@ final class DamagedLogTest {
         flipPayload(2);
         restart();
         repair(2, old);
-        harness.wal.trustUpTo(3);
+        harness.wal.suspects().trustUpTo(3);
         harness.append(2, 0, List.of()).drain();
         List<ModelEntry> log = write(2, 2);
         flipPayload(2);
@@ -362,7 +362,7 @@ final class DamagedLogTest {
     @Test
     void scrubbingReportsDamageInEntriesAndInTheirCopies() {
         List<ModelEntry> log = write(1, 1, 1, 1, 1, 1, 1);
-        harness.wal.setScrubPolicy(new ScrubPolicy(Duration.ofSeconds(10), Long.MAX_VALUE));
+        harness.wal.scrubber().setPolicy(new ScrubPolicy(Duration.ofSeconds(10), Long.MAX_VALUE));
         flipPayload(2);
         flipPayload(6);
         harness.drain();
@@ -379,7 +379,7 @@ final class DamagedLogTest {
         disk.bytes(repairFiles().getLast())[WalRecordHeader.BYTES] ^= 1;
         scrub();
         assertThat(harness.damaged).containsExactly(6L);
-        assertThat(harness.wal.scrubPasses()).isEqualTo(3);
+        assertThat(harness.wal.scrubber().passes()).isEqualTo(3);
     }
 
     private void scrub() {
@@ -391,14 +391,15 @@ final class DamagedLogTest {
     @Test
     void scrubbingKeepsToItsRate() {
         write(1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1);
-        harness.wal.setScrubPolicy(new ScrubPolicy(Duration.ofSeconds(1), 1000));
+        harness.wal.scrubber().setPolicy(new ScrubPolicy(Duration.ofSeconds(1), 1000));
         long start = harness.now;
-        while (harness.wal.scrubPasses() == 0) {
+        while (harness.wal.scrubber().passes() == 0) {
             harness.drain();
             long allowed = 1000 * (harness.now - start) / SECOND + WalHarness.LIMITS.segmentBytes();
-            assertThat(harness.wal.scrubbedBytes()).isLessThanOrEqualTo(allowed);
+            assertThat(harness.wal.scrubber().bytesRead()).isLessThanOrEqualTo(allowed);
             harness.now += SECOND / 2;
         }
-        assertThat(harness.wal.scrubbedBytes()).isGreaterThan(2 * WalHarness.LIMITS.segmentBytes());
+        assertThat(harness.wal.scrubber().bytesRead())
+                .isGreaterThan(2 * WalHarness.LIMITS.segmentBytes());
     }
 }

@@ -43,7 +43,11 @@ final class ForcedClusterRecoveryTest {
 
     private static RecoveryResult force(Disk disk, long clusterId) {
         return Recovery.forceNewCluster(
-                disk, WalHarness.IDENTITY, new NewCluster(clusterId, _ -> ONE), WalHarness.LIMITS);
+                disk,
+                WalHarness.IDENTITY,
+                new NewCluster(clusterId, _ -> ONE),
+                WalHarness.LIMITS,
+                null);
     }
 
     private static RecoveryResult.Recovered forced(Disk disk) {
@@ -241,7 +245,8 @@ final class ForcedClusterRecoveryTest {
                                 disk,
                                 second,
                                 new NewCluster(0xe3e3L, _ -> ONE),
-                                WalHarness.LIMITS));
+                                WalHarness.LIMITS,
+                                null));
         assertThat(found.identity().clusterId()).isEqualTo(0xe3e3L);
         assertThat(found.log().last()).isEqualTo(14);
         disk.close();

@@ -57,7 +57,7 @@ final class RepairTest {
 
     private static Repair.Plan repair(Disk disk) throws IOException {
         try (disk) {
-            return Repair.carryOut(disk, WalHarness.IDENTITY, true);
+            return Repair.carryOut(disk, WalHarness.IDENTITY, true, null);
         }
     }
 
@@ -107,7 +107,7 @@ final class RepairTest {
         corruptEntry(disk, 9);
 
         try (disk) {
-            assertThat(Repair.carryOut(disk, WalHarness.IDENTITY, false).kept()).isEqualTo(8);
+            assertThat(Repair.carryOut(disk, WalHarness.IDENTITY, false, null).kept()).isEqualTo(8);
         }
 
         assertThat(disk.list()).anyMatch(name -> name.startsWith("cut-1-"));
@@ -201,7 +201,7 @@ final class RepairTest {
                 .contains("corrupt or missing, although it had been fsynced");
         Repair.Plan looked;
         try (MemoryDisk copy = disk.copy()) {
-            looked = Repair.plan(copy, WalHarness.IDENTITY, true);
+            looked = Repair.plan(copy, WalHarness.IDENTITY, true, null);
         }
         Repair.Plan done = repair(disk);
         assertThat(done).isEqualTo(looked);
@@ -224,7 +224,7 @@ final class RepairTest {
         int before = disk.operations;
         try (MemoryDisk copy = disk.copy()) {
             int none = copy.operations;
-            assertThat(Repair.plan(copy, WalHarness.IDENTITY, true).damages()).isNotEmpty();
+            assertThat(Repair.plan(copy, WalHarness.IDENTITY, true, null).damages()).isNotEmpty();
             assertThat(copy.operations).isEqualTo(none);
         }
         repair(disk);
@@ -422,7 +422,7 @@ final class RepairTest {
         disk.remove("vote");
         int before = disk.operations;
         try (MemoryDisk looked = disk) {
-            assertThat(Repair.carryOut(looked, WalHarness.IDENTITY, false).impossible())
+            assertThat(Repair.carryOut(looked, WalHarness.IDENTITY, false, null).impossible())
                     .startsWith("the vote is lost, and other members may have received it");
         }
         assertThat(disk.operations).isEqualTo(before);
@@ -490,7 +490,7 @@ final class RepairTest {
             }
         }
         try (MemoryDisk copy = disk.copy()) {
-            return Repair.plan(copy, WalHarness.IDENTITY, true);
+            return Repair.plan(copy, WalHarness.IDENTITY, true, null);
         }
     }
 }

@@ -483,7 +483,7 @@ final class WalRecordRulesTest {
         harness.now += 5 * second;
         assertThat(harness.wal.patience(Lane.PREPARE, Long.MAX_VALUE)).isEqualTo(10 * second);
 
-        harness.wal.setScrubPolicy(new ScrubPolicy(Duration.ofSeconds(9), 1));
+        harness.wal.scrubber().setPolicy(new ScrubPolicy(Duration.ofSeconds(9), 1));
         assertThat(harness.wal.patience(Lane.PREPARE, Long.MAX_VALUE)).isEqualTo(3 * second);
 
         harness.append(1, 1, 1, 100).drain().wal.doWork(Lane.PREPARE);

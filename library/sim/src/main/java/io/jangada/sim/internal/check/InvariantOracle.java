@@ -400,11 +400,6 @@ public final class InvariantOracle {
         shadow(id).crashed();
     }
 
-    /** Checks and records that {@code id} restarts with this hard state and an uncompacted log. */
-    public void recovered(ServerId id, HardState hardState, Entries log, long suspectFrom) {
-        recovered(id, hardState, 0, log, suspectFrom);
-    }
-
     /**
      * Checks and records that {@code id} restarts with this hard state and log. The entries before
      * the log were compacted, so they must be committed.

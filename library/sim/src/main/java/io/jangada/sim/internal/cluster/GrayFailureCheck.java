@@ -188,7 +188,8 @@ final class GrayFailureCheck {
 
     private void checkClientsStay(SimHost<?> host, Member<?> member) {
         boolean sendsAway =
-                member.readiness().cause() != Readiness.Cause.NO_LEADER && member.isOutpaced();
+                member.readiness().cause() != Readiness.Cause.NO_LEADER
+                        && member.driver.monitor().isOutpaced();
         boolean inVain =
                 sendsAway && world.peers(host).stream().noneMatch(peer -> isBetter(peer, host));
         require(

@@ -19,15 +19,13 @@ public interface MachineStorage<R> {
         void crashPoint(DurableCase reached);
 
         /** Like {@link #crashPoint(DurableCase)}, for a point that no run is required to reach. */
-        default void crashPoint(String label) {}
+        void crashPoint(String label);
 
         /** Says that a restore has begun, after which a crash may leave an empty state. */
-        default void onStateDropped() {}
+        void onStateDropped();
 
         /** Whether the store has unreadable data now. */
-        default boolean isDamaged() {
-            return false;
-        }
+        boolean isDamaged();
 
         /** Draws how many of the unflushed writes survive a crash; often none or all. */
         default int drawSurviving(int unflushed) {

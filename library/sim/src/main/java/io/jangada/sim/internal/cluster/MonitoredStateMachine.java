@@ -66,10 +66,6 @@ public sealed class MonitoredStateMachine<R> implements StateMachine<R>
      */
     private @Nullable StreamDigest restoredDigest;
 
-    public MonitoredStateMachine(Workload<R> workload, InvariantOracle oracle, ServerId id) {
-        this(workload.machine(), workload, oracle, id);
-    }
-
     MonitoredStateMachine(
             StateMachine<R> machine, Workload<R> workload, InvariantOracle oracle, ServerId id) {
         this.machine = machine;
@@ -79,7 +75,7 @@ public sealed class MonitoredStateMachine<R> implements StateMachine<R>
     }
 
     /** Monitors a new machine of {@code workload}, and is timed if that is. */
-    static <R> MonitoredStateMachine<R> of(
+    public static <R> MonitoredStateMachine<R> of(
             Workload<R> workload, InvariantOracle oracle, ServerId id) {
         StateMachine<R> machine = workload.machine();
         return TimerForwarder.timersOf(machine) == null
@@ -112,10 +108,6 @@ public sealed class MonitoredStateMachine<R> implements StateMachine<R>
     /** Returns the digest of everything applied. */
     long state() {
         return state;
-    }
-
-    int clusterVersion() {
-        return clusterVersion;
     }
 
     /** Continues from a state that did not come from {@link #restorer}. */

@@ -73,7 +73,7 @@ final class ScriptedServer {
     private Raft start(long suspectFrom, long firstToken) {
         Entries whole = entriesOf(durable);
         long suspect = suspectFrom == 0 ? whole.last() + 1 : suspectFrom;
-        oracle.recovered(id, saved, whole, suspect);
+        oracle.recovered(id, saved, 0, whole, suspect);
         RecoveredState recovered =
                 RecoveredState.of(id, members, saved, whole, suspect, firstToken);
         Raft started = new Raft(recovered, settings, (min, ignored) -> min, Probes.NONE);

@@ -35,35 +35,6 @@ public record Setup(
         return voters < members;
     }
 
-    /** Returns a copy with {@code count} machines, and at most that many initial voters. */
-    public Setup withMembers(int count) {
-        return with(count, troubled, pace);
-    }
-
-    /** Returns a copy whose fault phase lasts {@code nanos} nanoseconds. */
-    public Setup lasting(long nanos) {
-        return with(members, nanos, pace);
-    }
-
-    /** Returns a copy with these latencies. */
-    public Setup withPace(Pace other) {
-        return with(members, troubled, other);
-    }
-
-    private Setup with(int count, long nanos, Pace other) {
-        return new Setup(
-                count,
-                Math.min(count, voters),
-                core,
-                limits,
-                applyLagMax,
-                proposalsMax,
-                nanos,
-                narrow,
-                snapshots,
-                other);
-    }
-
     /**
      * The latency ranges of a cluster, in nanoseconds. Each event draws its latency log-uniformly
      * between a minimum, which must be positive, and the corresponding maximum.

@@ -41,7 +41,7 @@ final class InvariantOracleTest {
     @BeforeEach
     void startAll() {
         for (ServerId id : List.of(ONE, TWO, THREE)) {
-            oracle.recovered(id, HardState.INITIAL, Entries.none(1), 0);
+            oracle.recovered(id, HardState.INITIAL, 0, Entries.none(1), 0);
         }
     }
 
@@ -119,7 +119,7 @@ final class InvariantOracleTest {
         oracle.sent(ONE, frame(COMMAND));
         becomeLeader(TWO, 2, 1);
         oracle.crashed(TWO);
-        oracle.recovered(TWO, new HardState(1, ONE), log(1), 0);
+        oracle.recovered(TWO, new HardState(1, ONE), 0, log(1), 0);
         assertThat(violatedInvariant()).isNull();
         assertThat(oracle.committed()).isEqualTo(1);
         assertThat(oracle.checks()).isPositive();
@@ -185,7 +185,7 @@ final class InvariantOracleTest {
     @Test
     void i3RejectsRecoveredEntryThatWasNeverAppended() {
         oracle.crashed(ONE);
-        oracle.recovered(ONE, new HardState(1, null), log(1), 0);
+        oracle.recovered(ONE, new HardState(1, null), 0, log(1), 0);
         assertThat(violatedInvariant()).isEqualTo("I3");
     }
 
@@ -240,7 +240,7 @@ final class InvariantOracleTest {
     void i6RejectsVoteLostInRestart() {
         saveHardState(TWO, new HardState(1, ONE));
         oracle.crashed(TWO);
-        oracle.recovered(TWO, new HardState(1, null), Entries.none(1), 0);
+        oracle.recovered(TWO, new HardState(1, null), 0, Entries.none(1), 0);
         assertThat(violatedInvariant()).isEqualTo("I6");
     }
 
@@ -288,7 +288,7 @@ final class InvariantOracleTest {
         becomeLeader(ONE, 1, 0);
         appendFirstEntry(ONE, Standing.LEADER, 1, COMMAND, 1);
         oracle.crashed(TWO);
-        oracle.recovered(TWO, new HardState(1, null), log(1), 1);
+        oracle.recovered(TWO, new HardState(1, null), 0, log(1), 1);
         commitAsLeader(ONE, 1, 1);
     }
 
@@ -320,7 +320,7 @@ final class InvariantOracleTest {
         appendFirstEntry(TWO, Standing.FOLLOWER, 1, COMMAND, 1);
         send(TWO, ONE, 1, 1, new Message.AppendAccepted(1, 1));
         oracle.crashed(TWO);
-        oracle.recovered(TWO, HardState.INITIAL, Entries.none(1), 0);
+        oracle.recovered(TWO, HardState.INITIAL, 0, Entries.none(1), 0);
         assertThat(violatedInvariant()).isEqualTo("I9");
     }
 
@@ -359,7 +359,7 @@ final class InvariantOracleTest {
         Status now = status(TWO, Standing.FOLLOWER, 1, 2, 0, 0);
         step(TWO, now, DUE, List.of(OTHER), append(2, 2, 1, false));
         oracle.crashed(TWO);
-        oracle.recovered(TWO, HardState.INITIAL, Entries.of(1, 1, Sizes.of(1, 1)), 1);
+        oracle.recovered(TWO, HardState.INITIAL, 0, Entries.of(1, 1, Sizes.of(1, 1)), 1);
         Entries sent = Entries.of(1, new long[] {1, 2}, Sizes.of(1, 1));
         Status then = status(TWO, Standing.FOLLOWER, 2, 2, 0, 0);
         step(TWO, then, DUE, List.of(COMMAND, OTHER), new Output.Append(1, sent, true, false));
@@ -503,7 +503,7 @@ final class InvariantOracleTest {
         step(THREE, now, DUE, List.of(), new Output.Send(TWO, accepted));
         restoreSnapshotOfFirstEntry(THREE, 3);
         oracle.crashed(THREE);
-        oracle.recovered(THREE, HardState.INITIAL, log(1), 0);
+        oracle.recovered(THREE, HardState.INITIAL, 0, log(1), 0);
         assertThat(violatedInvariant()).isNull();
     }
 }

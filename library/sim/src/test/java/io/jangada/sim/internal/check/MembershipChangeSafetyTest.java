@@ -42,7 +42,7 @@ final class MembershipChangeSafetyTest {
     @BeforeEach
     void leadAndCommit() {
         for (ServerId id : List.of(ONE, TWO, THREE, FOUR)) {
-            oracle.recovered(id, HardState.INITIAL, Entries.none(1), 0);
+            oracle.recovered(id, HardState.INITIAL, 0, Entries.none(1), 0);
         }
         becomeLeader(ONE, 1);
         append(ONE, 1, null);
@@ -131,7 +131,7 @@ final class MembershipChangeSafetyTest {
     @Test
     void i14RejectsChangeBeforeCommitInOwnTerm() {
         oracle.crashed(ONE);
-        oracle.recovered(ONE, HardState.INITIAL, Entries.of(1, 1, Sizes.of(1)), 2);
+        oracle.recovered(ONE, HardState.INITIAL, 0, Entries.of(1, 1, Sizes.of(1)), 2);
         committed = 0;
         becomeLeader(ONE, 1);
         append(ONE, 2, PAIR);

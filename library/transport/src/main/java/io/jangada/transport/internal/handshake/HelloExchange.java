@@ -108,7 +108,7 @@ public final class HelloExchange {
 
     private record Log(PeerDirectory peers, RateLimitedLog errors) implements HandshakeLog {
         Log(PeerDirectory peers) {
-            this(peers, new RateLimitedLog(LOG, Level.ERROR, ERROR_INTERVAL));
+            this(peers, new RateLimitedLog(LOG, Level.ERROR, ERROR_INTERVAL, System::nanoTime));
         }
 
         @Override

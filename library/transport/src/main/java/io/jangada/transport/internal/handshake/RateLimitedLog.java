@@ -30,17 +30,9 @@ public final class RateLimitedLog {
     /** The lasting conditions, in the order in which they were last logged. */
     private final LinkedHashMap<String, LogLimiter> conditions = new LinkedHashMap<>();
 
-    public RateLimitedLog(Logger log) {
-        this(log, Runnable::run, "");
-    }
-
     /** {@code writer} runs the calls of the logger, which may block. */
     public RateLimitedLog(Logger log, Executor writer, String prefix) {
         this(log, Level.WARNING, Duration.ofSeconds(1), System::nanoTime, writer, prefix);
-    }
-
-    RateLimitedLog(Logger log, Level level, Duration interval) {
-        this(log, level, interval, System::nanoTime);
     }
 
     RateLimitedLog(Logger log, Level level, Duration interval, LongSupplier clock) {

@@ -4,6 +4,7 @@ import io.grpc.Status;
 import io.jangada.node.internal.advice.LogText;
 import io.jangada.transport.Address;
 import io.jangada.transport.internal.socket.HostResolver;
+import io.jangada.transport.internal.text.ExceptionMessages;
 
 import java.io.IOException;
 import java.net.ConnectException;
@@ -68,10 +69,7 @@ public final class CallFailure extends IOException {
     }
 
     static String rootMessage(Throwable failure) {
-        Throwable root = failure;
-        while (root.getCause() != null) {
-            root = root.getCause();
-        }
+        Throwable root = ExceptionMessages.root(failure);
         return Objects.requireNonNullElse(root.getMessage(), root.toString());
     }
 

@@ -42,13 +42,9 @@ public final class ClientChannels implements AutoCloseable {
         return sockets.loop();
     }
 
-    /** Sends a request. The future fails with a {@link CallFailure}. */
-    public CompletableFuture<Bytes> call(Address address, Bytes request, Duration timeout) {
-        return call(address, request, timeout, timeout, partial -> {});
-    }
-
     /**
-     * Sends a request that may get {@link PartialResponses}.
+     * Sends a request that may get {@link PartialResponses}. The future fails with a {@link
+     * CallFailure}.
      *
      * @param silenceMax how long the port may send nothing, not even a heartbeat
      */

@@ -4,7 +4,6 @@ import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Server;
-import io.grpc.ServerBuilder;
 import io.grpc.ServerCall;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
@@ -13,7 +12,6 @@ import io.jangada.transport.internal.codec.StreamMessage;
 
 import org.jspecify.annotations.Nullable;
 
-import java.io.IOException;
 import java.net.SocketAddress;
 import java.security.cert.X509Certificate;
 import java.util.Map;
@@ -22,10 +20,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /** A port on a server of grpc-java. */
 public record GrpcServer(Server server) implements SocketHandle {
-    static GrpcServer start(ServerBuilder<?> builder, Map<String, StreamHandler> handlers)
-            throws IOException {
-        return new GrpcServer(builder.addService(service(handlers)).build().start());
-    }
 
     /** The keys are the full names of the methods of one service. */
     public static ServerServiceDefinition service(Map<String, StreamHandler> handlers) {

@@ -7,7 +7,6 @@ import io.grpc.ServerBuilder;
 import io.jangada.transport.Address;
 import io.jangada.transport.PeerTls;
 import io.jangada.transport.TransportSettings;
-import io.jangada.transport.internal.codec.FrameBatch;
 import io.jangada.transport.internal.protocol.PeerProtocol;
 
 import org.jspecify.annotations.Nullable;
@@ -33,23 +32,6 @@ public final class GrpcSockets {
 
     private GrpcSockets() {}
 
-    static PeerConnection connect(
-            TransportSettings settings, Address address, ScheduledExecutorService loop) {
-        return new GrpcConnection(
-                peerChannelBuilder(settings, address, loop).build(),
-                FrameBatch.messageBytesMax(settings.limits()));
-    }
-
-    static PeerConnection connectToSeed(
-            Address address,
-            @Nullable PeerTls tls,
-            Duration connectTimeout,
-            ScheduledExecutorService loop) {
-        return new GrpcConnection(
-                channelBuilder(address, tls, connectTimeout, loop).directExecutor().build(),
-                SEED_RESPONSE_BYTES_MAX);
-    }
-
     /** Returns the certificate of the other end, or null if it has shown none. */
     public static @Nullable X509Certificate certificateOf(@Nullable SSLSession session) {
         try {
@@ -68,12 +50,6 @@ public final class GrpcSockets {
                             + " requires TLS, but no peer certificates are configured");
         }
         return address.tls() ? tls : null;
-    }
-
-    public static ServerBuilder<?> serverBuilder(
-            TransportSettings settings, ShadedPeerSockets sockets) {
-        return harden(ChunkCounter.install(sockets.newServerBuilder(settings)))
-                .maxInboundMessageSize(FrameBatch.messageBytesMax(settings.limits()));
     }
 
     /** Adds the limits and timeouts that the peer port and the client port share. */

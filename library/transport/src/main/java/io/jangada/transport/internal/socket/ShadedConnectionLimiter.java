@@ -34,11 +34,6 @@ final class ShadedConnectionLimiter extends ChannelInboundHandlerAdapter {
     private final Set<SocketAddress> surplus = ConcurrentHashMap.newKeySet();
     private final LogLimiter warnings = new LogLimiter(1, Duration.ofSeconds(10), System::nanoTime);
 
-    /** For a peer port. */
-    ShadedConnectionLimiter(int max) {
-        this(max, 0, "the peer port has reached its limit of " + max + " connections");
-    }
-
     ShadedConnectionLimiter(int max, int surplusMax, String refusal) {
         this.max = max;
         this.surplusMax = surplusMax;

@@ -35,6 +35,7 @@ import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import io.jangada.transport.Address;
 import io.jangada.transport.PeerTls;
 import io.jangada.transport.TransportSettings;
+import io.jangada.transport.internal.codec.FrameBatch;
 
 import org.jspecify.annotations.Nullable;
 
@@ -101,12 +102,15 @@ public final class ShadedPeerSockets implements TransportSockets {
     @Override
     public SocketHandle listen(TransportSettings settings, Map<String, StreamHandler> handlers)
             throws IOException {
-        return GrpcServer.start(configureServer(settings).addServices(otherServices), handlers);
+        ServerBuilder<?> builder = configureServer(settings).addServices(otherServices);
+        return new GrpcServer(builder.addService(GrpcServer.service(handlers)).build().start());
     }
 
     /** Returns a builder that lacks only the services. */
     public ServerBuilder<?> configureServer(TransportSettings settings) {
-        ServerBuilder<?> server = GrpcSockets.serverBuilder(settings, this);
+        ServerBuilder<?> server =
+                GrpcSockets.harden(ChunkCounter.install(newServerBuilder(settings)))
+                        .maxInboundMessageSize(FrameBatch.messageBytesMax(settings.limits()));
         if (settings.listen().getFirst().tls()) {
             // gRPC computes TLS handshakes on the server's executor, which the calls leave again.
             server.executor(loops).callExecutor(ShadedPeerSockets::directCallExecutor);
@@ -117,13 +121,19 @@ public final class ShadedPeerSockets implements TransportSockets {
     @Override
     public PeerConnection connect(
             TransportSettings settings, Address address, ScheduledExecutorService loop) {
-        return GrpcSockets.connect(settings, address, loop);
+        return new GrpcConnection(
+                GrpcSockets.peerChannelBuilder(settings, address, loop).build(),
+                FrameBatch.messageBytesMax(settings.limits()));
     }
 
     @Override
     public PeerConnection connectToSeed(
             Address address, @Nullable PeerTls tls, Duration connectTimeout) {
-        return GrpcSockets.connectToSeed(address, tls, connectTimeout, nextEventLoop());
+        return new GrpcConnection(
+                GrpcSockets.channelBuilder(address, tls, connectTimeout, nextEventLoop())
+                        .directExecutor()
+                        .build(),
+                GrpcSockets.SEED_RESPONSE_BYTES_MAX);
     }
 
     static Executor directCallExecutor(ServerCall<?, ?> call, Metadata headers) {
@@ -159,8 +169,10 @@ public final class ShadedPeerSockets implements TransportSockets {
                     sslContext(
                             SslContextBuilder.forServer(tls.serves()).clientAuth(clientAuth), tls));
         }
+        int max = settings.limits().connectionsMax();
         ShadedConnectionLimiter limiter =
-                new ShadedConnectionLimiter(settings.limits().connectionsMax());
+                new ShadedConnectionLimiter(
+                        max, 0, "the peer port has reached its limit of " + max + " connections");
         return builder.bossEventLoopGroup(loops)
                 .workerEventLoopGroup(raftLoop)
                 .channelFactory(() ->

@@ -51,7 +51,9 @@ final class ClientCallServerTest {
 
     private CompletableFuture<Bytes> call(Bytes request, Duration timeout) {
         return CompletableFuture.completedFuture(request)
-                .thenComposeAsync(sent -> channels.call(address, sent, timeout), channels.loop());
+                .thenComposeAsync(
+                        sent -> channels.call(address, sent, timeout, timeout, _ -> {}),
+                        channels.loop());
     }
 
     private void assertFails(int bytes, Duration timeout, Code code, boolean mayHaveRun) {
@@ -241,7 +243,13 @@ final class ClientCallServerTest {
                 var _ =
                         leaving.loop()
                                 .submit(() ->
-                                        leaving.call(address, zeros(FREE / 2), PATIENCE).isDone());
+                                        leaving.call(
+                                                        address,
+                                                        zeros(FREE / 2),
+                                                        PATIENCE,
+                                                        PATIENCE,
+                                                        _ -> {})
+                                                .isDone());
                 received.join();
             }
             assertFails(FREE / 2, PATIENCE, Code.RESOURCE_EXHAUSTED, false);

@@ -96,7 +96,7 @@ final class ShadedIoPacerTest {
                         .workerEventLoopGroup(loops)
                         .channelFactory(() ->
                                 ShadedPeerSockets.newServerChannel(
-                                        address, new ShadedConnectionLimiter(1), loops))
+                                        address, new ShadedConnectionLimiter(1, 0, "full"), loops))
                         .build()
                         .start();
         ManagedChannel dialed =

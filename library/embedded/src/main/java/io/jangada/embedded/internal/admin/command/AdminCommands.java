@@ -22,14 +22,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 
 /** Runs one command of {@code jangada raft}. Its methods block. */
-public final class AdminCommands {
-    private final GroupLookup groups;
-    private final AdminRequest request;
-
-    private AdminCommands(GroupLookup groups, AdminRequest request) {
-        this.groups = groups;
-        this.request = request;
-    }
+public record AdminCommands(GroupLookup groups, AdminRequest request) {
 
     public static List<AdminRow> execute(
             GroupLookup groups, AdminRequest request, AdminCallService.ResponseSink responses)

@@ -19,7 +19,7 @@ final class CodecFit {
      */
     static void require(
             long group, RunningMember<?> replica, String self, String to, CodecSupport target) {
-        PeerCodecs codecs = replica.codecs();
+        PeerCodecs codecs = replica.node().codecs();
         GroupCoordinator.requireOneCodec(
                 group, List.of(self, to), List.of(codecs.own().name(), target.name()));
         ServerId onTarget = MovePlan.memberAt(replica.node().members(), to);

@@ -1,6 +1,5 @@
 package io.jangada.embedded.internal.group.coordination;
 
-import io.jangada.embedded.FailureReason;
 import io.jangada.embedded.RaftException;
 import io.jangada.embedded.internal.PeerUrls;
 import io.jangada.embedded.internal.group.coordination.HostRequest.Response;
@@ -130,6 +129,6 @@ public record GroupCoordinator(HostSettings settings, HostCalls calls) {
     }
 
     public static RaftException invalid(long group, String why) {
-        return RaftExceptions.of(FailureReason.INVALID, "group " + group + " " + why);
+        return RaftExceptions.invalid("group " + group + " " + why);
     }
 }

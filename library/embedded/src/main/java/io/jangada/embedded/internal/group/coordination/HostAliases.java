@@ -1,6 +1,5 @@
 package io.jangada.embedded.internal.group.coordination;
 
-import io.jangada.embedded.FailureReason;
 import io.jangada.embedded.internal.PeerUrls;
 import io.jangada.embedded.internal.member.RaftExceptions;
 
@@ -32,8 +31,7 @@ public final class HostAliases {
         for (String other : known) {
             if (PeerUrls.parse(other).socket().getPort() == port
                     && !Collections.disjoint(resolve(url), resolve(other))) {
-                throw RaftExceptions.of(
-                        FailureReason.INVALID,
+                throw RaftExceptions.invalid(
                         "host %s must be named by this address, not by %s"
                                 .formatted(PeerUrls.toAddress(other), PeerUrls.toAddress(url)));
             }

@@ -93,7 +93,7 @@ public final class HostLeadership {
 
     public static boolean canHandOver(RunningMember<?> replica) {
         NodeRuntime<?> node = replica.node();
-        return !replica.hasFailed()
+        return !replica.events().hasFailed()
                 && node.status().role() == Standing.LEADER
                 && node.members().voters().size() > 1;
     }

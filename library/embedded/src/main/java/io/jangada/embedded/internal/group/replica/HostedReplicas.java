@@ -207,7 +207,7 @@ public final class HostedReplicas<R> {
             return opener.probeCodec(wanted, storage.files().probe(group));
         }
         RunningMember<R> node = nodes.get(group);
-        return node == null ? CodecSupport.UNKNOWN : node.codecs().own();
+        return node == null ? CodecSupport.UNKNOWN : node.node().codecs().own();
     }
 
     private void check(CatalogEntry wanted) throws IOException {
@@ -233,7 +233,8 @@ public final class HostedReplicas<R> {
     private CatalogEntry inspect(long group) {
         CatalogEntry entry = describe(group);
         return entry.isLive() && whenReleased(group).isDone()
-                ? entry.withClusterId(new ReplicaDirectory(storage, group).readClusterId())
+                ? entry.withClusterId(
+                        new ReplicaDirectory(storage, group, Runnable::run).readClusterId())
                 : entry;
     }
 
@@ -424,7 +425,7 @@ public final class HostedReplicas<R> {
                     wasAbsent ? CatalogEntry.State.STALE : CatalogEntry.State.REMOVED);
             deleteUnlisted(group);
             opener.log(group).log(Level.INFO, "deleted the replica that the group has removed");
-        } else if (node.hasFailed()) {
+        } else if (node.events().hasFailed()) {
             stop(group, "has failed");
         } else if (opener.leadership().isDraining()) {
             var _ = opener.leadership().handOver(group, node, gate);

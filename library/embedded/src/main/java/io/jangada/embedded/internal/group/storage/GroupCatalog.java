@@ -316,12 +316,9 @@ public final class GroupCatalog {
     /**
      * Leaves a tombstone for the replica {@code seen}, unless another has taken its place. Throws
      * if it has become live since, because it may be a voter by now.
+     *
+     * @param tombstone {@code REMOVED} or {@code STALE}
      */
-    public void remove(CatalogEntry seen) throws IOException {
-        remove(seen, State.REMOVED);
-    }
-
-    /** Like {@link #remove(CatalogEntry)}, with the state {@code REMOVED} or {@code STALE}. */
     public void remove(CatalogEntry seen, State tombstone) throws IOException {
         CatalogEntry present = get(seen.group());
         if (present.hasReplica()

@@ -32,11 +32,6 @@ public final class ReplicaDirectory extends LibraryDirectory {
     private boolean isNew;
     private @Nullable DeferredSyncDisk unsynced;
 
-    /** For a replica whose member does not start. */
-    public ReplicaDirectory(HostStorage storage, long group) {
-        this(storage, group, Runnable::run);
-    }
-
     public ReplicaDirectory(HostStorage storage, long group, Executor writeExecutor) {
         super(storage.files().replica(group));
         this.storage = storage;

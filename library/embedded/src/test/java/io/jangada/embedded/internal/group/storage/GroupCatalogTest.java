@@ -43,7 +43,7 @@ class GroupCatalogTest {
             List.of(
                     catalog -> catalog.reserve(FOUNDER),
                     catalog -> catalog.markLive(7, FOUNDER.record()),
-                    catalog -> catalog.remove(catalog.get(7)),
+                    catalog -> catalog.remove(catalog.get(7), CatalogEntry.State.REMOVED),
                     catalog -> catalog.reserve(JOINER),
                     catalog -> catalog.markLive(7, JOINER.record()),
                     catalog -> catalog.delete(JOINER),
@@ -136,9 +136,9 @@ class GroupCatalogTest {
     @Test
     void lateJoinIsRefusedBehindALaterTombstone() throws IOException {
         GroupCatalog catalog = after(5);
-        catalog.remove(catalog.get(7));
+        catalog.remove(catalog.get(7), CatalogEntry.State.REMOVED);
         catalog.reserve(CatalogEntry.wanted(7, 2, record(1, 101, Mode.JOINED)));
-        catalog.remove(catalog.get(7));
+        catalog.remove(catalog.get(7), CatalogEntry.State.REMOVED);
         assertThatThrownBy(() -> catalog.reserve(JOINER)).hasMessageContaining("has changed");
     }
 
@@ -146,7 +146,7 @@ class GroupCatalogTest {
     void lateRemovalAndDeletionSpareASuccessor() throws IOException {
         CatalogEntry first = after(2).get(7);
         GroupCatalog catalog = after(LIFE.size());
-        catalog.remove(first);
+        catalog.remove(first, CatalogEntry.State.REMOVED);
         catalog.delete(first);
         assertThat(catalog.get(7).state()).isEqualTo(State.LIVE);
 
@@ -176,9 +176,9 @@ class GroupCatalogTest {
         catalog.reserve(founder(8));
         assertThatThrownBy(() -> catalog.reserve(founder(9)))
                 .hasMessageContaining("limit of 2 groups");
-        catalog.remove(catalog.get(8));
+        catalog.remove(catalog.get(8), CatalogEntry.State.REMOVED);
         catalog.reserve(founder(9));
-        catalog.remove(catalog.get(9));
+        catalog.remove(catalog.get(9), CatalogEntry.State.REMOVED);
         assertThatThrownBy(() -> catalog.reserve(founder(10)))
                 .hasMessageContaining("limit of 3 group ids");
         assertThatThrownBy(() -> catalog.delete(founder(10)))
@@ -189,7 +189,8 @@ class GroupCatalogTest {
     void removalOfAReservationSparesTheReplicaOnceItIsLive() throws IOException {
         CatalogEntry reserved = after(4).get(7);
         GroupCatalog catalog = after(5);
-        assertThatThrownBy(() -> catalog.remove(reserved)).hasMessageContaining("has changed");
+        assertThatThrownBy(() -> catalog.remove(reserved, CatalogEntry.State.REMOVED))
+                .hasMessageContaining("has changed");
         assertThat(open().get(7).state()).isEqualTo(State.LIVE);
     }
 }
