@@ -215,7 +215,7 @@ public final class CommandRunner {
                         .save(file, format, flags.isEnabled("--local"));
             }
             case "lock", "elect" -> {
-                return new LockCommands(flags, printer, console).run(command, client());
+                return new LockCommands(flags, printer).run(command, client());
             }
             case "endpoint", "defrag" -> {
                 return runEndpointCommand() ? EXIT_SUCCESS : EXIT_FAILURE;
@@ -242,9 +242,7 @@ public final class CommandRunner {
             return true;
         }
         long id = commands.parseMemberId();
-        if (!settings.format().equals("simple")) {
-            throw new CommandException(settings.format() + " not supported as output format");
-        }
+        settings.requireFormat("simple");
         Client patient =
                 client().withTimeout(settings.commandTimeout().plus(CanStopCommand.CHECK_TIME));
         return new CanStopCommand(patient, settings.endpoints(), console).run(id);
@@ -312,13 +310,10 @@ public final class CommandRunner {
         long to =
                 CommandFlags.parseMemberId(
                         flags.onlyArgument("move-leader command needs 1 argument"));
-        String format = settings.format();
-        if (!List.of("simple", "json", "protobuf").contains(format)) {
-            throw new CommandException(format + " not supported as output format");
-        }
+        settings.requireFormat("simple", "json", "protobuf");
         long from = new EndpointCommands(client(), settings.endpoints(), console).moveLeader(to);
         console.out(
-                switch (format) {
+                switch (settings.format()) {
                     case "json" -> "{}\n";
                     case "protobuf" -> "";
                     default -> "Leadership transferred from %x to %x\n".formatted(from, to);

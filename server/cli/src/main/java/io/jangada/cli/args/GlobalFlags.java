@@ -250,4 +250,11 @@ public record GlobalFlags(
         return new CommandException(
                 CommandFlags.invalidArgumentMessage(text, "--" + flag, "time: " + reason));
     }
+
+    /** Fails unless {@code --write-out} is one of {@code supported}. */
+    public void requireFormat(String... supported) {
+        if (!List.of(supported).contains(format())) {
+            throw new CommandException(format() + " not supported as output format");
+        }
+    }
 }

@@ -24,9 +24,7 @@ public record BackupNowCommand(CommandFlags flags, GlobalFlags settings, Command
 
     public void run(Client client) {
         flags.requireArguments(0, "backup now command accepts no arguments");
-        if (!settings.format().equals("simple")) {
-            throw new CommandException(settings.format() + " not supported as output format");
-        }
+        settings.requireFormat("simple");
         Duration timeout =
                 settings.commandTimeoutSet() ? settings.commandTimeout() : DEFAULT_TIMEOUT;
         BackupNowRequest request =

@@ -119,9 +119,8 @@ public record CheckCommands(
      * Runs the load. Deletes the keys if interrupted, because the next check refuses to start while
      * they exist.
      */
-    @SuppressWarnings("try") // The resource is only held.
     private WriteLoadGenerator.Statistics generateLoad(Plan plan) throws InterruptedException {
-        try (ShutdownHook ignored = ShutdownHook.interruptingCommand()) {
+        try (ShutdownHook _ = ShutdownHook.interruptingCommand()) {
             return WriteLoadGenerator.run(client, plan);
         } catch (InterruptedException stopped) {
             delete(client.withTimeout(INTERRUPTED_CLEANUP_TIMEOUT), plan.prefix());

@@ -5,7 +5,6 @@ import com.google.protobuf.ByteString;
 import io.jangada.cli.args.CommandFlags;
 import io.jangada.cli.output.ResultPrinter;
 import io.jangada.cli.text.ByteText;
-import io.jangada.cli.text.CommandConsole;
 import io.jangada.cli.text.CommandException;
 import io.jangada.client.CallException;
 import io.jangada.client.Client;
@@ -25,8 +24,7 @@ import java.util.concurrent.ExecutionException;
  * Runs {@code lock} and {@code elect}, which hold a lock or leadership until they are interrupted
  * or their child program exits.
  */
-@SuppressWarnings("try") // The shutdown hooks are only held.
-public record LockCommands(CommandFlags flags, ResultPrinter printer, CommandConsole console) {
+public record LockCommands(CommandFlags flags, ResultPrinter printer) {
 
     /** Validates the arguments before it sends any request. Returns the exit status. */
     public int run(String command, Client client) throws InterruptedException {
@@ -46,7 +44,7 @@ public record LockCommands(CommandFlags flags, ResultPrinter printer, CommandCon
             return runProgram(program, lock);
         }
         try (lock;
-                ShutdownHook ignored = ShutdownHook.register(lock::close)) {
+                ShutdownHook _ = ShutdownHook.register(lock::close)) {
             printKey(client, lock.key());
             throw awaitLoss(lock.lost(), "session expired");
         }
@@ -57,7 +55,7 @@ public record LockCommands(CommandFlags flags, ResultPrinter printer, CommandCon
      * shutdown waits for it before the lock is released.
      */
     private static int runProgram(List<String> program, Lock lock) throws InterruptedException {
-        try (ShutdownHook ignored = ShutdownHook.awaitingCommand();
+        try (ShutdownHook _ = ShutdownHook.awaitingCommand();
                 lock) {
             return ChildProcess.run(
                     program,
@@ -86,7 +84,7 @@ public record LockCommands(CommandFlags flags, ResultPrinter printer, CommandCon
         }
         String proposal = ByteText.decode(arguments.getLast());
         try (Lead lead = client.campaign(name, proposal, ttlSeconds(60));
-                ShutdownHook ignored = ShutdownHook.register(lead::close)) {
+                ShutdownHook _ = ShutdownHook.register(lead::close)) {
             printKey(client, lead.key());
             throw awaitLoss(lead.lost(), "elect: session expired");
         }

@@ -70,9 +70,7 @@ public record RecoverCommand(
     }
 
     private void validate() {
-        if (!settings.format().equals("simple")) {
-            throw new CommandException(settings.format() + " not supported as output format");
-        }
+        settings.requireFormat("simple");
         if (!hasEndpoints()
                 && flags.arguments().isEmpty()
                 && !flags.values().containsKey("--use")) {

@@ -35,9 +35,7 @@ public record StandbyCommands(
 
     /** Returns false if the standby needs an operator, or differs from its source. */
     public boolean run(String command) throws InterruptedException {
-        if (!isJson() && !settings.format().equals("simple")) {
-            throw new CommandException(settings.format() + " not supported as output format");
-        }
+        settings.requireFormat("simple", "json");
         try {
             return command.equals("rejoin") ? rejoin() : runWithoutArguments(command);
         } catch (CallException failure) {

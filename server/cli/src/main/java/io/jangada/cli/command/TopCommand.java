@@ -57,9 +57,7 @@ public final class TopCommand {
     /** Checks the flags, before any request is sent. */
     public TopCommand(CommandFlags flags, GlobalFlags settings, CommandConsole console) {
         flags.requireArguments(0, "top command accepts no arguments");
-        if (!List.of("simple", "table", "json").contains(settings.format())) {
-            throw new CommandException(settings.format() + " not supported as output format");
-        }
+        settings.requireFormat("simple", "table", "json");
         this.console = console;
         order = parseOrder(flags.text("--sort-by", "requests"));
         depth = parseCount(flags, "--depth", 2, DEPTH_MAX);

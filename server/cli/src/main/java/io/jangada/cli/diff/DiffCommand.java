@@ -58,14 +58,11 @@ public final class DiffCommand {
         this.connector = connector;
         this.out = new LineBuffer(console);
         this.range = parseRange(flags);
+        settings.requireFormat("simple", "json");
         this.printer =
-                switch (settings.format()) {
-                    case "simple" -> new DiffPrinter.Simple(new PairText(settings.hex()));
-                    case "json" -> new DiffPrinter.Json();
-                    default ->
-                            throw new CommandException(
-                                    settings.format() + " not supported as output format");
-                };
+                settings.format().equals("json")
+                        ? new DiffPrinter.Json()
+                        : new DiffPrinter.Simple(new PairText(settings.hex()));
     }
 
     private static Range parseRange(CommandFlags flags) {

@@ -16,28 +16,14 @@ import java.util.List;
  * revision. Otherwise the same transaction reads the keys, and the writer sends it again without
  * those that have changed. This also makes a transaction safe to repeat.
  */
-final class GuardedWriter {
+record GuardedWriter(
+        Client client,
+        RevertOptions options,
+        DeletedKeys deleted,
+        RevertPrinter printer,
+        RevertTotals totals) {
     /** How often a transaction is sent while its outcome stays unknown. */
     private static final int ATTEMPTS_MAX = 3;
-
-    private final Client client;
-    private final RevertOptions options;
-    private final DeletedKeys deleted;
-    private final RevertPrinter printer;
-    private final RevertTotals totals;
-
-    GuardedWriter(
-            Client client,
-            RevertOptions options,
-            DeletedKeys deleted,
-            RevertPrinter printer,
-            RevertTotals totals) {
-        this.deleted = deleted;
-        this.client = client;
-        this.options = options;
-        this.printer = printer;
-        this.totals = totals;
-    }
 
     void write(List<KeyWrite> writes) throws InterruptedException {
         List<KeyWrite> pending = new ArrayList<>();

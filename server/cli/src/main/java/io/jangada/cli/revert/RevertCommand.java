@@ -40,14 +40,11 @@ public final class RevertCommand {
         this.environment = environment;
         this.console = console;
         this.range = Range.prefix(options.prefix());
+        settings.requireFormat("simple", "json");
         this.printer =
-                switch (settings.format()) {
-                    case "simple" -> new SimpleRevertPrinter(console, options, settings.hex());
-                    case "json" -> new JsonRevertPrinter(console);
-                    default ->
-                            throw new CommandException(
-                                    settings.format() + " not supported as output format");
-                };
+                settings.format().equals("json")
+                        ? new JsonRevertPrinter(console)
+                        : new SimpleRevertPrinter(console, options, settings.hex());
     }
 
     /** Returns the exit status. */
