@@ -17,22 +17,12 @@ import java.util.concurrent.CompletableFuture;
  * The two halves of a planned promotion within one session. Whatever takes long comes before the
  * fence, because no cluster takes writes between the fence and the fork.
  */
-final class PlannedPromotion {
+record PlannedPromotion(SessionLink link, SourceMonitor monitor, MetadataSync metadata) {
     private static final Duration CATCH_UP_POLL = Duration.ofMillis(2);
     private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(30);
 
     /** The source is fenced only while the standby trails it by less than this. */
     private static final Duration LAG_MAX = Duration.ofMillis(500);
-
-    private final SessionLink link;
-    private final SourceMonitor monitor;
-    private final MetadataSync metadata;
-
-    PlannedPromotion(SessionLink link, SourceMonitor monitor, MetadataSync metadata) {
-        this.link = link;
-        this.monitor = monitor;
-        this.metadata = metadata;
-    }
 
     /** Returns the fork of a promotion that happens now. */
     static Fork newFork(FollowContext context, long token) {

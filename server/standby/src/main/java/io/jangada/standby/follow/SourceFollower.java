@@ -16,7 +16,6 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /**
  * The agent that follows the source while its member leads a standby, one session at a time. Its
@@ -252,7 +251,7 @@ public final class SourceFollower implements Agent, AutoCloseable {
      * leaves the outcome open.
      */
     public CompletableFuture<Void> promote(PromotionMode mode) {
-        return onLoop(() -> {
+        return loop.call(() -> {
             CompletableFuture<Void> promoted =
                     machine.state().phase() == Phase.PROMOTED && !machine.isStandby()
                             ? Scope.done()
@@ -265,7 +264,7 @@ public final class SourceFollower implements Agent, AutoCloseable {
 
     /** Undoes a planned promotion that has not happened yet. Call it on the leader. */
     public CompletableFuture<Void> cancelPromotion() {
-        return onLoop(() -> {
+        return loop.call(() -> {
             StandbyState state = machine.state();
             if (!state.isStandby()) {
                 throw state.fence().isRaised()
@@ -276,23 +275,6 @@ public final class SourceFollower implements Agent, AutoCloseable {
             }
             return requirePromoter().cancel();
         });
-    }
-
-    private CompletableFuture<Void> onLoop(Supplier<CompletableFuture<Void>> request) {
-        CompletableFuture<Void> result = new CompletableFuture<>();
-        loop.execute(() -> {
-            CompletableFuture<?> _ =
-                    Scope.done()
-                            .thenCompose(_ -> request.get())
-                            .whenComplete((_, thrown) -> {
-                                boolean _ =
-                                        thrown == null
-                                                ? result.complete(null)
-                                                : result.completeExceptionally(
-                                                        StandbyException.of(thrown));
-                            });
-        });
-        return result;
     }
 
     private Promoter requirePromoter() {

@@ -34,20 +34,7 @@ final class StandbyVerifier {
 
     /** Any thread may call this. Callers that overlap share one comparison. */
     CompletableFuture<Verification> verify() {
-        CompletableFuture<Verification> result = new CompletableFuture<>();
-        loop.execute(() -> {
-            CompletableFuture<?> _ =
-                    Scope.done()
-                            .thenCompose(_ -> start())
-                            .whenComplete((verification, thrown) -> {
-                                if (thrown == null) {
-                                    result.complete(verification);
-                                } else {
-                                    result.completeExceptionally(StandbyException.of(thrown));
-                                }
-                            });
-        });
-        return result;
+        return loop.call(this::start);
     }
 
     private CompletableFuture<Verification> start() {

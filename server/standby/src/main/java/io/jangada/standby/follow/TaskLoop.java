@@ -2,10 +2,13 @@ package io.jangada.standby.follow;
 
 import io.jangada.node.internal.runtime.Agent;
 import io.jangada.node.internal.runtime.Clock;
+import io.jangada.standby.source.StandbyException;
 
 import java.util.PriorityQueue;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Supplier;
 
 /** The tasks and timers of one {@link Agent}, which run in its turns. */
 final class TaskLoop {
@@ -36,6 +39,27 @@ final class TaskLoop {
     void execute(Runnable task) {
         tasks.add(task);
         wake.run();
+    }
+
+    /**
+     * Starts a request on the loop. It fails only with a {@link StandbyException}. Any thread may
+     * call this.
+     */
+    <T> CompletableFuture<T> call(Supplier<CompletableFuture<T>> request) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        execute(() -> {
+            var _ =
+                    CompletableFuture.completedFuture(request)
+                            .thenCompose(Supplier::get)
+                            .whenComplete((value, thrown) -> {
+                                if (thrown == null) {
+                                    result.complete(value);
+                                } else {
+                                    result.completeExceptionally(StandbyException.of(thrown));
+                                }
+                            });
+        });
+        return result;
     }
 
     void schedule(long delayNanos, Runnable task) {

@@ -9,7 +9,8 @@ package io.jangada.standby.state;
  * @param isActive false once it has been given up
  * @param isSwitchover whether the source is to follow this cluster afterwards
  */
-public record Attempt(long fenceId, boolean isActive, boolean isSwitchover) {
+public record Attempt(long fenceId, boolean isActive, boolean isSwitchover)
+        implements StandbyState.Part {
     public static final Attempt NONE = new Attempt(0, false, false);
 
     private static final int COUNTER_BITS = 16;

@@ -14,7 +14,8 @@ public record Promotion(
         long firstRevision,
         boolean isForced,
         long timeMillis,
-        OldSource oldSource) {
+        OldSource oldSource)
+        implements StandbyState.Part {
     public static final Promotion NONE = ofVersion3(0, 0);
 
     /**

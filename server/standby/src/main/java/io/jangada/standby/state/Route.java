@@ -10,7 +10,8 @@ import java.util.List;
  * @param historyId a history that the assigned source must have; 0 for none
  * @param members the client URLs that the source's members advertise
  */
-public record Route(String assigned, long historyId, List<String> members) {
+public record Route(String assigned, long historyId, List<String> members)
+        implements StandbyState.Part {
     public static final Route NONE = new Route("", 0, List.of());
 
     public Route {

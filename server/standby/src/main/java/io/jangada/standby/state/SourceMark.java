@@ -10,7 +10,8 @@ package io.jangada.standby.state;
  *     milliseconds since 1970; 0 if no such time is known
  */
 public record SourceMark(
-        long clusterId, long revision, long term, long logSurplus, long syncedMillis) {
+        long clusterId, long revision, long term, long logSurplus, long syncedMillis)
+        implements StandbyState.Part {
     public static final SourceMark NONE = new SourceMark(0, 0, 0, Long.MIN_VALUE, 0);
 
     /** The mark of a source of which only this is known. */

@@ -37,6 +37,10 @@ public record StandbyState(
                     Attempt.NONE,
                     Fence.NONE);
 
+    /** A component that {@link #with} replaces. */
+    sealed interface Part
+            permits SourceMark, AuthStamp, Transfer, Promotion, Route, Attempt, Fence {}
+
     /** The position of a constant is stored. */
     public enum Phase {
         NONE,
@@ -50,7 +54,7 @@ public record StandbyState(
      *
      * @param id the log index of the first piece
      */
-    public record Transfer(long id, int pieces, boolean isCopy) {
+    public record Transfer(long id, int pieces, boolean isCopy) implements Part {
         public static final Transfer NONE = new Transfer(0, 0, false);
     }
 
@@ -83,20 +87,12 @@ public record StandbyState(
     }
 
     StandbyState claimed(long newToken, String newSource) {
-        Phase next = phase == Phase.NONE ? Phase.FOLLOWING : phase;
-        return new StandbyState(
-                next,
+        return with(
+                phase == Phase.NONE ? Phase.FOLLOWING : phase,
                 newToken,
                 newSource,
                 hasCopy,
-                mark,
-                auth,
-                transfer,
-                stopReason,
-                promotion,
-                route,
-                attempt,
-                fence);
+                stopReason);
     }
 
     /** Keeps nothing of the previous source, but for the counter of the fences. */
@@ -116,124 +112,42 @@ public record StandbyState(
                 Fence.NONE);
     }
 
-    StandbyState with(Transfer next) {
+    /** Replaces the component that has the type of {@code part}. */
+    StandbyState with(Part part) {
         return new StandbyState(
                 phase,
                 token,
                 source,
                 hasCopy,
-                mark,
-                auth,
-                next,
+                part instanceof SourceMark next ? next : mark,
+                part instanceof AuthStamp next ? next : auth,
+                part instanceof Transfer next ? next : transfer,
                 stopReason,
-                promotion,
-                route,
-                attempt,
-                fence);
-    }
-
-    StandbyState with(SourceMark next) {
-        return new StandbyState(
-                phase,
-                token,
-                source,
-                hasCopy,
-                next,
-                auth,
-                transfer,
-                stopReason,
-                promotion,
-                route,
-                attempt,
-                fence);
-    }
-
-    StandbyState with(AuthStamp next) {
-        return new StandbyState(
-                phase,
-                token,
-                source,
-                hasCopy,
-                mark,
-                next,
-                transfer,
-                stopReason,
-                promotion,
-                route,
-                attempt,
-                fence);
-    }
-
-    StandbyState with(Route next) {
-        return new StandbyState(
-                phase,
-                token,
-                source,
-                hasCopy,
-                mark,
-                auth,
-                transfer,
-                stopReason,
-                promotion,
-                next,
-                attempt,
-                fence);
-    }
-
-    StandbyState with(Attempt next) {
-        return new StandbyState(
-                phase,
-                token,
-                source,
-                hasCopy,
-                mark,
-                auth,
-                transfer,
-                stopReason,
-                promotion,
-                route,
-                next,
-                fence);
-    }
-
-    StandbyState with(Fence next) {
-        return new StandbyState(
-                phase,
-                token,
-                source,
-                hasCopy,
-                mark,
-                auth,
-                transfer,
-                stopReason,
-                promotion,
-                route,
-                attempt,
-                next);
-    }
-
-    StandbyState with(Promotion next) {
-        return new StandbyState(
-                phase,
-                token,
-                source,
-                hasCopy,
-                mark,
-                auth,
-                transfer,
-                stopReason,
-                next,
-                route,
-                attempt,
-                fence);
+                part instanceof Promotion next ? next : promotion,
+                part instanceof Route next ? next : route,
+                part instanceof Attempt next ? next : attempt,
+                part instanceof Fence next ? next : fence);
     }
 
     StandbyState withCopy() {
+        return with(phase, token, source, true, stopReason);
+    }
+
+    StandbyState stopped(String reason) {
+        return with(Phase.STOPPED, token, source, hasCopy, reason);
+    }
+
+    StandbyState promoted(Promotion how) {
+        return with(Phase.PROMOTED, token, source, hasCopy, stopReason).with(how).with(Fence.NONE);
+    }
+
+    private StandbyState with(
+            Phase phase, long token, String source, boolean hasCopy, String stopReason) {
         return new StandbyState(
                 phase,
                 token,
                 source,
-                true,
+                hasCopy,
                 mark,
                 auth,
                 transfer,
@@ -242,37 +156,5 @@ public record StandbyState(
                 route,
                 attempt,
                 fence);
-    }
-
-    StandbyState stopped(String reason) {
-        return new StandbyState(
-                Phase.STOPPED,
-                token,
-                source,
-                hasCopy,
-                mark,
-                auth,
-                transfer,
-                reason,
-                promotion,
-                route,
-                attempt,
-                fence);
-    }
-
-    StandbyState promoted(Promotion how) {
-        return new StandbyState(
-                Phase.PROMOTED,
-                token,
-                source,
-                hasCopy,
-                mark,
-                auth,
-                transfer,
-                stopReason,
-                how,
-                route,
-                attempt,
-                Fence.NONE);
     }
 }
