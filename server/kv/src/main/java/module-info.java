@@ -13,9 +13,9 @@ module io.jangada.kv {
     exports io.jangada.kv.engine to
             io.jangada.database,
             io.jangada.rocksdb;
-    exports io.jangada.kv.internal.lease to
+    exports io.jangada.kv.internal.disk to
             io.jangada.database;
-    exports io.jangada.kv.internal.record to
+    exports io.jangada.kv.internal.lease to
             io.jangada.database;
     exports io.jangada.kv.internal.salvage to
             io.jangada.database;

@@ -204,16 +204,11 @@ public final class Commands {
         }
         return switch (command) {
             case Compact ignored -> SpaceEffect.FREES;
-            case DeleteRange ignored -> SpaceEffect.NEUTRAL;
-            case LeaseRevoke ignored -> SpaceEffect.NEUTRAL;
-            case LeaseKeeper ignored -> SpaceEffect.NEUTRAL;
-            case Disarm ignored -> SpaceEffect.NEUTRAL;
+            case DeleteRange _, LeaseRevoke _, LeaseKeeper _, Disarm _ -> SpaceEffect.NEUTRAL;
             case Txn txn -> containsPut(txn) ? SpaceEffect.GROWS : SpaceEffect.NEUTRAL;
             // Checkpoints recur, so they would use up the log's last room.
             case LeaseCheckpoint ignored -> SpaceEffect.GROWS;
-            case Put ignored -> SpaceEffect.GROWS;
-            case LeaseGrant ignored -> SpaceEffect.GROWS;
-            case Fork ignored -> SpaceEffect.GROWS;
+            case Put _, LeaseGrant _, Fork _ -> SpaceEffect.GROWS;
         };
     }
 

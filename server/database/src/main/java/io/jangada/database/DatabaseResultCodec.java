@@ -4,7 +4,7 @@ import io.jangada.database.internal.codec.ResultFormat;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
-import io.jangada.kv.internal.record.StoredPairs;
+import io.jangada.kv.internal.disk.StoredPairs;
 import io.jangada.node.session.ResultCodec;
 import io.jangada.node.session.SessionLimits;
 import io.jangada.raft.Bytes;

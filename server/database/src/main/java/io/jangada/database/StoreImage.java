@@ -116,15 +116,8 @@ public final class StoreImage implements Image {
 
     /**
      * Returns a CRC32C of all uncompacted versions up to revision {@code until}. It is equal on all
-     * members that have the same compact revision.
-     */
-    public int hash(long until) {
-        return hash(until, () -> {});
-    }
-
-    /**
-     * Like {@link #hash(long)}, and runs {@code onVersion} for each version. That may throw, to
-     * give up on a large store.
+     * members that have the same compact revision. Runs {@code onVersion} for each version. That
+     * may throw, to give up on a large store.
      */
     public int hash(long until, Runnable onVersion) {
         CRC32C sum = new CRC32C();

@@ -22,4 +22,9 @@ public record KeyValue(
     public boolean isTombstone() {
         return version == 0;
     }
+
+    @Override
+    public int valueSize() {
+        return value.size();
+    }
 }

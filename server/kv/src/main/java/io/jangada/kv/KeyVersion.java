@@ -5,10 +5,6 @@ package io.jangada.kv;
  * The methods mean what they do in {@link KeyValue}.
  */
 public interface KeyVersion {
-    /** Every version that is not a {@link KeyValue}. */
-    interface Unloaded extends KeyVersion {
-        int valueSize();
-    }
 
     Key key();
 
@@ -22,12 +18,8 @@ public interface KeyVersion {
 
     boolean isTombstone();
 
-    /** The size of the value. It is static because a method would add to the API of KeyValue. */
-    static int valueSize(KeyVersion version) {
-        return version instanceof KeyValue pair
-                ? pair.value().size()
-                : ((Unloaded) version).valueSize();
-    }
+    /** The size of the value in bytes, which is known without reading it. */
+    int valueSize();
 
     /** Returns the pair with the key and the numbers of {@code version}, and {@code value}. */
     static KeyValue withValue(KeyVersion version, Value value) {

@@ -26,11 +26,11 @@ public final class RequestValidator {
     private RequestValidator() {}
 
     /** Checks a command of any kind. */
-    public static @Nullable Refusal check(Command command, Limits limits) {
+    public static @Nullable Refusal check(Command command, int operationsMax) {
         return switch (command) {
             case Put put -> check(put);
             case DeleteRange delete -> check(delete);
-            case Txn txn -> check(txn, limits);
+            case Txn txn -> check(txn, operationsMax);
             case LeaseGrant grant -> grant.ttl() > TTL_MAX ? Refusal.LEASE_TTL_TOO_LARGE : null;
             case Compact _, LeaseRevoke _, LeaseKeeper _, LeaseCheckpoint _, Disarm _, Fork _ ->
                     null;
@@ -67,15 +67,15 @@ public final class RequestValidator {
     /**
      * Checks the length of a transaction's lists, each of its operations, and that no branch writes
      * a key twice. A nested transaction's limit is its parent's limit minus the parent's longest
-     * list, starting from {@link Limits#operationsMax}. The whole tree may hold three times that
-     * many reads.
+     * list, starting from {@code operationsMax}. The whole tree may hold three times that many
+     * reads.
      */
-    public static @Nullable Refusal check(Txn txn, Limits limits) {
-        Refusal refusal = check(txn, limits.operationsMax(), 1);
+    public static @Nullable Refusal check(Txn txn, int operationsMax) {
+        Refusal refusal = check(txn, operationsMax, 1);
         if (refusal != null) {
             return refusal;
         }
-        if (countReads(txn) > READS_PER_OPERATION * limits.operationsMax()) {
+        if (countReads(txn) > READS_PER_OPERATION * operationsMax) {
             return Refusal.TOO_MANY_OPERATIONS;
         }
         return TxnWriteSet.hasCollision(txn.success()) || TxnWriteSet.hasCollision(txn.failure())

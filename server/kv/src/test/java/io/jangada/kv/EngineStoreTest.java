@@ -17,9 +17,9 @@ import io.jangada.kv.Compare.Target;
 import io.jangada.kv.engine.EngineException;
 import io.jangada.kv.engine.Table;
 import io.jangada.kv.engine.WriteBatch;
-import io.jangada.kv.internal.mvcc.EventCursor;
+import io.jangada.kv.internal.disk.StoredPairs;
 import io.jangada.kv.internal.record.Records;
-import io.jangada.kv.internal.record.StoredPairs;
+import io.jangada.kv.internal.view.EventCursor;
 import io.jangada.kv.store.Pin;
 import io.jangada.kv.store.ResultBudget;
 import io.jangada.kv.store.Store;
@@ -138,12 +138,12 @@ final class EngineStoreTest {
         collectAllGarbage(store);
         restart();
         EventCursor cursor = store.history().changes(4);
-        assertThat(cursor.peek()).isNotNull();
+        assertThat(cursor.peekVersion()).isNotNull();
         cursor.advance();
         engine.calls.clear();
 
-        assertThat(cursor.peek()).isNull();
-        assertThat(store.history().changes(5).peek()).isNull();
+        assertThat(cursor.peekVersion()).isNull();
+        assertThat(store.history().changes(5).peekVersion()).isNull();
         assertThat(store.collectGarbage(100)).isFalse();
         assertThat(engine.calls).isEmpty();
     }

@@ -11,10 +11,10 @@ import io.jangada.kv.engine.MemoryEngineDirectory;
 import io.jangada.kv.engine.StorageEngine;
 import io.jangada.kv.engine.Table;
 import io.jangada.kv.engine.WriteBatch;
-import io.jangada.kv.internal.mvcc.EventCursor;
+import io.jangada.kv.internal.disk.StoredPairs;
 import io.jangada.kv.internal.record.Records;
-import io.jangada.kv.internal.record.StoredPairs;
 import io.jangada.kv.internal.record.ValueRecords;
+import io.jangada.kv.internal.view.EventCursor;
 import io.jangada.kv.store.Pin;
 import io.jangada.kv.store.ResultBudget;
 import io.jangada.kv.store.Store;
@@ -296,29 +296,16 @@ final class EngineTwinTest {
             }
             same(ofDisk.isExceeded(), ofTwin.isExceeded(), request);
             same(ofDisk.keys(), ofTwin.keys(), request);
-            same(ResultBudget.bytesOf(actual), ResultBudget.bytesOf(expected), request);
+            same(StoredPairs.bytesOf(actual), StoredPairs.bytesOf(expected), request);
             Held result =
                     new Held(
-                            () -> {
-                                same(actual, expected, request);
-                                compareOutlines(actual);
-                            },
+                            () -> same(actual, expected, request),
                             () -> StoredPairs.release(actual));
             result.compare.run();
             if (random.nextInt(request instanceof Command ? 4 : 20) == 0) {
                 held.add(result);
             } else {
                 result.close.run();
-            }
-        }
-
-        private static void compareOutlines(Result result) {
-            switch (result) {
-                case Result.TxnResult txn -> txn.results().forEach(Scenario::compareOutlines);
-                case Result.RangeResult range -> StoreFixtures.assertOutlinesMatch(range.kvs());
-                case Result.DeleteResult delete ->
-                        StoreFixtures.assertOutlinesMatch(delete.prevs());
-                default -> {}
             }
         }
 

@@ -123,10 +123,14 @@ class LeaseTest {
 
     @Test
     void rejectsTtlAboveMaximum() {
-        Limits limits = new Limits(1, 1);
-        assertThat(RequestValidator.check(new LeaseGrant(7, RequestValidator.TTL_MAX), limits))
+        int operationsMax = 1;
+        assertThat(
+                        RequestValidator.check(
+                                new LeaseGrant(7, RequestValidator.TTL_MAX), operationsMax))
                 .isNull();
-        assertThat(RequestValidator.check(new LeaseGrant(7, RequestValidator.TTL_MAX + 1), limits))
+        assertThat(
+                        RequestValidator.check(
+                                new LeaseGrant(7, RequestValidator.TTL_MAX + 1), operationsMax))
                 .isEqualTo(Refusal.LEASE_TTL_TOO_LARGE);
     }
 }

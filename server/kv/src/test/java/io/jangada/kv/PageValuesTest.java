@@ -3,7 +3,7 @@ package io.jangada.kv;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.kv.engine.WriteBatch;
-import io.jangada.kv.internal.record.StoredPairs;
+import io.jangada.kv.internal.disk.StoredPairs;
 import io.jangada.kv.store.ResultBudget;
 import io.jangada.kv.store.Store;
 

@@ -11,7 +11,6 @@ import static io.jangada.kv.StoreFixtures.txn;
 import static io.jangada.kv.StoreFixtures.when;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import static java.util.Objects.requireNonNull;
 
@@ -142,11 +141,5 @@ class QuotaTest {
                         List.of(put("a", "1"), txn(put("b", "1"))));
         assertThat(store.apply(txn, 2 * PUT)).isEqualTo(Refusal.NO_SPACE);
         assertThat(Store.inMemory().apply(txn, 2 * PUT + 1)).isInstanceOf(Result.TxnResult.class);
-    }
-
-    @Test
-    void limitsMustBePositive() {
-        assertThatThrownBy(() -> new Limits(0, 128)).hasMessageContaining("quotaBytes");
-        assertThatThrownBy(() -> new Limits(1, 0)).hasMessageContaining("operationsMax");
     }
 }

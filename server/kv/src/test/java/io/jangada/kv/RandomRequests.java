@@ -38,10 +38,10 @@ public final class RandomRequests {
 
     /** A command that passes validation. */
     public Command command() {
-        Limits limits = new Limits(Long.MAX_VALUE, 128);
+        int operationsMax = 128;
         while (true) {
             Command command = unchecked();
-            if (RequestValidator.check(command, limits) == null) {
+            if (RequestValidator.check(command, operationsMax) == null) {
                 return command;
             }
         }

@@ -24,7 +24,7 @@ import java.util.Random;
 /** Tests the validation of requests before they are proposed. */
 class RequestValidatorTest {
 
-    private static final Limits LIMITS = new Limits(1 << 20, 128);
+    private static final int OPERATIONS_MAX = 128;
 
     @Test
     void everyOperationNeedsKey() {
@@ -82,7 +82,7 @@ class RequestValidatorTest {
     void limitsNestingByOperationsAndByDepth() {
         assertThat(check(nested(128))).isNull();
         assertThat(check(nested(129))).isEqualTo(Refusal.TOO_MANY_OPERATIONS);
-        Limits generous = new Limits(1, 1_000_000);
+        int generous = 1_000_000;
         assertThat(RequestValidator.check(nested(RequestValidator.DEPTH_MAX), generous)).isNull();
         assertThat(RequestValidator.check(nested(RequestValidator.DEPTH_MAX + 1), generous))
                 .isEqualTo(Refusal.TOO_MANY_OPERATIONS);
@@ -162,7 +162,7 @@ class RequestValidatorTest {
     }
 
     private static @Nullable Refusal check(Txn txn) {
-        return RequestValidator.check((Command) txn, LIMITS);
+        return RequestValidator.check((Command) txn, OPERATIONS_MAX);
     }
 
     private static Txn nested(int depth) {

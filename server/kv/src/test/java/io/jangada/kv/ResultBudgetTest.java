@@ -7,6 +7,7 @@ import static io.jangada.kv.StoreFixtures.txn;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.kv.internal.disk.StoredPairs;
 import io.jangada.kv.internal.mvcc.SizeAccounting;
 import io.jangada.kv.store.ResultBudget;
 import io.jangada.kv.store.Store;
@@ -90,8 +91,8 @@ final class ResultBudgetTest {
                         ALL,
                         new DeleteRange(KeyRange.from(Key.of("b")), true));
         Result result = threeKeys().apply(txn, QUOTA, ResultBudget.none());
-        assertThat(ResultBudget.bytesOf(result)).isZero();
-        assertThat(ResultBudget.bytesOf(threeKeys().apply(txn, QUOTA))).isEqualTo(6 * PAIR);
+        assertThat(StoredPairs.bytesOf(result)).isZero();
+        assertThat(StoredPairs.bytesOf(threeKeys().apply(txn, QUOTA))).isEqualTo(6 * PAIR);
     }
 
     @Test

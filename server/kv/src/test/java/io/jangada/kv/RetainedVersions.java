@@ -2,9 +2,9 @@ package io.jangada.kv;
 
 import io.jangada.kv.engine.Table;
 import io.jangada.kv.engine.WriteBatch;
-import io.jangada.kv.internal.mvcc.KeyVersions;
+import io.jangada.kv.internal.disk.KeyVersions;
+import io.jangada.kv.internal.disk.VersionReader;
 import io.jangada.kv.internal.mvcc.RevisionPin;
-import io.jangada.kv.internal.mvcc.VersionReader;
 import io.jangada.kv.internal.record.CorruptionLatch;
 import io.jangada.kv.internal.record.Records;
 import io.jangada.kv.internal.record.StoredVersion;
@@ -38,9 +38,9 @@ final class RetainedVersions {
         store.commit(new WriteBatch());
         List<KeyValue> versions = new ArrayList<>();
         try (RevisionPin pin = store.history().pin()) {
-            VersionReader reader = pin.view().versions();
+            VersionReader reader = store.history().view(pin).versions();
             for (KeyVersions history : reader.in(KeyRange.from(Key.EMPTY))) {
-                StoredVersion head = (StoredVersion) history.newest();
+                StoredVersion head = history.newest();
                 Key key = head.key();
                 List<KeyValue> kept = new ArrayList<>();
                 store.engine()

@@ -10,14 +10,11 @@ import io.jangada.kv.Result.RangeResult;
 import io.jangada.kv.Result.TxnResult;
 import io.jangada.kv.engine.MemoryEngineDirectory;
 import io.jangada.kv.engine.WriteBatch;
-import io.jangada.kv.internal.record.StoredPairs;
 import io.jangada.kv.store.Store;
 import io.jangada.kv.store.StoreBuilder;
 import io.jangada.kv.store.StoreSnapshot;
 
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 
 /** Short factory methods and helpers for the store's tests. */
 public final class StoreFixtures {
@@ -98,35 +95,6 @@ public final class StoreFixtures {
     static void collectAllGarbage(Store store) {
         store.commit(new WriteBatch());
         while (store.collectGarbage(16)) {}
-    }
-
-    /** Checks that the outlines of stored pairs are those of the pairs themselves. */
-    static void assertOutlinesMatch(List<KeyValue> pairs) {
-        if (!(pairs instanceof StoredPairs stored)) {
-            return;
-        }
-        Map<List<Long>, Integer> surplus = new HashMap<>();
-        stored.forEachOutline((keySize, valueSize, create, mod, version, lease) ->
-                surplus.merge(
-                        List.of((long) keySize, (long) valueSize, create, mod, version, lease),
-                        1,
-                        Integer::sum));
-        for (KeyValue pair : pairs) {
-            surplus.merge(
-                    List.of(
-                            (long) pair.key().size(),
-                            (long) pair.value().size(),
-                            pair.createRevision(),
-                            pair.modRevision(),
-                            pair.version(),
-                            pair.lease()),
-                    -1,
-                    Integer::sum);
-        }
-        surplus.values().removeIf(count -> count == 0);
-        if (!surplus.isEmpty()) {
-            throw new AssertionError("outlines without a pair, or the reverse: " + surplus);
-        }
     }
 
     /** Starts a restore of the snapshot into a new engine in memory. */

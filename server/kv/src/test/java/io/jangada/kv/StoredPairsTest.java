@@ -13,8 +13,8 @@ import io.jangada.kv.Result.RangeResult;
 import io.jangada.kv.Result.TxnResult;
 import io.jangada.kv.engine.Table;
 import io.jangada.kv.engine.WriteBatch;
+import io.jangada.kv.internal.disk.StoredPairs;
 import io.jangada.kv.internal.record.PackedVersions;
-import io.jangada.kv.internal.record.StoredPairs;
 import io.jangada.kv.store.ResultBudget;
 import io.jangada.kv.store.Store;
 
@@ -55,7 +55,7 @@ final class StoredPairsTest {
     }
 
     @Test
-    void answersSizesAndNumbersWithoutTheEngine() {
+    void answersSizesWithoutTheEngine() {
         fill(200);
         List<KeyValue> expected = ((RangeResult) unstreamed.range(ALL)).kvs();
         Result result = disk.range(ALL, streaming());
@@ -66,18 +66,9 @@ final class StoredPairsTest {
             KeyValue pair = expected.get(i);
             assertThat(pairs.keySize(i)).isEqualTo(pair.key().size());
             assertThat(pairs.valueSize(i)).isEqualTo(pair.value().size());
-            assertThat(
-                            new KeyValue(
-                                    pair.key(),
-                                    pairs.createRevision(i),
-                                    pairs.modRevision(i),
-                                    pairs.version(i),
-                                    pair.value(),
-                                    pairs.lease(i)))
-                    .isEqualTo(pair);
         }
-        assertThat(ResultBudget.bytesOf(result))
-                .isEqualTo(ResultBudget.bytesOf(unstreamed.range(ALL)));
+        assertThat(StoredPairs.bytesOf(result))
+                .isEqualTo(StoredPairs.bytesOf(unstreamed.range(ALL)));
         assertThat(engine.calls).isEmpty();
         assertThat(expected.equals(pairs)).isTrue();
     }
@@ -242,8 +233,7 @@ final class StoredPairsTest {
                 Result expected = unstreamed.range(range);
                 assertThat(pairsOf(result).scanBytes()).isPositive();
                 assertThat(result).as("%s", range).isEqualTo(expected);
-                assertThat(ResultBudget.bytesOf(result)).isEqualTo(ResultBudget.bytesOf(expected));
-                StoreFixtures.assertOutlinesMatch(pairsOf(result));
+                assertThat(StoredPairs.bytesOf(result)).isEqualTo(StoredPairs.bytesOf(expected));
             }
         }
     }

@@ -24,7 +24,7 @@ import io.jangada.kv.Value;
 import io.jangada.kv.engine.StorageEngine;
 import io.jangada.kv.engine.Table;
 import io.jangada.kv.engine.WriteBatch;
-import io.jangada.kv.internal.record.StoredPairs;
+import io.jangada.kv.internal.disk.StoredPairs;
 import io.jangada.kv.store.Pin;
 import io.jangada.kv.store.ResultBudget;
 import io.jangada.kv.store.Store;

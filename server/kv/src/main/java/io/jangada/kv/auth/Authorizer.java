@@ -169,11 +169,6 @@ public final class Authorizer {
         return authStore.get().checkRead(caller, keyRange);
     }
 
-    /** The auth revision, which changes whenever permissions may have changed. */
-    public long revision() {
-        return authStore.get().revision();
-    }
-
     /**
      * A number that changes whenever {@link #checkExistingWatch} may refuse what it has permitted.
      * It may differ between members.

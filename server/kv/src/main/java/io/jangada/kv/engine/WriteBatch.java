@@ -25,31 +25,13 @@ public final class WriteBatch {
     /** Creates an empty batch. */
     public WriteBatch() {}
 
-    /** One put or delete. */
-    public static final class Write {
-        private final Table table;
-        private final byte[] key;
-        private final byte @Nullable [] value;
-
-        private Write(Table table, byte[] key, byte @Nullable [] value) {
-            this.table = table;
-            this.key = key;
-            this.value = value;
-        }
-
-        public Table table() {
-            return table;
-        }
-
-        public byte[] key() {
-            return key;
-        }
-
-        /** The new value; null for a delete. */
-        public byte @Nullable [] value() {
-            return value;
-        }
-    }
+    /**
+     * One write of a batch.
+     *
+     * @param value the new value; null for a delete
+     */
+    @SuppressWarnings("ArrayRecordComponent")
+    public record Write(Table table, byte[] key, byte @Nullable [] value) {}
 
     /** Sets the value of a key. */
     public void put(Table table, byte[] key, byte[] value) {

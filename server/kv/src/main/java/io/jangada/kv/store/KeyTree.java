@@ -4,12 +4,12 @@ import io.jangada.kv.Key;
 import io.jangada.kv.KeyRange;
 import io.jangada.kv.KeyVersion;
 import io.jangada.kv.Value;
+import io.jangada.kv.internal.disk.KeyVersions;
 import io.jangada.kv.internal.mvcc.KeyInterval;
-import io.jangada.kv.internal.mvcc.KeyVersions;
 import io.jangada.kv.internal.mvcc.RevisionPin;
-import io.jangada.kv.internal.mvcc.RevisionView;
 import io.jangada.kv.internal.mvcc.SizeAccounting;
-import io.jangada.kv.internal.mvcc.StoreHistory;
+import io.jangada.kv.internal.view.RevisionView;
+import io.jangada.kv.internal.view.StoreHistory;
 
 import org.jspecify.annotations.Nullable;
 
@@ -76,7 +76,7 @@ public final class KeyTree {
             for (KeyInterval part : intersect(visible, window)) {
                 KeyInterval rest = part;
                 while (rest != null && page.next() == null) {
-                    rest = listThroughFolder(pin.view(), rest, page);
+                    rest = listThroughFolder(history.view(pin), rest, page);
                 }
             }
             return page;
@@ -133,7 +133,7 @@ public final class KeyTree {
             }
             UsageStep step = new UsageStep(new KeyTreePage(at, 0, () -> false));
             for (KeyInterval part : intersect(visible, window)) {
-                for (KeyVersions versions : oldest.view().versions().in(part)) {
+                for (KeyVersions versions : history.view(oldest).versions().in(part)) {
                     Key key = Objects.requireNonNull(versions.at(Long.MAX_VALUE)).key();
                     long from =
                             key.equals(window.key())

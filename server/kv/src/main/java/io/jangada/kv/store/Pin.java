@@ -5,6 +5,7 @@ import io.jangada.kv.Page;
 import io.jangada.kv.Range;
 import io.jangada.kv.Result;
 import io.jangada.kv.internal.mvcc.RevisionPin;
+import io.jangada.kv.internal.view.StoreHistory;
 
 /**
  * Pins a revision: its versions stay readable until the pin is closed, even if the revision is
@@ -12,9 +13,11 @@ import io.jangada.kv.internal.mvcc.RevisionPin;
  * owner must limit how long it keeps one.
  */
 public final class Pin implements AutoCloseable {
+    private final StoreHistory history;
     private final RevisionPin pin;
 
-    Pin(RevisionPin pin) {
+    Pin(StoreHistory history, RevisionPin pin) {
+        this.history = history;
         this.pin = pin;
     }
 
@@ -30,7 +33,7 @@ public final class Pin implements AutoCloseable {
      * @throws IllegalStateException if the pin is closed
      */
     public Result.RangeResult range(Range range) {
-        return pin.view().range(range, revision(), ResultBudget.unlimited().meter);
+        return history.view(pin).range(range, revision(), ResultBudget.unlimited().meter);
     }
 
     /**
@@ -43,7 +46,7 @@ public final class Pin implements AutoCloseable {
      * @throws IllegalStateException if the pin is closed
      */
     public Page page(KeyRange keyRange, long limit, long bytesMax, boolean keysOnly) {
-        return pin.view().page(keyRange, limit, bytesMax, keysOnly);
+        return history.view(pin).page(keyRange, limit, bytesMax, keysOnly);
     }
 
     /** Releases the revision. Idempotent. */

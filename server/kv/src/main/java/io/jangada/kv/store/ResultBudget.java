@@ -1,13 +1,8 @@
 package io.jangada.kv.store;
 
-import io.jangada.kv.KeyValue;
-import io.jangada.kv.Refusal;
-import io.jangada.kv.Result;
+import io.jangada.kv.internal.disk.StoredPairs;
 import io.jangada.kv.internal.mvcc.ResultMeter;
-import io.jangada.kv.internal.mvcc.SizeAccounting;
-import io.jangada.kv.internal.record.StoredPairs;
 
-import java.util.List;
 import java.util.function.LongPredicate;
 
 /**
@@ -31,7 +26,7 @@ public final class ResultBudget {
     /**
      * Creates a budget with three inclusive limits, none of which may be negative.
      *
-     * @param bytesMax the size of the result, as {@link #bytesOf} counts it
+     * @param bytesMax the size of the result, as {@link StoredPairs#bytesOf} counts it
      * @param keysMax the key-value pairs in the result
      * @param scannedMax the keys that all ranges together may visit, whether or not they return
      *     them; a deleted key counts until its tombstone is compacted
@@ -62,7 +57,7 @@ public final class ResultBudget {
 
     /**
      * Lets the store leave pairs on disk: once the result has more than {@code inlineBytes}, as
-     * {@link #bytesOf} counts them, the list being built and all later ones are {@link
+     * {@link StoredPairs#bytesOf} counts them, the list being built and all later ones are {@link
      * StoredPairs}, and the previous values of puts {@linkplain StoredPairs#isStored are read when
      * they are used}. The caller must then {@linkplain StoredPairs#release release} the result,
      * even if the budget is exceeded. This changes neither the contents of a result nor whether it
@@ -158,41 +153,6 @@ public final class ResultBudget {
     public ResultBudget exemptIndexedKeys() {
         meter.exemptIndexedKeys();
         return this;
-    }
-
-    /**
-     * Returns the size of a result: the key, the value and 256 bytes for each pair in it. The quota
-     * counts a stored version in the same way.
-     */
-    public static long bytesOf(Result result) {
-        return switch (result) {
-            case Result.PutResult put -> put.prev() == null ? 0 : bytesOf(put.prev());
-            case Result.DeleteResult delete -> bytesOf(delete.prevs());
-            case Result.RangeResult range -> bytesOf(range.kvs());
-            case Result.TxnResult txn -> {
-                long sum = 0;
-                for (int i = 0; i < txn.results().size(); i++) {
-                    sum += bytesOf(txn.results().get(i));
-                }
-                yield sum;
-            }
-            case Result.CompactResult _, Result.Done _, Refusal _ -> 0;
-        };
-    }
-
-    private static long bytesOf(List<KeyValue> pairs) {
-        if (pairs instanceof StoredPairs stored) {
-            return stored.bytes();
-        }
-        long sum = 0;
-        for (KeyValue pair : pairs) {
-            sum += bytesOf(pair);
-        }
-        return sum;
-    }
-
-    private static long bytesOf(KeyValue pair) {
-        return SizeAccounting.cost(pair.key(), pair.value());
     }
 
     /** Returns whether a limit was passed, which leaves the result incomplete. */

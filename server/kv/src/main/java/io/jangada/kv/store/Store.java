@@ -18,16 +18,16 @@ import io.jangada.kv.engine.NotCachedException;
 import io.jangada.kv.engine.StorageEngine;
 import io.jangada.kv.engine.WriteBatch;
 import io.jangada.kv.internal.command.CommandExecutor;
+import io.jangada.kv.internal.command.LeaseTable;
 import io.jangada.kv.internal.command.QueryExecutor;
 import io.jangada.kv.internal.command.RevisionImporter;
-import io.jangada.kv.internal.disk.EngineVersionStorage;
 import io.jangada.kv.internal.disk.OpenedStorage;
-import io.jangada.kv.internal.lease.LeaseTable;
+import io.jangada.kv.internal.disk.StoredPairs;
+import io.jangada.kv.internal.disk.VersionStorage;
 import io.jangada.kv.internal.mvcc.RevisionPin;
 import io.jangada.kv.internal.mvcc.SizeAccounting;
-import io.jangada.kv.internal.mvcc.StoreHistory;
 import io.jangada.kv.internal.mvcc.StoreState;
-import io.jangada.kv.internal.record.StoredPairs;
+import io.jangada.kv.internal.view.StoreHistory;
 
 import org.jspecify.annotations.Nullable;
 
@@ -53,7 +53,7 @@ public final class Store {
     /** The caches of a store whose engine is in memory anyway. */
     public static final long MEMORY_CACHE_BYTES = 256 << 10;
 
-    private final EngineVersionStorage storage;
+    private final VersionStorage storage;
     private final LeaseTable leases;
     private final StoreHistory history;
     private final CommandExecutor commands;
@@ -87,7 +87,7 @@ public final class Store {
      * @throws EngineException if the engine fails, is corrupt, or has the format of a later release
      */
     public static Store open(StorageEngine engine, long cacheBytes) {
-        return new Store(EngineVersionStorage.open(engine, cacheBytes, true));
+        return new Store(VersionStorage.open(engine, cacheBytes, true));
     }
 
     /**
@@ -97,7 +97,7 @@ public final class Store {
      * would undo; all other reads ignore those.
      */
     public static Store openReadOnly(StorageEngine engine, long cacheBytes) {
-        return new Store(EngineVersionStorage.open(engine, cacheBytes, false));
+        return new Store(VersionStorage.open(engine, cacheBytes, false));
     }
 
     /**
@@ -272,13 +272,13 @@ public final class Store {
 
     /** Pins the current revision. The caller must close the pin. */
     public Pin pin() {
-        return new Pin(history.pin());
+        return new Pin(history, history.pin());
     }
 
     /** Pins a revision; returns null if it is below 1, compacted or in the future. */
     public @Nullable Pin pin(long revision) {
         RevisionPin pin = history.pin(revision);
-        return pin == null ? null : new Pin(pin);
+        return pin == null ? null : new Pin(history, pin);
     }
 
     /**
@@ -330,16 +330,16 @@ public final class Store {
     public StoreSnapshot snapshot() {
         // The floor is never above the compact revision, so pinning that always succeeds.
         RevisionPin pin = requireNonNull(history.tryPin(history.compactRevision()));
-        return new StoreSnapshot(
-                pin,
-                storage.reader(pin),
-                history.keyOrderUntil(),
-                history.revision(),
-                history.histories(),
-                isFull(),
-                leases.snapshot(),
-                storage.hasGarbage(history.compactRevision()),
-                true);
+        var state =
+                new StoreSnapshot.State(
+                        pin,
+                        history.keyOrderUntil(),
+                        history.revision(),
+                        history.histories(),
+                        isFull(),
+                        leases.snapshot(),
+                        storage.hasGarbage(history.compactRevision()));
+        return new StoreSnapshot(state, storage.reader(pin), true);
     }
 
     /** Returns the number of leases ever granted. */
@@ -373,10 +373,9 @@ public final class Store {
      *
      * @param bytesMax the list ends once it has this many bytes, counting 256 more for each key
      */
-    @SuppressWarnings("try")
     public List<Key> leasedKeys(long id, Key from, long bytesMax) {
         List<Key> attached = new ArrayList<>();
-        try (Pin ignored = pin()) { // keeps a retired store open
+        try (Pin _ = pin()) { // keeps a retired store open
             Iterator<Key> rest = leases.keys(id, from).iterator();
             for (long taken = 0; taken < bytesMax && rest.hasNext(); ) {
                 attached.add(rest.next());
@@ -390,9 +389,8 @@ public final class Store {
      * Returns the first key at or after {@code from} that is attached to a lease, or null if there
      * is none. Unlike {@link #leasedKeys(long)}, this copies nothing.
      */
-    @SuppressWarnings("try")
     public @Nullable Key nextLeasedKey(long id, Key from) {
-        try (Pin ignored = pin()) { // keeps a retired store open
+        try (Pin _ = pin()) { // keeps a retired store open
             Iterator<Key> attached = leases.keys(id, from).iterator();
             return attached.hasNext() ? attached.next() : null;
         }

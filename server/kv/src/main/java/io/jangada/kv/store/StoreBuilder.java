@@ -1,6 +1,6 @@
 package io.jangada.kv.store;
 
-import static io.jangada.kv.internal.mvcc.StoreHistory.FIRST_WRITE_REVISION;
+import static io.jangada.kv.internal.mvcc.StoreState.FIRST_WRITE_REVISION;
 
 import io.jangada.kv.EventOrder;
 import io.jangada.kv.Histories;

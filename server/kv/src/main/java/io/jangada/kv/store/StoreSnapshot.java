@@ -10,18 +10,18 @@ import io.jangada.kv.Lease;
 import io.jangada.kv.LeaseKeeper;
 import io.jangada.kv.RequestValidator;
 import io.jangada.kv.Value;
+import io.jangada.kv.internal.command.LeaseTable;
 import io.jangada.kv.internal.disk.BatchLoader;
-import io.jangada.kv.internal.disk.EngineVersionReader;
+import io.jangada.kv.internal.disk.ChangeCursor;
+import io.jangada.kv.internal.disk.KeyVersions;
+import io.jangada.kv.internal.disk.PairCollector;
+import io.jangada.kv.internal.disk.VersionReader;
 import io.jangada.kv.internal.disk.VersionsBeforeCompaction;
-import io.jangada.kv.internal.lease.LeaseTable;
-import io.jangada.kv.internal.mvcc.ChangeCursor;
-import io.jangada.kv.internal.mvcc.EventCursor;
-import io.jangada.kv.internal.mvcc.KeyOrderMerge;
-import io.jangada.kv.internal.mvcc.KeyVersions;
-import io.jangada.kv.internal.mvcc.PairCollector;
 import io.jangada.kv.internal.mvcc.ResultMeter;
 import io.jangada.kv.internal.mvcc.RevisionPin;
 import io.jangada.kv.internal.record.StoredVersion;
+import io.jangada.kv.internal.view.EventCursor;
+import io.jangada.kv.internal.view.KeyOrderMerge;
 
 import org.jspecify.annotations.Nullable;
 
@@ -45,14 +45,24 @@ public final class StoreSnapshot implements AutoCloseable {
     /** {@link #nextRevision} leaves a revision of more bytes on disk. */
     private static final long INLINE_REVISION_BYTES_MAX = 1 << 20;
 
-    private final RevisionPin pin;
-    private final EngineVersionReader reader;
-    private final long keyOrderUntil;
-    private final long revision;
-    private final Histories histories;
-    private final boolean full;
-    private final LeaseTable.Snapshot leases;
-    private final boolean hasGarbage;
+    /**
+     * What the iterators of one snapshot share.
+     *
+     * @param pin is on the compact revision, so no version in the snapshot is removed until it is
+     *     closed
+     * @param hasGarbage whether the storage may still hold versions that the compaction discards
+     */
+    record State(
+            RevisionPin pin,
+            long keyOrderUntil,
+            long revision,
+            Histories histories,
+            boolean full,
+            LeaseTable.Snapshot leases,
+            boolean hasGarbage) {}
+
+    private final State state;
+    private final VersionReader reader;
     private final boolean readsValues;
     private final Iterator<? extends KeyVersions> keys;
 
@@ -70,31 +80,10 @@ public final class StoreSnapshot implements AutoCloseable {
 
     private @Nullable EventCursor events;
 
-    /**
-     * The pin is on the compact revision, so no version in the snapshot is removed until it is
-     * closed.
-     *
-     * @param hasGarbage whether the storage may still hold versions that the compaction discards
-     */
-    StoreSnapshot(
-            RevisionPin compacted,
-            EngineVersionReader reader,
-            long keyOrderUntil,
-            long revision,
-            Histories histories,
-            boolean full,
-            LeaseTable.Snapshot leases,
-            boolean hasGarbage,
-            boolean readsValues) {
-        this.hasGarbage = hasGarbage;
-        this.readsValues = readsValues;
-        this.pin = compacted;
+    StoreSnapshot(State state, VersionReader reader, boolean readsValues) {
+        this.state = state;
         this.reader = reader;
-        this.keyOrderUntil = keyOrderUntil;
-        this.revision = revision;
-        this.histories = histories;
-        this.full = full;
-        this.leases = leases;
+        this.readsValues = readsValues;
         this.byKey = withValues(this::nextVersion);
         this.byRevision = withValues(this::nextVersionByRevision);
         this.keys = reader.in(KeyRange.from(Key.EMPTY)).iterator();
@@ -104,16 +93,7 @@ public final class StoreSnapshot implements AutoCloseable {
      * Returns a new iterator over the same snapshot, from its start. Closing either closes both.
      */
     public StoreSnapshot reopen() {
-        return new StoreSnapshot(
-                pin,
-                reader,
-                keyOrderUntil,
-                revision,
-                histories,
-                full,
-                leases,
-                hasGarbage,
-                readsValues);
+        return new StoreSnapshot(state, reader, readsValues);
     }
 
     /**
@@ -121,43 +101,42 @@ public final class StoreSnapshot implements AutoCloseable {
      * from disk. Each value has its right size, but its contents are unspecified.
      */
     public StoreSnapshot reopenForMeasuring() {
-        return new StoreSnapshot(
-                pin, reader, keyOrderUntil, revision, histories, full, leases, hasGarbage, false);
+        return new StoreSnapshot(state, reader, false);
     }
 
     /** The {@link Store#revision} when the snapshot was taken. */
     public long revision() {
-        return revision;
+        return state.revision;
     }
 
     /** The {@link Store#compactRevision} when the snapshot was taken. */
     public long compactRevision() {
-        return pin.revision();
+        return state.pin.revision();
     }
 
     /** The {@link Store#histories} when the snapshot was taken. */
     public Histories histories() {
-        return histories;
+        return state.histories;
     }
 
     /** Whether the store {@link Store#isFull was full} when the snapshot was taken. */
     public boolean isFull() {
-        return full;
+        return state.full;
     }
 
     /** The leases in the snapshot, ordered by id. */
     public List<Lease> leases() {
-        return leases.all();
+        return state.leases.all();
     }
 
     /** The id of the current {@link LeaseKeeper}; 0 before the first. */
     public long leaseKeeper() {
-        return leases.keeper();
+        return state.leases.keeper();
     }
 
     /** How many leases had been granted in total. */
     public long leaseGrants() {
-        return leases.grants();
+        return state.leases.grants();
     }
 
     /**
@@ -175,23 +154,15 @@ public final class StoreSnapshot implements AutoCloseable {
             if (!keys.hasNext()) {
                 return null;
             }
-            versions = keys.next().retainedVersions(pin.revision(), revision).iterator();
+            versions =
+                    keys.next().retainedVersions(state.pin.revision(), state.revision).iterator();
         }
         return versions.next();
     }
 
     /** Like {@link #reopen}, on other records of the same versions. */
-    public StoreSnapshot reopen(Function<RevisionPin, EngineVersionReader> readers) {
-        return new StoreSnapshot(
-                pin,
-                readers.apply(pin),
-                keyOrderUntil,
-                revision,
-                histories,
-                full,
-                leases,
-                hasGarbage,
-                readsValues);
+    public StoreSnapshot reopen(Function<RevisionPin, VersionReader> readers) {
+        return new StoreSnapshot(state, readers.apply(state.pin), readsValues);
     }
 
     private Supplier<@Nullable KeyValue> withValues(Supplier<@Nullable KeyVersion> walk) {
@@ -202,8 +173,7 @@ public final class StoreSnapshot implements AutoCloseable {
             KeyVersion version = walk.get();
             return version == null
                     ? null
-                    : KeyVersion.withValue(
-                            version, Value.wrap(new byte[KeyVersion.valueSize(version)]));
+                    : KeyVersion.withValue(version, Value.wrap(new byte[version.valueSize()]));
         };
     }
 
@@ -218,13 +188,13 @@ public final class StoreSnapshot implements AutoCloseable {
 
     private @Nullable KeyVersion nextVersionByRevision() {
         if (older == null || events == null) {
-            older = new VersionsBeforeCompaction(reader, pin.revision(), hasGarbage);
-            events = new EventCursor(reader, pin.revision(), () -> keyOrderUntil);
+            older = new VersionsBeforeCompaction(reader, state.pin.revision(), state.hasGarbage);
+            events = new EventCursor(reader, state.pin.revision(), () -> state.keyOrderUntil);
         }
         KeyVersion version = older.next();
         while (version == null) {
             KeyVersion event = events.peekVersion();
-            if (event == null || event.modRevision() > revision) {
+            if (event == null || event.modRevision() > state.revision) {
                 return null;
             }
             events.advance();
@@ -242,7 +212,7 @@ public final class StoreSnapshot implements AutoCloseable {
     public List<KeyValue> nextRevision() {
         ChangeCursor cursor = changes();
         KeyVersion first = cursor.peek();
-        if (first == null || first.modRevision() > revision) {
+        if (first == null || first.modRevision() > state.revision) {
             return List.of();
         }
         long current = first.modRevision();
@@ -254,7 +224,7 @@ public final class StoreSnapshot implements AutoCloseable {
                         written.add(event);
                     }
                 };
-        if (current <= keyOrderUntil) {
+        if (current <= state.keyOrderUntil) {
             KeyOrderMerge sorted = new KeyOrderMerge(cursor);
             for (KeyVersion event = sorted.peek(); event != null; event = sorted.advance()) {
                 collect.accept(event);
@@ -266,12 +236,12 @@ public final class StoreSnapshot implements AutoCloseable {
                 cursor.advance();
             }
         }
-        return written.finishUnder(pin);
+        return written.finishUnder(state.pin);
     }
 
     private ChangeCursor changes() {
         if (changes == null) {
-            changes = reader.changes(pin.revision());
+            changes = reader.changes(state.pin.revision());
         }
         return changes;
     }
@@ -296,10 +266,10 @@ public final class StoreSnapshot implements AutoCloseable {
     public @Nullable EventOrder nextEventOrder() {
         ChangeCursor cursor = changes();
         KeyVersion first = cursor.peek();
-        for (; first != null && first.modRevision() <= revision; first = cursor.peek()) {
+        for (; first != null && first.modRevision() <= state.revision; first = cursor.peek()) {
             KeyOrderMerge sorted = new KeyOrderMerge(cursor);
             EventOrder order =
-                    first.modRevision() <= keyOrderUntil
+                    first.modRevision() <= state.keyOrderUntil
                             ? null
                             : sorted.writeOrder(this::isRetained);
             if (order != null) {
@@ -312,6 +282,6 @@ public final class StoreSnapshot implements AutoCloseable {
     /** Releases the snapshot, whether or not it was read to its end. Idempotent. */
     @Override
     public void close() {
-        pin.close();
+        state.pin.close();
     }
 }

@@ -3,9 +3,9 @@ package io.jangada.kv.watch;
 import io.jangada.kv.Event;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.KeyVersion;
-import io.jangada.kv.internal.mvcc.EventCursor;
 import io.jangada.kv.internal.mvcc.RevisionPin;
-import io.jangada.kv.internal.mvcc.StoreHistory;
+import io.jangada.kv.internal.view.EventCursor;
+import io.jangada.kv.internal.view.StoreHistory;
 
 import org.jspecify.annotations.Nullable;
 

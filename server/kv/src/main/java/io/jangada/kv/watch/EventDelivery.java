@@ -2,7 +2,7 @@ package io.jangada.kv.watch;
 
 import io.jangada.kv.Event;
 import io.jangada.kv.internal.mvcc.RevisionPin;
-import io.jangada.kv.internal.mvcc.StoreHistory;
+import io.jangada.kv.internal.view.StoreHistory;
 
 import java.util.List;
 
@@ -14,7 +14,7 @@ interface EventDelivery {
      *
      * @param revision the revision up to which the batch is complete
      */
-    boolean offer(Subscription watcher, long revision);
+    boolean offer(Watcher watcher, long revision);
 
     /** The {@link EventSizes#heapBytes} of the events that are loaded. */
     long heapBytes();
@@ -35,13 +35,12 @@ interface EventDelivery {
         if (location.changes() > EventCollector.REVISION_CHANGES_MAX) {
             return stored;
         }
-        try (EventSequence events = stored.open()) {
+        try (StoredEvents events = stored.open()) {
             return events.exceeds(EventCollector.HEAP_BYTES_MAX) ? stored : of(events.load());
         }
     }
 
-    private static boolean offer(Subscription watcher, EventSequence sequence, long revision) {
-        StoredEvents events = new StoredEvents(sequence);
+    private static boolean offer(Watcher watcher, StoredEvents events, long revision) {
         boolean accepted = false;
         try {
             accepted = watcher.listener.largeEvents(events, revision);
@@ -56,7 +55,7 @@ interface EventDelivery {
     /** All watchers receive the same list, so that they can share its encoding. */
     record Loaded(List<Event> events, long heapBytes) implements EventDelivery {
         @Override
-        public boolean offer(Subscription watcher, long revision) {
+        public boolean offer(Watcher watcher, long revision) {
             long from = watcher.nextRevision;
             List<Event> wanted =
                     events.getFirst().kv().modRevision() >= from
@@ -75,7 +74,7 @@ interface EventDelivery {
     record Stored(StoreHistory store, RevisionPin pin, EventFilter filter, EventLocation location)
             implements EventDelivery {
         @Override
-        public boolean offer(Subscription watcher, long revision) {
+        public boolean offer(Watcher watcher, long revision) {
             return watcher.nextRevision > location.revision()
                     || EventDelivery.offer(watcher, open(), revision);
         }
@@ -85,8 +84,8 @@ interface EventDelivery {
             return 0;
         }
 
-        private EventSequence open() {
-            return EventSequence.of(store, pin.duplicate(), filter, location);
+        private StoredEvents open() {
+            return new StoredEvents(store, pin.duplicate(), filter, location);
         }
     }
 }

@@ -1,7 +1,7 @@
 package io.jangada.kv.watch;
 
-import io.jangada.kv.internal.mvcc.EventCursor;
-import io.jangada.kv.internal.mvcc.StoreHistory;
+import io.jangada.kv.internal.view.EventCursor;
+import io.jangada.kv.internal.view.StoreHistory;
 
 /**
  * Where the events of one {@link EventFilter} are among the changes of a large revision. A delete

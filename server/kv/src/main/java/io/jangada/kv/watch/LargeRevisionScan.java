@@ -1,8 +1,8 @@
 package io.jangada.kv.watch;
 
 import io.jangada.kv.KeyVersion;
-import io.jangada.kv.internal.mvcc.EventCursor;
-import io.jangada.kv.internal.mvcc.StoreHistory;
+import io.jangada.kv.internal.view.EventCursor;
+import io.jangada.kv.internal.view.StoreHistory;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,10 +1,18 @@
 package io.jangada.kv.watch;
 
+import static java.util.Objects.requireNonNull;
+
 import io.jangada.kv.Event;
+import io.jangada.kv.KeyVersion;
+import io.jangada.kv.Value;
+import io.jangada.kv.internal.mvcc.RevisionPin;
+import io.jangada.kv.internal.view.EventCursor;
+import io.jangada.kv.internal.view.StoreHistory;
 import io.jangada.kv.store.Pin;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -17,16 +25,37 @@ import java.util.List;
  */
 public final class StoredEvents implements AutoCloseable {
 
-    private final EventSequence events;
+    private final StoreHistory store;
+    private final RevisionPin pin;
+    private final EventFilter filter;
+    private final EventLocation location;
+
     private volatile boolean closed;
 
-    StoredEvents(EventSequence events) {
-        this.events = events;
+    /** Takes over {@code pin}, which keeps the revision of {@code location}. */
+    StoredEvents(StoreHistory store, RevisionPin pin, EventFilter filter, EventLocation location) {
+        this.store = store;
+        this.pin = pin;
+        this.filter = filter;
+        this.location = location;
     }
 
     /** The number of events; at least 1. */
     public long size() {
-        return events.size();
+        return location.count();
+    }
+
+    /** Whether the events would take more heap than this. Reads no value. */
+    boolean exceeds(long heapBytes) {
+        long left = heapBytes;
+        for (Cursor cursor = cursor(); left >= 0 && cursor.next(); ) {
+            Event event = cursor.outline();
+            left -= EventSizes.heapBytes(event.kv(), cursor.valueSize());
+            if (event.prev() != null) {
+                left -= EventSizes.heapBytes(event.prev(), cursor.previousValueSize());
+            }
+        }
+        return left < 0;
     }
 
     /** Returns a new cursor before the first event. */
@@ -36,15 +65,18 @@ public final class StoredEvents implements AutoCloseable {
 
     /** Loads all events onto the heap. */
     public List<Event> load() {
-        checkOpen();
-        return events.load();
+        List<Event> events = new ArrayList<>();
+        for (Cursor cursor = cursor(); cursor.next(); ) {
+            events.add(cursor.load());
+        }
+        return List.copyOf(events);
     }
 
     /** Releases the pin. Idempotent. */
     @Override
     public void close() {
         closed = true;
-        events.close();
+        pin.close();
     }
 
     /**
@@ -53,9 +85,10 @@ public final class StoredEvents implements AutoCloseable {
      * describe an event also unless {@link #next} has returned true.
      */
     public final class Cursor {
-        private final EventSequence.Source source = events.sources().get();
+        private @Nullable EventCursor changes;
         private long passed;
-        private EventSequence.@Nullable Outline current;
+        private @Nullable KeyVersion current;
+        private @Nullable KeyVersion previous;
 
         private Cursor() {}
 
@@ -66,14 +99,27 @@ public final class StoredEvents implements AutoCloseable {
             if (passed == size()) {
                 return false;
             }
-            current = source.next();
+            if (changes == null) {
+                changes = store.changes(location.first());
+            }
+            KeyVersion change;
+            do {
+                change = requireNonNull(changes.peekVersion());
+                changes.advance();
+            } while (!filter.accepts(change));
+            // Versions that the pinned revision replaced are compacted, even if still stored.
+            boolean withPrevious = filter.previous() && location.revision() > pin.revision();
+            previous = withPrevious ? store.peekPreviousVersion(change) : null;
+            current = change;
             passed++;
             return true;
         }
 
         /** The event's keys and numbers. Its values may be left empty. */
         public Event outline() {
-            return current().event();
+            return new Event(
+                    KeyVersion.withValue(current(), Value.EMPTY),
+                    previous == null ? null : KeyVersion.withValue(previous, Value.EMPTY));
         }
 
         /** The size of the new value, in bytes. */
@@ -83,15 +129,16 @@ public final class StoredEvents implements AutoCloseable {
 
         /** The size of the previous value, in bytes; 0 if there is no previous version. */
         public int previousValueSize() {
-            return current().previousValueSize();
+            var _ = current();
+            return previous == null ? 0 : previous.valueSize();
         }
 
         /** Reads the event with its values. */
         public Event load() {
-            return source.load(current());
+            return new Event(store.load(current()), previous == null ? null : store.load(previous));
         }
 
-        private EventSequence.Outline current() {
+        private KeyVersion current() {
             checkOpen();
             if (current == null) {
                 throw new IllegalStateException("the cursor is not at an event");

@@ -2,7 +2,7 @@ package io.jangada.kv.watch;
 
 import io.jangada.kv.engine.EngineException;
 import io.jangada.kv.internal.mvcc.RevisionPin;
-import io.jangada.kv.internal.mvcc.StoreHistory;
+import io.jangada.kv.internal.view.StoreHistory;
 
 import org.jspecify.annotations.Nullable;
 
@@ -36,20 +36,20 @@ final class UnsyncedWatchers {
             LargeRevisionScan changes,
             RevisionPin pin,
             WatcherIndex index,
-            List<Subscription> watchers) {}
+            List<Watcher> watchers) {}
 
-    private final Consumer<Subscription> onAdvanced;
-    private final Consumer<Subscription> onCompacted;
-    private final Consumer<Subscription> onUnreadable;
+    private final Consumer<Watcher> onAdvanced;
+    private final Consumer<Watcher> onCompacted;
+    private final Consumer<Watcher> onUnreadable;
 
     /** The steps in which groups share no read, because a shared one has met corruption. */
     private int separateSteps;
 
     /** The longest-waiting group first. */
-    private final SequencedMap<CatchUpPosition, List<Subscription>> groups = new LinkedHashMap<>();
+    private final SequencedMap<CatchUpPosition, List<Watcher>> groups = new LinkedHashMap<>();
 
     /** The watchers whose next revision is large, by that revision. */
-    private final SequencedMap<Long, List<Subscription>> awaitingScan = new LinkedHashMap<>();
+    private final SequencedMap<Long, List<Watcher>> awaitingScan = new LinkedHashMap<>();
 
     private @Nullable Scan scan;
 
@@ -59,16 +59,16 @@ final class UnsyncedWatchers {
      * @param onUnreadable removes a watcher that has given up on corrupt events
      */
     UnsyncedWatchers(
-            Consumer<Subscription> onAdvanced,
-            Consumer<Subscription> onCompacted,
-            Consumer<Subscription> onUnreadable) {
+            Consumer<Watcher> onAdvanced,
+            Consumer<Watcher> onCompacted,
+            Consumer<Watcher> onUnreadable) {
         this.onUnreadable = onUnreadable;
         this.onAdvanced = onAdvanced;
         this.onCompacted = onCompacted;
     }
 
-    void add(Subscription watcher) {
-        watcher.state = Subscription.State.UNSYNCED;
+    void add(Watcher watcher) {
+        watcher.state = Watcher.State.UNSYNCED;
         groups.computeIfAbsent(
                         new CatchUpPosition(watcher.filter, watcher.nextRevision),
                         ignored -> new ArrayList<>())
@@ -92,11 +92,11 @@ final class UnsyncedWatchers {
     /** Does a bounded amount of catching up, at most to revision {@code until}. */
     void step(StoreHistory store, long until) {
         stepScan(store);
-        Map.Entry<CatchUpPosition, List<Subscription>> first = groups.pollFirstEntry();
+        Map.Entry<CatchUpPosition, List<Watcher>> first = groups.pollFirstEntry();
         if (first == null || retainUnsynced(first.getValue()).isEmpty()) {
             return;
         }
-        List<Subscription> watchers = first.getValue();
+        List<Watcher> watchers = first.getValue();
         long next = first.getKey().next();
         if (next > until) { // wait until the synced pass has reached its start revision
             watchers.forEach(this::add);
@@ -123,10 +123,9 @@ final class UnsyncedWatchers {
         }
     }
 
-    private void onCorruption(
-            List<Subscription> watchers, boolean shared, EngineException corruption) {
+    private void onCorruption(List<Watcher> watchers, boolean shared, EngineException corruption) {
         boolean unhandled = false;
-        for (Subscription watcher : watchers) {
+        for (Watcher watcher : watchers) {
             if (!shared && watcher.listener.unreadable()) {
                 onUnreadable.accept(watcher);
             } else {
@@ -141,8 +140,8 @@ final class UnsyncedWatchers {
         }
     }
 
-    private static List<Subscription> retainUnsynced(List<Subscription> watchers) {
-        watchers.removeIf(each -> each.state != Subscription.State.UNSYNCED);
+    private static List<Watcher> retainUnsynced(List<Watcher> watchers) {
+        watchers.removeIf(each -> each.state != Watcher.State.UNSYNCED);
         return watchers;
     }
 
@@ -157,9 +156,8 @@ final class UnsyncedWatchers {
     }
 
     /** Reads the next batch of a group, and returns the action that delivers it. */
-    private Runnable read(
-            StoreHistory store, RevisionPin pin, List<Subscription> watchers, long until) {
-        Subscription first = watchers.getFirst();
+    private Runnable read(StoreHistory store, RevisionPin pin, List<Watcher> watchers, long until) {
+        Watcher first = watchers.getFirst();
         long next = first.nextRevision;
         EventLocation located = first.locationOfNext(store);
         if (located != null) {
@@ -176,7 +174,7 @@ final class UnsyncedWatchers {
                 new EventCollector(store, pin, index, true)
                         .collect(store.changes(next), next, until);
         return () -> {
-            for (Subscription watcher : watchers) {
+            for (Watcher watcher : watchers) {
                 if (watcher.nextRevision <= batch.revision()) {
                     deliver(watcher, batch.events().get(index.groupOf(watcher)), batch.revision());
                 } else if (watcher.nextRevision == next) {
@@ -188,13 +186,11 @@ final class UnsyncedWatchers {
         };
     }
 
-    private void takeGroupsNear(
-            StoreHistory store, long from, long until, List<Subscription> taken) {
+    private void takeGroupsNear(StoreHistory store, long from, long until, List<Watcher> taken) {
         long last = Math.min(until, from + EventCollector.CHANGES_PER_STEP);
-        Iterator<Map.Entry<CatchUpPosition, List<Subscription>>> waiting =
-                groups.entrySet().iterator();
+        Iterator<Map.Entry<CatchUpPosition, List<Watcher>>> waiting = groups.entrySet().iterator();
         for (int seen = 0; seen < SHARING_GROUPS_MAX && waiting.hasNext(); seen++) {
-            Map.Entry<CatchUpPosition, List<Subscription>> group = waiting.next();
+            Map.Entry<CatchUpPosition, List<Watcher>> group = waiting.next();
             long next = group.getKey().next();
             if (next >= from
                     && next <= last
@@ -206,12 +202,12 @@ final class UnsyncedWatchers {
         }
     }
 
-    private void deliver(Subscription watcher, @Nullable EventDelivery events, long revision) {
+    private void deliver(Watcher watcher, @Nullable EventDelivery events, long revision) {
         if (events == null || events.offer(watcher, revision)) {
             watcher.nextRevision = revision + 1;
             onAdvanced.accept(watcher);
         } else {
-            watcher.state = Subscription.State.PAUSED;
+            watcher.state = Watcher.State.PAUSED;
         }
     }
 
@@ -225,7 +221,7 @@ final class UnsyncedWatchers {
         } else if (running.changes.step()) {
             scan = null;
             running.pin.close();
-            for (Subscription watcher : retainUnsynced(running.watchers)) {
+            for (Watcher watcher : retainUnsynced(running.watchers)) {
                 EventLocation location = running.changes.locationOf(running.index.groupOf(watcher));
                 if (location == null) {
                     deliver(watcher, null, running.changes.revision());
@@ -237,16 +233,16 @@ final class UnsyncedWatchers {
         }
     }
 
-    private static boolean isUnsynced(Subscription watcher) {
-        return watcher.state == Subscription.State.UNSYNCED;
+    private static boolean isUnsynced(Watcher watcher) {
+        return watcher.state == Watcher.State.UNSYNCED;
     }
 
     private void startScan(StoreHistory store) {
-        Map.Entry<Long, List<Subscription>> first = awaitingScan.pollFirstEntry();
+        Map.Entry<Long, List<Watcher>> first = awaitingScan.pollFirstEntry();
         if (first == null) {
             return;
         }
-        List<Subscription> watchers = retainUnsynced(first.getValue());
+        List<Watcher> watchers = retainUnsynced(first.getValue());
         RevisionPin pin = store.pin(first.getKey());
         if (pin == null) {
             watchers.forEach(this::add); // The next step finds out what has changed.

@@ -2,6 +2,9 @@ package io.jangada.kv.watch;
 
 import io.jangada.kv.Event;
 import io.jangada.kv.KeyRange;
+import io.jangada.kv.internal.view.StoreHistory;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 
@@ -51,7 +54,29 @@ public final class Watcher {
         }
     }
 
-    final Subscription subscription;
+    enum State {
+        /** Receives changes as they are made. */
+        SYNCED,
+        /** Is catching up on past changes. */
+        UNSYNCED,
+        /** Its listener declined events and has not resumed. */
+        PAUSED,
+        REMOVED
+    }
+
+    final EventFilter filter;
+    final Listener listener;
+
+    /**
+     * The first revision not yet delivered; not updated while synced. Owned by the dispatching
+     * thread.
+     */
+    long nextRevision;
+
+    State state = State.UNSYNCED;
+
+    /** Where its events are in the last large revision, so that a resume does not search again. */
+    @Nullable EventLocation located;
 
     /**
      * Creates a watcher of puts and deletions, with their previous versions.
@@ -63,7 +88,9 @@ public final class Watcher {
     }
 
     private Watcher(EventFilter filter, long from, Listener listener) {
-        subscription = new Subscription(filter, from, listener);
+        this.filter = filter;
+        this.nextRevision = from;
+        this.listener = listener;
     }
 
     /**
@@ -71,28 +98,35 @@ public final class Watcher {
      * read for each. Call this and the other {@code without} methods before {@link Watches#add}.
      */
     public Watcher withoutPrevious() {
-        return with(subscription.filter.puts(), subscription.filter.deletes(), false);
+        return with(filter.puts(), filter.deletes(), false);
     }
 
     /** Returns a new watcher that receives no puts. */
     public Watcher withoutPuts() {
-        return with(false, subscription.filter.deletes(), subscription.filter.previous());
+        return with(false, filter.deletes(), filter.previous());
     }
 
     /** Returns a new watcher that receives no deletions. */
     public Watcher withoutDeletes() {
-        return with(subscription.filter.puts(), false, subscription.filter.previous());
+        return with(filter.puts(), false, filter.previous());
     }
 
     /** Returns the keys that it watches. */
     public KeyRange keyRange() {
-        return subscription.filter.keyRange();
+        return filter.keyRange();
     }
 
     private Watcher with(boolean puts, boolean deletes, boolean previous) {
         return new Watcher(
-                new EventFilter(keyRange(), puts, deletes, previous),
-                subscription.nextRevision,
-                subscription.listener);
+                new EventFilter(keyRange(), puts, deletes, previous), nextRevision, listener);
+    }
+
+    /** Returns {@link #located} if that is about the next revision in {@code store}, or null. */
+    @Nullable EventLocation locationOfNext(StoreHistory store) {
+        return located != null
+                        && located.revision() == nextRevision
+                        && located.storeIdentity().equals(store.identity())
+                ? located
+                : null;
     }
 }

@@ -30,13 +30,13 @@ final class WatcherIndex {
         /**
          * Null while there is at most one watcher, as a set takes a quarter of a watcher's heap.
          */
-        private @Nullable Set<Subscription> several;
+        private @Nullable Set<Watcher> several;
 
         /**
          * A cached copy, as deliveries are far more frequent than changes of the set; null if
          * stale.
          */
-        private @Nullable List<Subscription> cachedList = List.of();
+        private @Nullable List<Watcher> cachedList = List.of();
 
         Group(EventFilter filter) {
             this.filter = filter;
@@ -45,7 +45,7 @@ final class WatcherIndex {
         /**
          * An immutable copy of the watchers, so that the caller may remove some while iterating.
          */
-        List<Subscription> watchers() {
+        List<Watcher> watchers() {
             if (cachedList == null) {
                 cachedList = List.copyOf(requireNonNull(several));
             }
@@ -56,7 +56,7 @@ final class WatcherIndex {
             return several == null && watchers().isEmpty();
         }
 
-        private boolean add(Subscription watcher) {
+        private boolean add(Watcher watcher) {
             if (isEmpty()) {
                 cachedList = List.of(watcher);
                 return true;
@@ -71,7 +71,7 @@ final class WatcherIndex {
             return several.add(watcher);
         }
 
-        private boolean remove(Subscription watcher) {
+        private boolean remove(Watcher watcher) {
             if (several == null) {
                 boolean isMember = watchers().contains(watcher);
                 cachedList = isMember ? List.of() : cachedList;
@@ -98,13 +98,13 @@ final class WatcherIndex {
      */
     private final Map<Integer, Integer> prefixCounts = new TreeMap<>();
 
-    static WatcherIndex of(List<Subscription> watchers) {
+    static WatcherIndex of(List<Watcher> watchers) {
         WatcherIndex index = new WatcherIndex();
         watchers.forEach(index::add);
         return index;
     }
 
-    void add(Subscription watcher) {
+    void add(Watcher watcher) {
         KeyRange keyRange = watcher.filter.keyRange();
         List<Group> ofSpan = groups.get(keyRange);
         if (ofSpan == null) {
@@ -121,7 +121,7 @@ final class WatcherIndex {
     }
 
     /** The group with the filter of {@code watcher}; null if there is none. */
-    @Nullable Group groupOf(Subscription watcher) {
+    @Nullable Group groupOf(Watcher watcher) {
         for (Group group : groups.getOrDefault(watcher.filter.keyRange(), List.of())) {
             if (group.filter.equals(watcher.filter)) {
                 return group;
@@ -130,7 +130,7 @@ final class WatcherIndex {
         return null;
     }
 
-    void remove(Subscription watcher) {
+    void remove(Watcher watcher) {
         Group group = groupOf(watcher);
         if (group == null || !group.remove(watcher)) {
             return;
@@ -188,7 +188,7 @@ final class WatcherIndex {
         }
     }
 
-    List<Subscription> all() {
+    List<Watcher> all() {
         return groups.values().stream()
                 .flatMap(List::stream)
                 .flatMap(group -> group.watchers().stream())

@@ -30,11 +30,7 @@ final class WatcherIndexTest {
     @Test
     void allocatesNoCounterForEachByteOfAPrefix() {
         Key prefix = Key.of("k".repeat(4 << 20));
-        Subscription watcher =
-                new Subscription(
-                        new EventFilter(KeyRange.prefix(prefix), true, true, true),
-                        1,
-                        new IdleListener());
+        Watcher watcher = new Watcher(KeyRange.prefix(prefix), 1, new IdleListener());
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         long before = threads.getCurrentThreadAllocatedBytes();
 

@@ -6,14 +6,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Refuses the TLS flags that would not protect a member as they claim to. */
-final class TlsFlagCheck {
-    private final Flags flags;
-    private final List<String> warnings;
-
-    private TlsFlagCheck(Flags flags, List<String> warnings) {
-        this.flags = flags;
-        this.warnings = warnings;
-    }
+record TlsFlagCheck(Flags flags, List<String> warnings) {
 
     /**
      * @param hasRun whether the data directory holds a member

@@ -6,6 +6,7 @@ import io.jangada.kv.auth.Permission;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Base64;
 import java.util.List;
 
 /**
@@ -64,8 +65,8 @@ record CallerAccess(
                 .limit(RANGES_MAX)
                 .map(keyRange ->
                         new KeyRange(
-                                Base64Keys.encode(keyRange.key()),
-                                Base64Keys.encode(keyRange.end())))
+                                Base64.getEncoder().encodeToString(keyRange.key().array()),
+                                Base64.getEncoder().encodeToString(keyRange.end().array())))
                 .toList();
     }
 }

@@ -1,5 +1,6 @@
 package io.jangada.server.datadir;
 
+import io.jangada.embedded.internal.LibraryDirectory;
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.host.DataDirectory;
 import io.jangada.embedded.internal.host.PeersFileMigration;
@@ -22,9 +23,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** The data directory of a pod, which may be new, restored, or left by a removed member. */
 public record PodDirectory(ServerConfig config) {
@@ -96,7 +95,7 @@ public record PodDirectory(ServerConfig config) {
         Path member = path.resolve(DataDirectory.MEMBER);
         Path discarded = path.resolve(DISCARDED);
         try {
-            deleteTree(discarded);
+            LibraryDirectory.deleteTree(discarded);
             if (!ServerDirectory.hasMember(path)) {
                 return;
             }
@@ -104,7 +103,7 @@ public record PodDirectory(ServerConfig config) {
                 LOG.log(Level.WARNING, "deleting " + member + ", which the cluster does not use");
                 move(member, discarded);
                 DurableText.force(path);
-                deleteTree(discarded);
+                LibraryDirectory.deleteTree(discarded);
             } else {
                 Path kept = path.resolve(KEPT + join.record().memberId());
                 FileDisk.create(kept.toAbsolutePath());
@@ -125,16 +124,6 @@ public record PodDirectory(ServerConfig config) {
         try (Disk disk = FileDisk.open(member)) {
             disk.lock("the replacement of a former member");
             Files.move(member, target, StandardCopyOption.ATOMIC_MOVE);
-        }
-    }
-
-    private static void deleteTree(Path root) throws IOException {
-        if (Files.exists(root)) {
-            try (Stream<Path> files = Files.walk(root)) {
-                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.delete(file);
-                }
-            }
         }
     }
 }

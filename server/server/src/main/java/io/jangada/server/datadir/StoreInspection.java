@@ -48,7 +48,7 @@ public record StoreInspection(
             StorageEngine engine = directory.open();
             if (engine != null) {
                 diskBytes = engine.diskBytes();
-                contents = new EngineInspection(engine);
+                contents = EngineInspection.of(engine);
                 verify(engine, onProgress);
             }
             return new StoreInspection(contents, diskBytes, null);

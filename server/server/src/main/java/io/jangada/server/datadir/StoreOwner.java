@@ -38,7 +38,7 @@ final class StoreOwner {
         try (var directory = RocksDbDirectory.readOnly(path, RocksDbDirectory.MEMORY_BYTES_MIN)) {
             StorageEngine engine = directory.open();
             Bytes record =
-                    engine == null ? null : new EngineInspection(engine).records().get(RECORD);
+                    engine == null ? null : EngineInspection.of(engine).records().get(RECORD);
             check(path, record, identity);
             return record == null ? Ownership.UNKNOWN : Ownership.OWN;
         } catch (StartupException _) {

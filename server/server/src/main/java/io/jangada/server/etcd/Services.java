@@ -3,9 +3,7 @@ package io.jangada.server.etcd;
 import io.jangada.frontend.call.CallContext;
 import io.jangada.frontend.call.ServiceCall;
 import io.jangada.frontend.call.ServiceMethod;
-import io.jangada.frontend.http.HttpExchange;
 import io.jangada.kv.auth.AuthStore;
-import io.jangada.kv.auth.Caller;
 import io.jangada.server.audit.AuditLog;
 import io.jangada.server.audit.CallAudit;
 import io.jangada.server.config.SecurityConfig;
@@ -136,14 +134,9 @@ public final class Services {
         return callCounter;
     }
 
-    /** See {@link CallChecks#admitToStatus}. */
-    public Caller admitToStatus(HttpExchange exchange) {
-        return checks.admitToStatus(exchange);
-    }
-
-    /** See {@link CallChecks#reviewOpenCalls}. */
-    public void reviewOpenCalls() {
-        checks.reviewOpenCalls();
+    /** The checks that {@link #guard} puts before every call. */
+    public CallChecks checks() {
+        return checks;
     }
 
     public RequestExecutor executor() {

@@ -150,14 +150,9 @@ public final class MemberServer implements AutoCloseable {
     }
 
     /**
-     * Starts a member. It accepts client connections on return; {@link #awaitReady} waits until it
-     * can serve them.
+     * Starts a member in {@code environment} that keeps within {@code budget}. It accepts client
+     * connections on return; {@link #awaitReady} waits until it can serve them.
      */
-    public static MemberServer start(ServerConfig config, Stop stop) throws StartupException {
-        return start(config, MemoryBudget.ofJvm(), ServerEnvironment.system(), stop);
-    }
-
-    /** Starts a member in {@code environment} that keeps within {@code budget}. */
     public static MemberServer start(
             ServerConfig config, MemoryBudget budget, ServerEnvironment environment, Stop stop)
             throws StartupException {

@@ -10,7 +10,6 @@ import io.jangada.frontend.call.ServiceMethod;
 import io.jangada.frontend.memory.MemoryAccount;
 import io.jangada.frontend.memory.MemoryKind;
 import io.jangada.frontend.memory.StateMemory;
-import io.jangada.kv.Limits;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.kv.auth.Authorizer;
 import io.jangada.node.LatencyListener;
@@ -162,7 +161,7 @@ final class MemberServices implements AutoCloseable {
         CanStopEndpoint canStop =
                 new CanStopEndpoint(
                         new StopAdvisor(stopCheck, services.executor()),
-                        services::admitToStatus,
+                        services.checks()::admitToStatus,
                         clientTls != null
                                 && clientTls.mutual()
                                 && config.listenClientUrls().stream().allMatch(MemberUrl::isTls));
@@ -206,7 +205,7 @@ final class MemberServices implements AutoCloseable {
         RequestExecutor executor =
                 new RequestExecutor(
                         replica,
-                        new Limits(config.quotaBytes(), config.txnOpsMax()),
+                        config.txnOpsMax(),
                         new Authorizer(auth),
                         state.budget,
                         memory,
@@ -234,7 +233,6 @@ final class MemberServices implements AutoCloseable {
                                                 executor,
                                                 new StopAdvisor(stopCheck, executor),
                                                 config.backupFormat(),
-                                                config.dataDir(),
                                                 storeDir)),
                                 ServiceMethods.cluster(cluster),
                                 ServiceMethods.admin(
@@ -366,7 +364,7 @@ final class MemberServices implements AutoCloseable {
 
     private void followReadiness() {
         if (replica.readiness().cannotServe() || replica.isStandby()) {
-            services.reviewOpenCalls();
+            services.checks().reviewOpenCalls();
         }
         updateHealth();
     }

@@ -108,11 +108,6 @@ public final class MemberSupervisor implements AutoCloseable {
         this.run = startRun(null);
     }
 
-    /** Starts the member, as {@link MemberServer#start} does. */
-    public static MemberSupervisor start(ServerConfig config, Stop stop) throws StartupException {
-        return new MemberSupervisor(config, MemoryBudget.ofJvm(), stop);
-    }
-
     private Run startRun(@Nullable EngineException corruption) throws StartupException {
         Run started = new Run(new StoreDirectory(config, budget, corruption));
         started.member.complete(
@@ -232,10 +227,6 @@ public final class MemberSupervisor implements AutoCloseable {
                         null);
             }
         }
-    }
-
-    boolean isClosed() {
-        return closed;
     }
 
     /** Stops the member for good; see {@link MemberServer#close}. Any thread may call this. */

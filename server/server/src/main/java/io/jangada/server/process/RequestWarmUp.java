@@ -17,7 +17,6 @@ import io.jangada.frontend.admission.RequestCost;
 import io.jangada.frontend.encoding.MessageEncoder;
 import io.jangada.frontend.http.EventLoops;
 import io.jangada.kv.Command;
-import io.jangada.kv.Limits;
 import io.jangada.kv.RequestValidator;
 import io.jangada.kv.Result;
 import io.jangada.server.etcd.kv.ResultLayout;
@@ -49,7 +48,7 @@ final class RequestWarmUp {
         passHeaders();
         // As a Command, it takes the same overload of Rules.check as a write does.
         Command txn = RequestMapper.txn(receive(transaction()));
-        var _ = RequestValidator.check(txn, new Limits(Long.MAX_VALUE, Integer.MAX_VALUE));
+        var _ = RequestValidator.check(txn, Integer.MAX_VALUE);
         Result result = new Database().apply(1, Commands.encode(txn, Long.MAX_VALUE));
         new ServerCounters().recordResult(result);
         ResponseHeader header = ResponseHeader.newBuilder().setRevision(1).build();

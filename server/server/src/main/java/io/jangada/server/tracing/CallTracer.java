@@ -23,7 +23,7 @@ import java.util.function.Consumer;
  * Records one span for each sampled call. A span has a fixed size and none of the client's text: it
  * omits messages, {@code tracestate} and the description of an error.
  */
-final class CallTracer implements Consumer<ServiceCall> {
+record CallTracer(Tracer tracer) implements Consumer<ServiceCall> {
 
     private static final AttributeKey<String> SYSTEM = AttributeKey.stringKey("rpc.system");
     private static final AttributeKey<String> SERVICE = AttributeKey.stringKey("rpc.service");
@@ -47,12 +47,6 @@ final class CallTracer implements Consumer<ServiceCall> {
                     headers != null && RequestHeaders.TRACEPARENT.contentEquals(key)
                             ? RequestHeaders.text(headers, RequestHeaders.TRACEPARENT)
                             : null;
-
-    private final Tracer tracer;
-
-    CallTracer(Tracer tracer) {
-        this.tracer = tracer;
-    }
 
     @Override
     public void accept(ServiceCall call) {

@@ -2,6 +2,7 @@ package io.jangada.server.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.frontend.memory.MemoryBudget;
 import io.jangada.kv.engine.EngineException;
 import io.jangada.server.config.Flags;
 import io.jangada.server.config.StartupException;
@@ -94,8 +95,10 @@ final class MemberSupervisorTest {
                         "--initial-cluster=" + cluster,
                         "--heartbeat-interval=30",
                         "--election-timeout=300");
-        return MemberSupervisor.start(
-                ConfigLoader.load(Flags.read(flags, Map.of())), (reason, _) -> events.add(reason));
+        return new MemberSupervisor(
+                ConfigLoader.load(Flags.read(flags, Map.of())),
+                MemoryBudget.ofJvm(),
+                (reason, _) -> events.add(reason));
     }
 
     private String url(int index) {

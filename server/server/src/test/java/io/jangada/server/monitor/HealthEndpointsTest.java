@@ -12,9 +12,11 @@ import io.jangada.api.etcdserverpb.MaintenanceGrpc;
 import io.jangada.api.etcdserverpb.PutRequest;
 import io.jangada.api.etcdserverpb.RangeRequest;
 import io.jangada.api.etcdserverpb.StatusRequest;
+import io.jangada.frontend.memory.MemoryBudget;
 import io.jangada.server.config.Flags;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.ConfigLoader;
+import io.jangada.server.datadir.ServerEnvironment;
 import io.jangada.server.member.MemberServer;
 import io.jangada.server.support.MetricsScrape;
 import io.jangada.server.support.TestMember;
@@ -248,6 +250,8 @@ final class HealthEndpointsTest {
     private static MemberServer start(List<String> flags) throws StartupException {
         return MemberServer.start(
                 ConfigLoader.load(Flags.read(flags, Map.of())),
+                MemoryBudget.ofJvm(),
+                ServerEnvironment.system(),
                 (reason, cause) -> {
                     throw new IllegalStateException(reason, cause);
                 });

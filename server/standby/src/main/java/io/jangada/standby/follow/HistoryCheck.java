@@ -5,7 +5,7 @@ import io.jangada.kv.Key;
 import io.jangada.kv.KeyRange;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.KeyVersion;
-import io.jangada.kv.internal.mvcc.StoreHistory;
+import io.jangada.kv.internal.mvcc.StoreState;
 import io.jangada.kv.store.Pin;
 import io.jangada.kv.store.Store;
 import io.jangada.standby.source.StandbyException;
@@ -62,7 +62,7 @@ final class HistoryCheck {
     private SortedSet<Key> sample() {
         SortedSet<Key> keys = new TreeSet<>();
         Store store = link.store();
-        long oldest = Math.max(store.compactRevision(), StoreHistory.FIRST_WRITE_REVISION);
+        long oldest = Math.max(store.compactRevision(), StoreState.FIRST_WRITE_REVISION);
         Histories histories = store.histories();
         long first = histories.ceiling(Math.max(oldest, histories.before(revision, KEYS_MAX)));
         try (Pin pin = Objects.requireNonNull(store.pin(Math.min(revision, first)))) {

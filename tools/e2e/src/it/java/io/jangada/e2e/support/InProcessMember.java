@@ -1,6 +1,7 @@
 package io.jangada.e2e.support;
 
 import io.jangada.client.Client;
+import io.jangada.frontend.memory.MemoryBudget;
 import io.jangada.node.Stop;
 import io.jangada.server.config.Flags;
 import io.jangada.server.config.StartupException;
@@ -43,8 +44,9 @@ public final class InProcessMember implements AutoCloseable {
                         "--election-timeout=300"));
         try {
             MemberSupervisor started =
-                    MemberSupervisor.start(
+                    new MemberSupervisor(
                             ConfigLoader.load(Flags.read(arguments, Map.of())),
+                            MemoryBudget.ofJvm(),
                             new RecordingStop());
             supervisor = started;
             Thread.ofPlatform().daemon().start(() -> run(started));

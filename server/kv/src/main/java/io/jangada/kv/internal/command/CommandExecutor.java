@@ -19,12 +19,11 @@ import io.jangada.kv.RequestValidator;
 import io.jangada.kv.Result;
 import io.jangada.kv.Txn;
 import io.jangada.kv.engine.EngineException;
-import io.jangada.kv.internal.lease.LeaseTable;
+import io.jangada.kv.internal.disk.VersionStorage;
 import io.jangada.kv.internal.mvcc.ResultMeter;
-import io.jangada.kv.internal.mvcc.RevisionView;
-import io.jangada.kv.internal.mvcc.StoreHistory;
 import io.jangada.kv.internal.mvcc.StoreState;
-import io.jangada.kv.internal.mvcc.VersionStorage;
+import io.jangada.kv.internal.view.RevisionView;
+import io.jangada.kv.internal.view.StoreHistory;
 
 import org.jspecify.annotations.Nullable;
 

@@ -5,11 +5,11 @@ import io.jangada.kv.Range;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
 import io.jangada.kv.Txn;
+import io.jangada.kv.internal.disk.VersionReader;
 import io.jangada.kv.internal.mvcc.ResultMeter;
 import io.jangada.kv.internal.mvcc.RevisionPin;
-import io.jangada.kv.internal.mvcc.RevisionView;
-import io.jangada.kv.internal.mvcc.StoreHistory;
-import io.jangada.kv.internal.mvcc.VersionReader;
+import io.jangada.kv.internal.view.RevisionView;
+import io.jangada.kv.internal.view.StoreHistory;
 
 import org.jspecify.annotations.Nullable;
 

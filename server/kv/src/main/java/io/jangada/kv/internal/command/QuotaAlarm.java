@@ -12,7 +12,6 @@ import io.jangada.kv.LeaseRevoke;
 import io.jangada.kv.Operation;
 import io.jangada.kv.Put;
 import io.jangada.kv.Txn;
-import io.jangada.kv.internal.lease.LeaseTable;
 import io.jangada.kv.internal.mvcc.SizeAccounting;
 
 import java.util.List;

@@ -7,7 +7,7 @@ import io.jangada.kv.KeyVersion;
 import io.jangada.kv.Operation;
 import io.jangada.kv.Txn;
 import io.jangada.kv.internal.mvcc.KeyInterval;
-import io.jangada.kv.internal.mvcc.RevisionView;
+import io.jangada.kv.internal.view.RevisionView;
 
 import java.util.ArrayList;
 import java.util.Collections;

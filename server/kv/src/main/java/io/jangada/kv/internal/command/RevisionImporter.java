@@ -7,9 +7,8 @@ import io.jangada.kv.KeyVersion;
 import io.jangada.kv.Lease;
 import io.jangada.kv.RequestValidator;
 import io.jangada.kv.Value;
-import io.jangada.kv.internal.lease.LeaseTable;
-import io.jangada.kv.internal.mvcc.StoreHistory;
-import io.jangada.kv.internal.mvcc.VersionStorage;
+import io.jangada.kv.internal.disk.VersionStorage;
+import io.jangada.kv.internal.view.StoreHistory;
 
 import org.jspecify.annotations.Nullable;
 
@@ -68,7 +67,7 @@ public final class RevisionImporter {
                 return event;
             }
             if (isPutKey) {
-                putKeys.put(key, withoutValue(event));
+                putKeys.put(key, KeyVersion.withValue(event, Value.EMPTY));
             }
         }
         return null;
@@ -81,16 +80,6 @@ public final class RevisionImporter {
         return event.isTombstone()
                 || (event.version() == old.version() + 1
                         && event.createRevision() == old.createRevision());
-    }
-
-    private static KeyValue withoutValue(KeyValue event) {
-        return new KeyValue(
-                event.key(),
-                event.createRevision(),
-                event.modRevision(),
-                event.version(),
-                Value.EMPTY,
-                event.lease());
     }
 
     /**

@@ -7,15 +7,14 @@ import io.jangada.kv.KeyVersion;
 import io.jangada.kv.Put;
 import io.jangada.kv.Range;
 import io.jangada.kv.Result;
-import io.jangada.kv.internal.lease.LeaseTable;
+import io.jangada.kv.internal.disk.KeyVersions;
+import io.jangada.kv.internal.disk.PairCollector;
+import io.jangada.kv.internal.disk.VersionReader;
+import io.jangada.kv.internal.disk.VersionStorage;
 import io.jangada.kv.internal.mvcc.KeyInterval;
-import io.jangada.kv.internal.mvcc.KeyVersions;
-import io.jangada.kv.internal.mvcc.PairCollector;
 import io.jangada.kv.internal.mvcc.ResultMeter;
-import io.jangada.kv.internal.mvcc.RevisionView;
 import io.jangada.kv.internal.mvcc.SizeAccounting;
-import io.jangada.kv.internal.mvcc.VersionReader;
-import io.jangada.kv.internal.mvcc.VersionStorage;
+import io.jangada.kv.internal.view.RevisionView;
 
 import org.jspecify.annotations.Nullable;
 

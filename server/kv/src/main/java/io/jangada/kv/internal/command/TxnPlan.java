@@ -6,7 +6,7 @@ import io.jangada.kv.Range;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
 import io.jangada.kv.Txn;
-import io.jangada.kv.internal.mvcc.RevisionView;
+import io.jangada.kv.internal.view.RevisionView;
 
 import org.jspecify.annotations.Nullable;
 

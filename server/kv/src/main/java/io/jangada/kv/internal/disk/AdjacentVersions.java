@@ -12,7 +12,7 @@ import java.util.function.Predicate;
  * A list without keys, of versions that follow each other in {@code scan}. A batch looks up its
  * first key and scans for the others.
  */
-record AdjacentVersions(VersionList list, RangeScan scan, EngineVersionReader reader)
+record AdjacentVersions(VersionList list, RangeScan scan, VersionReader reader)
         implements VersionIndex {
     /** Starting a scan costs about as much as this many lookups. */
     private static final int LOOKUPS_MAX = 4;

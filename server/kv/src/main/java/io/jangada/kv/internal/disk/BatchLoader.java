@@ -17,7 +17,7 @@ import java.util.function.Supplier;
  */
 public final class BatchLoader {
 
-    private final EngineVersionReader reader;
+    private final VersionReader reader;
     private final Supplier<@Nullable KeyVersion> versions;
     private final ArrayDeque<KeyValue> loaded = new ArrayDeque<>();
 
@@ -27,7 +27,7 @@ public final class BatchLoader {
     /**
      * @param versions returns null after the last, and on every later call
      */
-    public BatchLoader(EngineVersionReader reader, Supplier<@Nullable KeyVersion> versions) {
+    public BatchLoader(VersionReader reader, Supplier<@Nullable KeyVersion> versions) {
         this.reader = reader;
         this.versions = versions;
     }

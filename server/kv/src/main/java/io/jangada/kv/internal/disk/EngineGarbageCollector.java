@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class EngineGarbageCollector {
 
-    private final EngineVersionReader reader;
+    private final VersionReader reader;
     private final WriteBuffer buffer;
     private final HeadCache cache;
     private final CountedIndex index;
@@ -46,7 +46,7 @@ final class EngineGarbageCollector {
     private long cursorFloor;
 
     EngineGarbageCollector(
-            EngineVersionReader reader,
+            VersionReader reader,
             WriteBuffer buffer,
             HeadCache cache,
             CountedIndex index,

@@ -11,7 +11,6 @@ import io.jangada.kv.engine.StorageEngine;
 import io.jangada.kv.engine.Table;
 import io.jangada.kv.internal.lease.SortedLeases;
 import io.jangada.kv.internal.mvcc.SizeAccounting;
-import io.jangada.kv.internal.mvcc.StoreHistory;
 import io.jangada.kv.internal.mvcc.StoreState;
 import io.jangada.kv.internal.record.CorruptionLatch;
 import io.jangada.kv.internal.record.RecordCursor;
@@ -22,7 +21,6 @@ import io.jangada.kv.internal.record.Records.Change;
 import io.jangada.kv.internal.record.Records.Position;
 import io.jangada.kv.internal.record.StoredVersion;
 import io.jangada.kv.internal.record.ValueRecords;
-import io.jangada.kv.internal.record.ValueRecords.Placement;
 import io.jangada.kv.internal.record.VersionRecords;
 import io.jangada.kv.internal.record.WriteBuffer;
 
@@ -62,17 +60,17 @@ public final class EngineStoreBuilder {
 
     public EngineStoreBuilder(
             StorageEngine engine, long cacheBytes, long revision, long compactRevision) {
-        if (!EngineVersionStorage.isEmpty(engine)) {
+        if (!VersionStorage.isEmpty(engine)) {
             throw new IllegalArgumentException("the engine holds a store already");
         }
         this.engine = engine;
         this.memory = new EngineMemory(cacheBytes);
         this.revision = revision;
-        this.firstLoggedRevision = Math.max(StoreHistory.FIRST_WRITE_REVISION, compactRevision);
+        this.firstLoggedRevision = Math.max(StoreState.FIRST_WRITE_REVISION, compactRevision);
         this.nextSummary = firstLoggedRevision;
         this.buffer = new WriteBuffer(engine, memory.writeBufferBytes());
         this.buffered = buffer.over(engine);
-        this.values = new ValueRecords(buffer, Placement.BY_KEY);
+        this.values = new ValueRecords(buffer);
         this.versionRecords = new VersionRecords(buffer, values);
     }
 
@@ -232,8 +230,8 @@ public final class EngineStoreBuilder {
         if (histories.current() != null) {
             buffer.put(Table.METADATA, Records.HISTORIES_KEY, histories.encode());
         }
-        EngineVersionStorage.initialize(buffer, new Records.Commit(state, nextId, true));
+        VersionStorage.initialize(buffer, new Records.Commit(state, nextId, true));
         buffer.write();
-        return EngineVersionStorage.open(engine, memory.cacheBytes(), true);
+        return VersionStorage.open(engine, memory.cacheBytes(), true);
     }
 }

@@ -4,7 +4,6 @@ import io.jangada.kv.Key;
 import io.jangada.kv.internal.index.BlockTally;
 import io.jangada.kv.internal.index.BlockTree;
 import io.jangada.kv.internal.index.CountedIndex;
-import io.jangada.kv.internal.mvcc.KeyCounter;
 import io.jangada.kv.internal.mvcc.KeyInterval;
 import io.jangada.kv.internal.record.RecordCursor;
 import io.jangada.kv.internal.record.StoredVersion;
@@ -19,7 +18,7 @@ import java.util.NoSuchElementException;
 import java.util.function.Consumer;
 
 /** Counts and lists the live keys of one revision. It scans only what the index cannot answer. */
-final class IndexedKeys implements KeyCounter {
+public final class IndexedKeys {
     private static final int BATCH_HEADS_MAX = 256;
 
     /** Adjacent blocks share a cursor, up to this many of them and of their live keys. */
@@ -27,15 +26,15 @@ final class IndexedKeys implements KeyCounter {
 
     private static final int RUN_KEYS_MAX = 1024;
 
-    private final EngineVersionStorage storage;
-    private final EngineVersionReader reader;
+    private final VersionStorage storage;
+    private final VersionReader reader;
     private final CountedIndex index;
     private final long revision;
 
     /** False while the writer reads the revision that it is writing. */
     private final boolean complete;
 
-    IndexedKeys(EngineVersionStorage storage, EngineVersionReader reader, long revision) {
+    IndexedKeys(VersionStorage storage, VersionReader reader, long revision) {
         this.storage = storage;
         this.reader = reader;
         this.revision = revision;
@@ -43,7 +42,6 @@ final class IndexedKeys implements KeyCounter {
         complete = revision <= storage.completedRevision();
     }
 
-    @Override
     public long count(KeyInterval keys) {
         return count(index.tree(), keys);
     }
@@ -76,7 +74,7 @@ final class IndexedKeys implements KeyCounter {
         return count[0];
     }
 
-    @Override
+    /** As {@link #count}, for a page that found {@code pageKeys} live keys up to its last one. */
     public long countFromPage(KeyInterval keys, long pageKeys, Key last) {
         KeyInterval rest = new KeyInterval(last.successor(), keys.end());
         long known = index.recentCounts().get(keys, revision);
@@ -87,7 +85,9 @@ final class IndexedKeys implements KeyCounter {
         return pageKeys + remaining;
     }
 
-    @Override
+    /**
+     * Returns the end of {@code keys} that has their last {@code wanted} live ones, and few more.
+     */
     public KeyInterval tail(KeyInterval keys, long wanted) {
         BlockTree tree = index.tree();
         long missing = wanted;

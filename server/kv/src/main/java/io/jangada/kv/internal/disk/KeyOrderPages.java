@@ -1,18 +1,14 @@
 package io.jangada.kv.internal.disk;
 
 import io.jangada.kv.internal.mvcc.SizeAccounting;
-import io.jangada.kv.internal.record.PackedVersions.Numbers;
 import io.jangada.kv.internal.record.StoredVersion;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.function.Consumer;
-
 /**
  * Reads a range in key order: each page continues the scan after the last key of the one before.
  */
-record KeyOrderPages(RangeScan scan, EngineVersionReader reader)
-        implements RescannedVersions.Pages {
+record KeyOrderPages(RangeScan scan, VersionReader reader) implements RescannedVersions.Pages {
 
     @Override
     public VersionList next(@Nullable StoredVersion after, int count) {
@@ -27,19 +23,6 @@ record KeyOrderPages(RangeScan scan, EngineVersionReader reader)
                     return page.size() < count && page.heapBytes() < scanBytes();
                 });
         return page;
-    }
-
-    @Override
-    public void forEach(int count, Consumer<Numbers> action) {
-        int[] left = {count};
-        scan.visit(
-                reader,
-                null,
-                count,
-                version -> {
-                    action.accept(Numbers.of(version));
-                    return --left[0] > 0;
-                });
     }
 
     /** A page ends with the key that reaches this size. */

@@ -4,4 +4,4 @@ import io.jangada.kv.internal.lease.SortedLeases;
 import io.jangada.kv.internal.mvcc.StoreState;
 
 /** What a store starts from. */
-public record OpenedStorage(EngineVersionStorage storage, StoreState state, SortedLeases leases) {}
+public record OpenedStorage(VersionStorage storage, StoreState state, SortedLeases leases) {}

@@ -35,7 +35,7 @@ record RangeScan(Range range, Position end) {
      * @param wanted how many versions the visitor is expected to take
      */
     void visit(
-            EngineVersionReader reader,
+            VersionReader reader,
             @Nullable Key after,
             long wanted,
             Predicate<StoredVersion> visitor) {
@@ -52,7 +52,7 @@ record RangeScan(Range range, Position end) {
             return;
         }
         // The index has no counts for the middle of a revision.
-        for (StoredHistory history : reader.in(keys)) {
+        for (KeyVersions history : reader.in(keys)) {
             StoredVersion version = history.before(end);
             if (version != null
                     && !version.isTombstone()

@@ -8,7 +8,6 @@ import io.jangada.kv.internal.record.VersionIndex;
 import org.jspecify.annotations.Nullable;
 
 import java.util.Objects;
-import java.util.function.Consumer;
 
 /**
  * The versions of a result, in constant memory: it repeats the scan, and holds one page at a time.
@@ -28,9 +27,6 @@ final class RescannedVersions implements VersionIndex {
          */
         VersionList next(@Nullable StoredVersion after, int count);
 
-        /** Visits all {@code count} versions of the result, in any order. */
-        void forEach(int count, Consumer<Numbers> action);
-
         /** About how much heap {@link #next} and its result take. */
         long scanBytes();
     }
@@ -43,11 +39,11 @@ final class RescannedVersions implements VersionIndex {
 
     private final Pages pages;
     private final int size;
-    private final EngineVersionReader reader;
+    private final VersionReader reader;
     private final RevisionPin pin;
     private volatile @Nullable Page current;
 
-    RescannedVersions(Pages pages, int size, EngineVersionReader reader, RevisionPin pin) {
+    RescannedVersions(Pages pages, int size, VersionReader reader, RevisionPin pin) {
         this.pages = pages;
         this.size = size;
         this.reader = reader;
@@ -69,25 +65,6 @@ final class RescannedVersions implements VersionIndex {
     public StoredVersion version(int index) {
         Page page = pageOf(index);
         return page.versions.version(index - page.start);
-    }
-
-    @Override
-    public void forEach(Consumer<Numbers> action) {
-        pin.requireOpen();
-        int[] visited = {0};
-        pages.forEach(
-                size,
-                numbers -> {
-                    visited[0]++;
-                    action.accept(numbers);
-                });
-        if (visited[0] != size) {
-            throw missingKey();
-        }
-    }
-
-    private RuntimeException missingKey() {
-        return reader.missing("a key of revision " + pin.revision());
     }
 
     private Page pageOf(int index) {
@@ -115,7 +92,7 @@ final class RescannedVersions implements VersionIndex {
         VersionList versions = pages.next(after, size - start);
         pin.requireOpen(); // garbage collection may otherwise have removed keys during the scan
         if (versions.size() == 0) {
-            throw missingKey();
+            throw reader.missing("a key of revision " + pin.revision());
         }
         return new Page(start, versions);
     }

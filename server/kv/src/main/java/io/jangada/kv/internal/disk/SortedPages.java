@@ -3,13 +3,11 @@ package io.jangada.kv.internal.disk;
 import io.jangada.kv.KeyVersion;
 import io.jangada.kv.Range;
 import io.jangada.kv.internal.mvcc.Ranges;
-import io.jangada.kv.internal.record.PackedVersions.Numbers;
 import io.jangada.kv.internal.record.StoredVersion;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.Comparator;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -18,9 +16,8 @@ import java.util.function.Predicate;
  * order is total and no version is on two pages.
  *
  * @param pageKeys the versions of a full page
- * @param last the last version of the result if the limit cuts it, and otherwise null
  */
-record SortedPages(RangeScan scan, EngineVersionReader reader, int pageKeys, @Nullable Numbers last)
+record SortedPages(RangeScan scan, VersionReader reader, int pageKeys)
         implements RescannedVersions.Pages {
 
     /** For each version of a page: two candidates, their sort, its result and the page before. */
@@ -32,23 +29,6 @@ record SortedPages(RangeScan scan, EngineVersionReader reader, int pageKeys, @Nu
                 new Selection(after == null ? null : sortItem(after), Math.min(count, pageKeys));
         scan.visit(reader, null, Long.MAX_VALUE, selection);
         return selection.cut();
-    }
-
-    /** Needs no order, and so takes a single pass. */
-    @Override
-    public void forEach(int count, Consumer<Numbers> action) {
-        KeyVersion end = last == null ? null : sortItem(reader.read(last.position()));
-        Comparator<KeyVersion> order = order();
-        scan.visit(
-                reader,
-                null,
-                Long.MAX_VALUE,
-                version -> {
-                    if (end == null || order.compare(sortItem(version), end) <= 0) {
-                        action.accept(Numbers.of(version));
-                    }
-                    return true;
-                });
     }
 
     @Override

@@ -24,7 +24,7 @@ import java.util.List;
  */
 final class ValueMigration {
 
-    private final EngineVersionReader reader;
+    private final VersionReader reader;
     private final WriteBuffer buffer;
     private final EngineReader buffered;
     private final ValueRecords values;
@@ -36,7 +36,7 @@ final class ValueMigration {
     private Position next;
 
     private ValueMigration(
-            EngineVersionStorage storage, WriteBuffer buffer, long lastRevision, Position next) {
+            VersionStorage storage, WriteBuffer buffer, long lastRevision, Position next) {
         this.reader = storage.reader();
         this.buffer = buffer;
         this.buffered = storage.buffered();
@@ -46,14 +46,13 @@ final class ValueMigration {
     }
 
     /** Starts in the batch that has the first commit record of format 2. */
-    static ValueMigration start(EngineVersionStorage storage, WriteBuffer buffer, long revision) {
+    static ValueMigration start(VersionStorage storage, WriteBuffer buffer, long revision) {
         ValueMigration started = new ValueMigration(storage, buffer, revision, Position.startOf(0));
         started.saveProgress();
         return started;
     }
 
-    static ValueMigration resume(
-            EngineVersionStorage storage, WriteBuffer buffer, byte[] progress) {
+    static ValueMigration resume(VersionStorage storage, WriteBuffer buffer, byte[] progress) {
         RecordInput in = storage.corruption().input(progress, "the migration record");
         long lastRevision = in.getVarint();
         Position next = new Position(in.getVarint(), in.getVarint());

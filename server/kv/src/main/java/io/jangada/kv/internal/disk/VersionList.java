@@ -24,7 +24,7 @@ import java.util.stream.IntStream;
  */
 final class VersionList implements VersionIndex {
 
-    private final EngineVersionReader reader;
+    private final VersionReader reader;
     private final long sortBytes;
 
     /** The versions until they are packed, and their cost without values. */
@@ -36,7 +36,7 @@ final class VersionList implements VersionIndex {
     /** How many versions at the start were sorted before the others arrived. */
     private int sortedCount;
 
-    VersionList(EngineVersionReader reader) {
+    VersionList(VersionReader reader) {
         this.reader = reader;
         this.sortBytes = reader.memory().sortBytes();
     }
@@ -78,7 +78,7 @@ final class VersionList implements VersionIndex {
     }
 
     /** Returns this list with its keys, or one that reads them through {@code pinned}. */
-    VersionList through(EngineVersionReader pinned, boolean keepKeys) {
+    VersionList through(VersionReader pinned, boolean keepKeys) {
         VersionList list = new VersionList(pinned);
         if (keepKeys) {
             held.forEach(list::hold);

@@ -2,7 +2,6 @@ package io.jangada.kv.internal.disk;
 
 import io.jangada.kv.KeyVersion;
 import io.jangada.kv.engine.Table;
-import io.jangada.kv.internal.mvcc.KeyVersions;
 import io.jangada.kv.internal.record.RecordCursor;
 import io.jangada.kv.internal.record.Records.Position;
 import io.jangada.kv.internal.record.StoredVersion;
@@ -24,7 +23,7 @@ public final class VersionsBeforeCompaction {
     private static final Comparator<KeyVersion> ORDER =
             Comparator.comparingLong(KeyVersion::modRevision).thenComparing(KeyVersion::key);
 
-    private final EngineVersionReader reader;
+    private final VersionReader reader;
     private final long compactRevision;
     private final boolean hasGarbage;
 
@@ -39,7 +38,7 @@ public final class VersionsBeforeCompaction {
      *     lookup for each version
      */
     public VersionsBeforeCompaction(
-            EngineVersionReader reader, long compactRevision, boolean hasGarbage) {
+            VersionReader reader, long compactRevision, boolean hasGarbage) {
         this.reader = reader;
         this.compactRevision = compactRevision;
         this.hasGarbage = hasGarbage;

@@ -67,7 +67,7 @@ public final class SortedLeases extends AbstractList<Lease> {
         return withRoot(root.replace(lease.id(), row));
     }
 
-    SortedLeases without(long id) {
+    public SortedLeases without(long id) {
         return withRoot(root.replace(id, new long[0]));
     }
 

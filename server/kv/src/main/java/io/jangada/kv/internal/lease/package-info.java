@@ -1,4 +1,4 @@
-/** The table of leases. */
+/** The persistent tree of leases. */
 @NullMarked
 package io.jangada.kv.internal.lease;
 

@@ -22,7 +22,7 @@ public final class PinRegistry {
     private volatile long floor = Long.MIN_VALUE;
 
     /** Pins a revision; returns false if its versions may already have been removed. */
-    boolean tryPin(long revision) {
+    public boolean tryPin(long revision) {
         pinCounts.merge(revision, 1, Integer::sum);
         VarHandle.fullFence();
         if (revision >= floor) {

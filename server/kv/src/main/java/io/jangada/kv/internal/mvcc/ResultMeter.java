@@ -121,7 +121,7 @@ public final class ResultMeter {
      *
      * @param revision as in the range
      */
-    boolean tryUseIndex(long revision) {
+    public boolean tryUseIndex(long revision) {
         if (indexedRevision == 0 && revision > 0) {
             indexedRevision = revision;
         }
@@ -166,11 +166,11 @@ public final class ResultMeter {
 
     /** Counts one pair of the result; returns false if the result has no room for it. */
     public boolean tryAdd(KeyVersion pair, boolean keyOnly) {
-        return tryAdd(pair.key().size(), keyOnly ? 0 : KeyVersion.valueSize(pair));
+        return tryAdd(pair.key().size(), keyOnly ? 0 : pair.valueSize());
     }
 
     /** Ends a scan early that is certain to add {@code pairs} once it has sorted them. */
-    void requireRoomFor(long pairs) {
+    public void requireRoomFor(long pairs) {
         exceeded |= pairs > keysMax - keys;
     }
 
@@ -284,7 +284,7 @@ public final class ResultMeter {
     }
 
     /** Counts one key that a range visits; returns false if the range has to stop. */
-    boolean tryScan() {
+    public boolean tryScan() {
         scanned++;
         exceeded |= scanned > scannedMax;
         return !exceeded;

@@ -8,13 +8,13 @@ public final class RevisionPin implements AutoCloseable {
     private static final VarHandle CLOSED =
             VarHandles.field(MethodHandles.lookup(), "closed", boolean.class);
 
-    private final VersionStorage storage;
+    private final PinRegistry pins;
     private final long revision;
     private volatile boolean closed;
 
     /** Takes over a pin that the caller has registered. */
-    public RevisionPin(VersionStorage storage, long revision) {
-        this.storage = storage;
+    public RevisionPin(PinRegistry pins, long revision) {
+        this.pins = pins;
         this.revision = revision;
     }
 
@@ -22,16 +22,11 @@ public final class RevisionPin implements AutoCloseable {
         return revision;
     }
 
-    public RevisionView view() {
-        requireOpen();
-        return new RevisionView(storage.reader(this), revision);
-    }
-
     /** Returns another pin of this revision. No other thread may close this one meanwhile. */
     public RevisionPin duplicate() {
         requireOpen();
-        storage.pins().retain(revision);
-        return new RevisionPin(storage, revision);
+        pins.retain(revision);
+        return new RevisionPin(pins, revision);
     }
 
     public void requireOpen() {
@@ -43,7 +38,7 @@ public final class RevisionPin implements AutoCloseable {
     @Override
     public void close() {
         if (CLOSED.compareAndSet(this, false, true)) {
-            storage.pins().release(revision);
+            pins.release(revision);
         }
     }
 }

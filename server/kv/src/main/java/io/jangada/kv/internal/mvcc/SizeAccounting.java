@@ -53,7 +53,7 @@ public final class SizeAccounting {
     }
 
     public static long cost(KeyVersion version) {
-        return OVERHEAD + version.key().size() + KeyVersion.valueSize(version);
+        return OVERHEAD + version.key().size() + version.valueSize();
     }
 
     /** Counts a new version that replaces {@code old}, or is the first of its key. */

@@ -17,6 +17,8 @@ public record StoreState(
         long leaseGrants,
         long leaseCount) {
 
+    public static final long FIRST_WRITE_REVISION = 2;
+
     public static final StoreState EMPTY =
             new StoreState(1, -1, 0, false, SizeAccounting.Totals.ZERO, 0, 0, 0);
 }

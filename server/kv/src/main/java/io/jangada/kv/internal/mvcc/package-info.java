@@ -1,4 +1,4 @@
-/** Versions of keys, pins and reads at a revision, whichever storage holds them. */
+/** Pins, sizes and the limits of a result, which the storage and its readers share. */
 @NullMarked
 package io.jangada.kv.internal.mvcc;
 

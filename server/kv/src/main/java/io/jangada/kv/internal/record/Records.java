@@ -12,7 +12,6 @@ import io.jangada.kv.Lease;
 import io.jangada.kv.Value;
 import io.jangada.kv.engine.EngineException;
 import io.jangada.kv.internal.mvcc.SizeAccounting;
-import io.jangada.kv.internal.mvcc.StoreHistory;
 import io.jangada.kv.internal.mvcc.StoreState;
 import io.jangada.kv.internal.record.StoredVersion.Previous;
 
@@ -245,7 +244,7 @@ public final class Records {
             long id,
             Previous previous,
             @Nullable Value value) {
-        int valueSize = KeyVersion.valueSize(version);
+        int valueSize = version.valueSize();
         out.putByte(flags(previous, version.lease()))
                 .putVarint(id)
                 .putVarint(version.modRevision())
@@ -324,7 +323,7 @@ public final class Records {
         long id = in.getVarint();
         long mod = in.getVarint();
         long version = in.getVarint();
-        in.check(id > 0 && mod >= StoreHistory.FIRST_WRITE_REVISION);
+        in.check(id > 0 && mod >= StoreState.FIRST_WRITE_REVISION);
         long create = version == 0 ? 0 : mod - in.getVarint();
         int size = version == 0 ? 0 : in.getSize();
         long lease = lease(in, flags);

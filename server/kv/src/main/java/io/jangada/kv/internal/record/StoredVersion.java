@@ -25,7 +25,7 @@ public record StoredVersion(
         Previous previous,
         @Nullable Value older,
         @Nullable Value value)
-        implements KeyVersion.Unloaded {
+        implements KeyVersion {
 
     /** Where {@code KEYS} has the version or tombstone that a version replaced. */
     public enum Previous {

@@ -37,11 +37,10 @@ public final class ValueRecords {
     private record Lookup(int index, byte[] key) {}
 
     private final WriteBuffer buffer;
-    private volatile Placement placement;
+    private volatile Placement placement = Placement.BY_KEY;
 
-    public ValueRecords(WriteBuffer buffer, Placement placement) {
+    public ValueRecords(WriteBuffer buffer) {
         this.buffer = buffer;
-        this.placement = placement;
     }
 
     public Placement placement() {

@@ -4,7 +4,6 @@ import io.jangada.kv.internal.record.PackedVersions.Numbers;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** Finds the versions of a {@link StoredPairs} by their place in the list. */
@@ -25,13 +24,6 @@ public interface VersionIndex {
             batch.add(version(index));
         }
         return batch;
-    }
-
-    /** Visits all versions, in any order. */
-    default void forEach(Consumer<Numbers> action) {
-        for (int index = 0; index < size(); index++) {
-            action.accept(numbers(index));
-        }
     }
 
     /** About how much heap this takes between reads. */

@@ -4,9 +4,9 @@ import io.jangada.kv.Value;
 import io.jangada.kv.engine.EngineReader;
 import io.jangada.kv.engine.StorageEngine;
 import io.jangada.kv.engine.Table;
-import io.jangada.kv.internal.disk.EngineVersionReader;
-import io.jangada.kv.internal.disk.EngineVersionStorage;
 import io.jangada.kv.internal.disk.HeadCache;
+import io.jangada.kv.internal.disk.VersionReader;
+import io.jangada.kv.internal.disk.VersionStorage;
 import io.jangada.kv.internal.record.RecordCursor;
 import io.jangada.kv.internal.record.Records;
 import io.jangada.kv.internal.record.Records.Change;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * so the table is derived from them, into a scratch engine. Only the store's writer may use this.
  */
 public final class DerivedKeyIndex implements AutoCloseable {
-    private final EngineVersionStorage storage;
+    private final VersionStorage storage;
     private final StorageEngine scratch;
     private final Records records;
     private final WriteBuffer buffer;
@@ -39,7 +39,7 @@ public final class DerivedKeyIndex implements AutoCloseable {
      * @param scratch an empty engine, which {@link #close} closes
      */
     public DerivedKeyIndex(Store store, StorageEngine scratch) {
-        this.storage = EngineVersionStorage.of(store.history());
+        this.storage = store.history().storage();
         this.scratch = scratch;
         this.records = new Records(storage.corruption());
         this.buffer = new WriteBuffer(scratch, storage.memory().writeBufferBytes());
@@ -54,7 +54,7 @@ public final class DerivedKeyIndex implements AutoCloseable {
         this.snapshot =
                 store.snapshot()
                         .reopen(pin ->
-                                new EngineVersionReader(
+                                new VersionReader(
                                         storage, new Tables(), records, new HeadCache(0), pin));
         storage.holdCollector();
     }

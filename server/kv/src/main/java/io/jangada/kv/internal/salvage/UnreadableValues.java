@@ -5,8 +5,8 @@ import io.jangada.kv.KeyRange;
 import io.jangada.kv.KeyVersion;
 import io.jangada.kv.Value;
 import io.jangada.kv.engine.EngineException;
-import io.jangada.kv.internal.disk.EngineVersionStorage;
-import io.jangada.kv.internal.mvcc.KeyVersions;
+import io.jangada.kv.internal.disk.KeyVersions;
+import io.jangada.kv.internal.disk.VersionStorage;
 import io.jangada.kv.internal.record.StoredVersion;
 import io.jangada.kv.store.Store;
 
@@ -29,7 +29,7 @@ public final class UnreadableValues {
     public record ValueId(Key key, long revision, int size) {}
 
     private final Store store;
-    private final EngineVersionStorage storage;
+    private final VersionStorage storage;
 
     /** Where the search continues; null after its end. */
     private @Nullable Key nextKey = Key.EMPTY;
@@ -39,7 +39,7 @@ public final class UnreadableValues {
     /** Starts a search at the first key. */
     public UnreadableValues(Store store) {
         this.store = store;
-        this.storage = EngineVersionStorage.of(store.history());
+        this.storage = store.history().storage();
     }
 
     /** Checks about {@code bytes} of further versions, and returns the unreadable ones. */
@@ -65,7 +65,7 @@ public final class UnreadableValues {
                     return found;
                 }
                 previous = version.modRevision();
-                ValueId id = new ValueId(key, previous, KeyVersion.valueSize(version));
+                ValueId id = new ValueId(key, previous, version.valueSize());
                 if (!isReadable((StoredVersion) version) && isUnreadable(id)) {
                     found.add(id);
                 }

@@ -8,7 +8,7 @@ import io.jangada.kv.Compare;
 import io.jangada.kv.RandomRequests;
 import io.jangada.kv.Txn;
 import io.jangada.kv.internal.mvcc.RevisionPin;
-import io.jangada.kv.internal.mvcc.RevisionView;
+import io.jangada.kv.internal.view.RevisionView;
 import io.jangada.kv.store.Store;
 
 import org.junit.jupiter.api.Test;
@@ -33,7 +33,7 @@ final class RangeComparesTest {
             Txn nested = new Txn(compares.subList(50, 100), List.of(), List.of());
             Txn txn = new Txn(compares.subList(0, 50), List.of(), List.of(nested));
             try (RevisionPin pin = store.history().pin()) {
-                RevisionView view = pin.view();
+                RevisionView view = store.history().view(pin);
                 Predicate<Compare> holds = RangeCompares.of(txn, view);
                 assertThat(holds).isInstanceOf(RangeCompares.class);
                 for (Compare compare : compares) {

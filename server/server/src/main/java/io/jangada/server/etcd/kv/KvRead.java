@@ -12,7 +12,7 @@ import io.jangada.kv.Range;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
 import io.jangada.kv.Txn;
-import io.jangada.kv.internal.record.StoredPairs;
+import io.jangada.kv.internal.disk.StoredPairs;
 import io.jangada.kv.store.ResultBudget;
 import io.jangada.kv.store.Store;
 import io.jangada.server.etcd.rpc.ResponseReservation;

@@ -9,8 +9,7 @@ import io.jangada.frontend.call.CallContext;
 import io.jangada.frontend.encoding.MessageLayout;
 import io.jangada.frontend.streaming.StreamedMessage;
 import io.jangada.kv.Result;
-import io.jangada.kv.internal.record.StoredPairs;
-import io.jangada.kv.store.ResultBudget;
+import io.jangada.kv.internal.disk.StoredPairs;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.rpc.ResponseReservation;
 import io.jangada.server.etcd.rpc.StoreReaders;
@@ -39,7 +38,7 @@ final class KvResponder {
 
     /** Returns whether the response to {@code result} is encoded at once. */
     static boolean isWhole(Result result) {
-        return ResultBudget.bytesOf(result) <= ResultSizeLimits.INLINE_BYTES_MAX;
+        return StoredPairs.bytesOf(result) <= ResultSizeLimits.INLINE_BYTES_MAX;
     }
 
     /** Returns the memory to reserve for {@link #sendWhole}. */
@@ -88,7 +87,7 @@ final class KvResponder {
                 ResultLayout.READ_AHEAD_BYTES
                         - (largestBytes > StreamedMessage.PIECE_BYTES ? 0L : largestBytes);
         return ResultMemory.hasStoredPairs(result)
-                ? Math.max(0, Math.min(room, ResultBudget.bytesOf(result) - largestBytes))
+                ? Math.max(0, Math.min(room, StoredPairs.bytesOf(result) - largestBytes))
                 : 0;
     }
 

@@ -115,7 +115,7 @@ public final class KvService implements KVGrpc.AsyncService {
     public void txn(TxnRequest request, StreamObserver<TxnResponse> out) {
         Txn txn = RequestMapper.txn(request);
         if (txn.isReadOnly()) {
-            EtcdError.throwIfRefused(RequestValidator.check(txn, executor.limits()));
+            EtcdError.throwIfRefused(RequestValidator.check(txn, executor.txnOpsMax()));
             read(RequestMapper.isSerializable(request), txn, out);
         } else {
             write(txn, out);

@@ -8,8 +8,7 @@ import io.jangada.frontend.memory.CallMemory;
 import io.jangada.frontend.memory.MemoryKind;
 import io.jangada.kv.Command;
 import io.jangada.kv.Result;
-import io.jangada.kv.internal.record.StoredPairs;
-import io.jangada.kv.store.ResultBudget;
+import io.jangada.kv.internal.disk.StoredPairs;
 import io.jangada.kv.store.Store;
 import io.jangada.server.etcd.rpc.SessionRequest;
 import io.jangada.server.etcd.rpc.StoreReaders;
@@ -111,7 +110,7 @@ final class KvWrite implements WriteListener {
     }
 
     private static boolean isShort(Result result) {
-        return ResultBudget.bytesOf(result) <= SHORT_RESULT_BYTES;
+        return StoredPairs.bytesOf(result) <= SHORT_RESULT_BYTES;
     }
 
     @Override

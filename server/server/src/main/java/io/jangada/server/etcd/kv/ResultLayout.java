@@ -12,7 +12,7 @@ import io.jangada.frontend.encoding.MessageLayout;
 import io.jangada.frontend.encoding.MessagePart;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Result;
-import io.jangada.kv.internal.record.StoredPairs;
+import io.jangada.kv.internal.disk.StoredPairs;
 import io.jangada.server.etcd.rpc.HeaderField;
 import io.jangada.server.etcd.rpc.PairField;
 

@@ -2,6 +2,7 @@ package io.jangada.server.etcd.kv;
 
 import io.jangada.kv.KeyRange;
 import io.jangada.kv.KeyValue;
+import io.jangada.kv.KeyVersion;
 import io.jangada.kv.Range;
 import io.jangada.kv.Result;
 import io.jangada.kv.Value;
@@ -44,7 +45,7 @@ final class UnloadedResult implements AutoCloseable {
         if (pin == null) {
             return pair;
         }
-        KeyValue withoutValue = ResultMemory.withValue(pair, Value.EMPTY);
+        KeyValue withoutValue = KeyVersion.withValue(pair, Value.EMPTY);
         pins.put(withoutValue, pin);
         return withoutValue;
     }

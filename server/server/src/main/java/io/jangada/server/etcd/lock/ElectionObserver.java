@@ -14,6 +14,7 @@ import io.jangada.frontend.memory.Reservation;
 import io.jangada.kv.Event;
 import io.jangada.kv.KeyRange;
 import io.jangada.kv.KeyValue;
+import io.jangada.kv.KeyVersion;
 import io.jangada.kv.Range;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
@@ -27,7 +28,6 @@ import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.rpc.ResponseMapper;
 import io.jangada.server.etcd.rpc.StoreReaders;
 import io.jangada.server.etcd.state.EtcdError;
-import io.jangada.server.etcd.state.ResultMemory;
 import io.jangada.server.etcd.watch.WatchDispatcher;
 
 import org.jspecify.annotations.Nullable;
@@ -219,7 +219,7 @@ final class ElectionObserver implements WatchDispatcher.WatchingCall {
     }
 
     private static KeyValue withoutValue(KeyValue kv) {
-        return ResultMemory.withValue(kv, Value.EMPTY);
+        return KeyVersion.withValue(kv, Value.EMPTY);
     }
 
     private void sendLeader(KeyValue kv, long revision) {

@@ -67,11 +67,7 @@ public final class MaintenanceService implements MaintenanceGrpc.AsyncService {
     private final CorruptAlarms corruptAlarms;
 
     public MaintenanceService(
-            RequestExecutor executor,
-            StopAdvisor stopAdvisor,
-            BackupFormat format,
-            Path dataDir,
-            Path storeDir) {
+            RequestExecutor executor, StopAdvisor stopAdvisor, BackupFormat format, Path storeDir) {
         this.executor = executor;
         this.replica = executor.replica();
         this.stopAdvisor = stopAdvisor;

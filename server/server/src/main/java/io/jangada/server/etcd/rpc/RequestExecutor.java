@@ -18,7 +18,6 @@ import io.jangada.frontend.memory.StateMemory.Use;
 import io.jangada.kv.Command;
 import io.jangada.kv.LeaseGrant;
 import io.jangada.kv.LeaseRevoke;
-import io.jangada.kv.Limits;
 import io.jangada.kv.LostRevisions;
 import io.jangada.kv.Put;
 import io.jangada.kv.Refusal;
@@ -28,7 +27,7 @@ import io.jangada.kv.Txn;
 import io.jangada.kv.auth.AuthCommand;
 import io.jangada.kv.auth.Authorizer;
 import io.jangada.kv.auth.Caller;
-import io.jangada.kv.internal.record.StoredPairs;
+import io.jangada.kv.internal.disk.StoredPairs;
 import io.jangada.kv.store.Store;
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.Reason;
@@ -65,7 +64,7 @@ public final class RequestExecutor {
     final StandbySteering standby;
     private final Map<Executor, WriteBatcher<Proposal>> writeBatchers = new ConcurrentHashMap<>();
     private final ReadIndexBatcher readBatcher;
-    private final Limits limits;
+    private final int txnOpsMax;
     private final Authorizer authorizer;
     private final MemoryBudget budget;
     private final MemoryAccount memory;
@@ -74,12 +73,12 @@ public final class RequestExecutor {
     private final StoreReaders readers = new StoreReaders();
 
     /**
-     * @param limits the limits that a request is checked against before it is proposed
+     * @param txnOpsMax the limit that a transaction is checked against before it is proposed
      * @param authorizer checks the caller's permissions before a request is proposed
      */
     public RequestExecutor(
             Replica replica,
-            Limits limits,
+            int txnOpsMax,
             Authorizer authorizer,
             MemoryBudget budget,
             MemoryAccount memory,
@@ -94,7 +93,7 @@ public final class RequestExecutor {
                         replica.readiness()::isOverloaded,
                         System::nanoTime);
         this.readBatcher = new ReadIndexBatcher(replica::readDirect, PENDING_READS_MAX);
-        this.limits = limits;
+        this.txnOpsMax = txnOpsMax;
         this.authorizer = authorizer;
         this.budget = budget;
     }
@@ -127,8 +126,8 @@ public final class RequestExecutor {
         return authorizer;
     }
 
-    public Limits limits() {
-        return limits;
+    public int txnOpsMax() {
+        return txnOpsMax;
     }
 
     /** Returns whether this member is a learner, which serves only local reads. */
@@ -211,7 +210,7 @@ public final class RequestExecutor {
             listener.onError(standby.refuse(call, request));
             return;
         }
-        Refusal invalid = RequestValidator.check(command, limits);
+        Refusal invalid = RequestValidator.check(command, txnOpsMax);
         if (invalid != null) {
             listener.onError(EtcdError.of(invalid).exception());
             return;

@@ -111,11 +111,6 @@ public final class Replica implements TimerHost {
                         settings.clock());
     }
 
-    /** Proposes a command without a caller; see {@link #propose(Caller, Command, Consumer)}. */
-    public void propose(Command command, Consumer<Outcome<Result>> callback) {
-        propose(Caller.ANONYMOUS, command, callback);
-    }
-
     /**
      * Proposes {@code command}. {@code callback} receives the outcome of applying it on this
      * member.

@@ -1,11 +1,11 @@
 package io.jangada.server.etcd.state;
 
 import io.jangada.kv.KeyValue;
+import io.jangada.kv.KeyVersion;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
 import io.jangada.kv.Value;
-import io.jangada.kv.internal.record.StoredPairs;
-import io.jangada.kv.store.ResultBudget;
+import io.jangada.kv.internal.disk.StoredPairs;
 
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +21,7 @@ public final class ResultMemory {
 
     /** Returns the size of a result with all its pairs loaded. */
     public static long loadedBytes(Result result) {
-        return ResultBudget.bytesOf(result) + ANSWER_BYTES * answers(result);
+        return StoredPairs.bytesOf(result) + ANSWER_BYTES * answers(result);
     }
 
     private static long answers(Result result) {
@@ -45,13 +45,13 @@ public final class ResultMemory {
         }
         KeyValue previous = storedPrevious(result);
         if (previous != null) {
-            return ANSWER_BYTES + ResultBudget.bytesOf(result) - previous.value().size();
+            return ANSWER_BYTES + StoredPairs.bytesOf(result) - previous.value().size();
         }
         List<KeyValue> pairs = pairs(result);
         if (pairs instanceof StoredPairs stored) {
             return ANSWER_BYTES + stored.heapBytes();
         }
-        return ANSWER_BYTES + ResultBudget.bytesOf(result);
+        return ANSWER_BYTES + StoredPairs.bytesOf(result);
     }
 
     /**
@@ -78,7 +78,7 @@ public final class ResultMemory {
                 result,
                 pair ->
                         StoredPairs.isStored(pair)
-                                ? withValue(pair, Value.copyOf(pair.value().buffer()))
+                                ? KeyVersion.withValue(pair, Value.copyOf(pair.value().buffer()))
                                 : pair);
     }
 
@@ -107,16 +107,6 @@ public final class ResultMemory {
                             txn.results().stream().map(each -> mapPairs(each, mapper)).toList());
             case Result.CompactResult _, Result.Done _ -> result;
         };
-    }
-
-    public static KeyValue withValue(KeyValue pair, Value value) {
-        return new KeyValue(
-                pair.key(),
-                pair.createRevision(),
-                pair.modRevision(),
-                pair.version(),
-                value,
-                pair.lease());
     }
 
     /** Returns the previous pair of a put if its value is on disk, and otherwise null. */

@@ -1,11 +1,9 @@
 package io.jangada.server.etcd.state;
 
-import io.jangada.kv.store.ResultBudget;
-
 /** Derives the limits for key-value results from this member's memory. */
 public final class ResultSizeLimits {
     /**
-     * A larger result, as {@link ResultBudget#bytesOf} counts it, stays on disk and is streamed.
+     * A larger result, as {@code StoredPairs.bytesOf} counts it, stays on disk and is streamed.
      * Every result that a session caches is smaller.
      */
     public static final long INLINE_BYTES_MAX = 256 << 10;

@@ -9,7 +9,7 @@ import io.jangada.frontend.memory.StateMemory;
 import io.jangada.frontend.memory.StateMemory.Use;
 import io.jangada.kv.Result;
 import io.jangada.kv.auth.AuthStore;
-import io.jangada.kv.internal.record.StoredPairs;
+import io.jangada.kv.internal.disk.StoredPairs;
 import io.jangada.kv.store.ResultBudget;
 import io.jangada.kv.store.Store;
 import io.jangada.node.DurableStateMachine;

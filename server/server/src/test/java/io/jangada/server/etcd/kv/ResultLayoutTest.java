@@ -24,7 +24,7 @@ import io.jangada.kv.Result;
 import io.jangada.kv.Txn;
 import io.jangada.kv.Value;
 import io.jangada.kv.engine.MemoryEngineDirectory;
-import io.jangada.kv.internal.record.StoredPairs;
+import io.jangada.kv.internal.disk.StoredPairs;
 import io.jangada.kv.store.ResultBudget;
 import io.jangada.kv.store.Store;
 import io.jangada.server.etcd.rpc.ProtobufResponses;

@@ -49,6 +49,7 @@ import io.jangada.kv.Operation;
 import io.jangada.kv.Put;
 import io.jangada.kv.Txn;
 import io.jangada.kv.Value;
+import io.jangada.kv.auth.Caller;
 import io.jangada.node.Outcome;
 import io.jangada.server.etcd.state.StateCosts;
 import io.jangada.server.gateway.GatewayWebSocketTest;
@@ -137,7 +138,7 @@ final class WatchesOnDiskTest {
 
     private static CompletableFuture<Outcome<?>> propose(TestMember to, Command command) {
         CompletableFuture<Outcome<?>> outcome = new CompletableFuture<>();
-        to.replica().propose(command, outcome::complete);
+        to.replica().propose(Caller.ANONYMOUS, command, outcome::complete);
         return outcome;
     }
 

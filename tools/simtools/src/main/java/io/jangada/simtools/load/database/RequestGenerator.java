@@ -11,7 +11,6 @@ import io.jangada.kv.LeaseCheckpoint;
 import io.jangada.kv.LeaseGrant;
 import io.jangada.kv.LeaseKeeper;
 import io.jangada.kv.LeaseRevoke;
-import io.jangada.kv.Limits;
 import io.jangada.kv.Operation;
 import io.jangada.kv.Put;
 import io.jangada.kv.Range;
@@ -38,7 +37,7 @@ final class RequestGenerator {
     static final List<String> USERS = List.of("alice", "bob");
     static final List<String> PREFIXES = List.of("a/", "b/", "c/");
 
-    private static final Limits LIMITS = new Limits(ModelProposal.QUOTA_BYTES, 128);
+    private static final int OPERATIONS_MAX = 128;
 
     /** Higher IDs belong to the {@link LeaseHolder}s, and only expiry ends those leases. */
     static final int LEASE_IDS = 5;
@@ -101,7 +100,7 @@ final class RequestGenerator {
     /** A small request with the largest result: one put, and every key 127 times. */
     private Txn txnWithLargeResult() {
         List<Operation> operations = new ArrayList<>(List.of(put()));
-        operations.addAll(Collections.nCopies(LIMITS.operationsMax() - 1, Range.of(KeyRange.ALL)));
+        operations.addAll(Collections.nCopies(OPERATIONS_MAX - 1, Range.of(KeyRange.ALL)));
         return new Txn(List.of(), operations, List.of());
     }
 
@@ -227,7 +226,7 @@ final class RequestGenerator {
     /** Draws until the transaction passes the checks that a server makes before it proposes. */
     private Txn validTxn() {
         Txn txn = txn(1);
-        while (RequestValidator.check(txn, LIMITS) != null) {
+        while (RequestValidator.check(txn, OPERATIONS_MAX) != null) {
             txn = txn(1);
         }
         return txn;

@@ -1,9 +1,15 @@
-package io.jangada.kv.internal.mvcc;
+package io.jangada.kv.internal.view;
 
 import io.jangada.kv.Key;
 import io.jangada.kv.KeyVersion;
 import io.jangada.kv.Range;
 import io.jangada.kv.Result;
+import io.jangada.kv.internal.disk.IndexedKeys;
+import io.jangada.kv.internal.disk.KeyVersions;
+import io.jangada.kv.internal.disk.PairCollector;
+import io.jangada.kv.internal.mvcc.KeyInterval;
+import io.jangada.kv.internal.mvcc.Ranges;
+import io.jangada.kv.internal.mvcc.ResultMeter;
 
 import java.util.List;
 
@@ -48,7 +54,7 @@ final class RangeSelection {
     }
 
     /** Visits only the live keys that may be in the result, and leaves the rest to the counter. */
-    void select(KeyCounter counter) {
+    void select(IndexedKeys counter) {
         KeyInterval keys = KeyInterval.of(range.keyRange());
         if (range.countOnly()) {
             count = counter.count(keys);
@@ -62,7 +68,7 @@ final class RangeSelection {
         }
     }
 
-    private void selectFirst(KeyCounter counter, KeyInterval keys) {
+    private void selectFirst(IndexedKeys counter, KeyInterval keys) {
         Key last = Key.EMPTY;
         long pageKeys = 0;
         for (KeyVersion live : view.live(keys, byKey ? limit + 1L : Long.MAX_VALUE)) {
@@ -80,7 +86,7 @@ final class RangeSelection {
         }
     }
 
-    private void selectLast(KeyCounter counter, KeyInterval keys) {
+    private void selectLast(IndexedKeys counter, KeyInterval keys) {
         long wanted = limit + 1L; // One more tells the collector that the limit cuts the range.
         KeyInterval tail = counter.tail(keys, wanted);
         // The tail differs between members, so its surplus does not count as scanned.

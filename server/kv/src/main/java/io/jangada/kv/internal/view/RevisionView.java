@@ -1,4 +1,4 @@
-package io.jangada.kv.internal.mvcc;
+package io.jangada.kv.internal.view;
 
 import io.jangada.kv.Compare;
 import io.jangada.kv.Key;
@@ -7,6 +7,12 @@ import io.jangada.kv.KeyVersion;
 import io.jangada.kv.Page;
 import io.jangada.kv.Range;
 import io.jangada.kv.Result;
+import io.jangada.kv.internal.disk.IndexedKeys;
+import io.jangada.kv.internal.disk.KeyVersions;
+import io.jangada.kv.internal.disk.VersionReader;
+import io.jangada.kv.internal.mvcc.KeyInterval;
+import io.jangada.kv.internal.mvcc.ResultMeter;
+import io.jangada.kv.internal.mvcc.SizeAccounting;
 
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +35,7 @@ public record RevisionView(VersionReader versions, long revision) {
      */
     public Result.RangeResult range(Range range, long current, long compacted, ResultMeter budget) {
         RangeSelection selection = new RangeSelection(this, range, budget);
-        KeyCounter counter =
+        IndexedKeys counter =
                 range.keyRange().isSingleKey() || !budget.tryUseIndex(range.revision())
                         ? null
                         : versions.counter(revision);
@@ -53,10 +59,7 @@ public record RevisionView(VersionReader versions, long revision) {
                 return new Page(versions.loadAll(kvs, keysOnly), kv.key());
             }
             kvs.add(kv);
-            bytes +=
-                    SizeAccounting.OVERHEAD
-                            + kv.key().size()
-                            + (keysOnly ? 0 : KeyVersion.valueSize(kv));
+            bytes += SizeAccounting.OVERHEAD + kv.key().size() + (keysOnly ? 0 : kv.valueSize());
         }
         return new Page(versions.loadAll(kvs, keysOnly), null);
     }

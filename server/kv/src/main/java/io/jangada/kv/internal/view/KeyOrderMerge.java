@@ -1,10 +1,11 @@
-package io.jangada.kv.internal.mvcc;
+package io.jangada.kv.internal.view;
 
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.kv.EventOrder;
 import io.jangada.kv.Key;
 import io.jangada.kv.KeyVersion;
+import io.jangada.kv.internal.disk.ChangeCursor;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,24 +1,19 @@
 package io.jangada.kv.internal.disk;
 
 import io.jangada.kv.Key;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.KeyVersion;
 import io.jangada.kv.Range;
 import io.jangada.kv.Value;
 import io.jangada.kv.engine.EngineReader;
 import io.jangada.kv.engine.Table;
-import io.jangada.kv.internal.mvcc.ChangeCursor;
-import io.jangada.kv.internal.mvcc.KeyCounter;
 import io.jangada.kv.internal.mvcc.KeyInterval;
-import io.jangada.kv.internal.mvcc.KeyVersions;
-import io.jangada.kv.internal.mvcc.PairCollector;
 import io.jangada.kv.internal.mvcc.ResultMeter;
 import io.jangada.kv.internal.mvcc.RevisionPin;
-import io.jangada.kv.internal.mvcc.VersionReader;
 import io.jangada.kv.internal.record.RecordCursor;
 import io.jangada.kv.internal.record.Records;
 import io.jangada.kv.internal.record.Records.Position;
-import io.jangada.kv.internal.record.StoredValue;
 import io.jangada.kv.internal.record.StoredVersion;
 import io.jangada.kv.internal.record.ValueRecords;
 
@@ -29,10 +24,14 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Reads versions from an engine, through the write buffer and the cache of newest versions. */
-public final class EngineVersionReader implements VersionReader {
+/**
+ * Reads versions from an engine, through the write buffer and the cache of newest versions. Any
+ * thread may use it for the revisions that it has pinned, and may or may not see keys that were
+ * added after them.
+ */
+public final class VersionReader {
 
-    private final EngineVersionStorage storage;
+    private final VersionStorage storage;
     private final EngineReader engine;
     private final Records records;
     private final HeadCache cache;
@@ -40,8 +39,8 @@ public final class EngineVersionReader implements VersionReader {
     /** The pin that protects what is read, if another thread may close it. */
     private final @Nullable RevisionPin pin;
 
-    public EngineVersionReader(
-            EngineVersionStorage storage,
+    public VersionReader(
+            VersionStorage storage,
             EngineReader engine,
             Records records,
             HeadCache cache,
@@ -77,7 +76,7 @@ public final class EngineVersionReader implements VersionReader {
         return storage.corruption().missing(what);
     }
 
-    @Override
+    /** The versions of a key; null if it has none. */
     public @Nullable KeyVersions get(Key key) {
         int slot = cache.slotOf(key);
         HeadBucket seen = cache.bucket(slot);
@@ -94,16 +93,16 @@ public final class EngineVersionReader implements VersionReader {
             head = records.version(key, record);
             cache.fill(slot, seen, head);
         }
-        return new StoredHistory(this, head);
+        return new KeyVersions(this, head);
     }
 
-    @Override
+    /** Returns what {@link #get} would for each of these ascending keys, and caches none. */
     public List<@Nullable KeyVersions> getAll(List<Key> keys) {
         List<@Nullable KeyVersions> found = new ArrayList<>(keys.size());
         List<byte[]> uncached = new ArrayList<>();
         for (Key key : keys) {
             StoredVersion head = cache.head(cache.bucket(cache.slotOf(key)), key);
-            found.add(head == null ? null : new StoredHistory(this, head));
+            found.add(head == null ? null : new KeyVersions(this, head));
             if (head == null) {
                 uncached.add(Records.headKey(key));
             }
@@ -112,18 +111,18 @@ public final class EngineVersionReader implements VersionReader {
         for (int i = 0; i < found.size(); i++) {
             byte[] record = found.get(i) == null ? stored.next() : null;
             if (record != null) {
-                found.set(i, new StoredHistory(this, records.version(keys.get(i), record)));
+                found.set(i, new KeyVersions(this, records.version(keys.get(i), record)));
             }
         }
         return found;
     }
 
-    @Override
-    public Iterable<StoredHistory> in(KeyInterval interval) {
+    /** The keys of an interval, in order. */
+    public Iterable<KeyVersions> in(KeyInterval interval) {
         if (interval.isEmpty()) {
             return List.of();
         }
-        return () -> heads(interval).map(record -> new StoredHistory(this, head(record)));
+        return () -> heads(interval).map(record -> new KeyVersions(this, head(record)));
     }
 
     RecordCursor heads(KeyInterval interval) {
@@ -138,19 +137,23 @@ public final class EngineVersionReader implements VersionReader {
         return records.version(Records.keyOfHead(record.key()), record.value());
     }
 
-    @Override
+    /**
+     * The versions that are live at {@code revision}, in key order.
+     *
+     * @param wanted how many the caller expects to need, which only limits what is read ahead
+     */
     public Iterable<StoredVersion> live(KeyInterval interval, long revision, long wanted) {
         return () -> new IndexedKeys(storage, this, revision).live(interval, wanted);
     }
 
-    @Override
+    /** Visits at least the keys that are live at the writer's revision, which may delete them. */
     public void forEachLive(KeyInterval interval, long revision, Consumer<KeyVersions> action) {
         live(interval, revision, Long.MAX_VALUE)
-                .forEach(head -> action.accept(new StoredHistory(this, head)));
+                .forEach(head -> action.accept(new KeyVersions(this, head)));
     }
 
-    @Override
-    public KeyCounter counter(long revision) {
+    /** Counts the keys that are live at {@code revision}. */
+    public IndexedKeys counter(long revision) {
         return new IndexedKeys(storage, this, revision);
     }
 
@@ -185,7 +188,7 @@ public final class EngineVersionReader implements VersionReader {
         return versions;
     }
 
-    @Override
+    /** Returns {@code version} with its value. */
     public KeyValue load(KeyVersion version) {
         if (version instanceof StoredVersion stored) {
             Value value = stored.value();
@@ -194,7 +197,7 @@ public final class EngineVersionReader implements VersionReader {
         return (KeyValue) version;
     }
 
-    @Override
+    /** Returns the pairs of {@code versions}. Their values are fetched together. */
     public List<KeyValue> loadAll(List<? extends KeyVersion> versions, boolean keysOnly) {
         if (!keysOnly && versions.size() == 1) {
             return List.of(load(versions.getFirst())); // A stream would cost a get 170 bytes.
@@ -225,7 +228,10 @@ public final class EngineVersionReader implements VersionReader {
         return List.of(pairs);
     }
 
-    @Override
+    /**
+     * Returns a version that the current command replaces, for its result. Where {@code budget}
+     * allows that, the value stays on disk until it is used. Only the writer may call this.
+     */
     public KeyValue loadReplaced(KeyVersion version, ResultMeter budget) {
         StoredVersion stored = (StoredVersion) version;
         if (!budget.isStreaming() || stored.isInline()) {
@@ -296,12 +302,12 @@ public final class EngineVersionReader implements VersionReader {
     }
 
     /** The versions of a key, up to that of a change or further. It leaves the cache alone. */
-    private StoredHistory upTo(StoredVersion change) {
+    private KeyVersions upTo(StoredVersion change) {
         if (change.previous() != StoredVersion.Previous.NEXT) {
-            return new StoredHistory(this, change);
+            return new KeyVersions(this, change);
         }
         StoredVersion cached = cache.head(cache.bucket(cache.slotOf(change.key())), change.key());
-        return new StoredHistory(this, cached == null ? readHead(change) : cached);
+        return new KeyVersions(this, cached == null ? readHead(change) : cached);
     }
 
     /** Reads the key and the numbers of the version at {@code position}. */
@@ -313,26 +319,37 @@ public final class EngineVersionReader implements VersionReader {
         return records.change(position, record).version();
     }
 
-    @Override
+    /** The version or tombstone of the key at the revision before {@code change}, if any. */
     public @Nullable KeyVersion before(KeyVersion change) {
         KeyVersions history =
                 change instanceof StoredVersion stored ? upTo(stored) : get(change.key());
         return history == null ? null : history.at(change.modRevision() - 1);
     }
 
-    @Override
+    /** A cursor before the first change at or after {@code revision}. */
     public ChangeCursor changes(long revision) {
-        return new StoredChangeCursor(this, storage::completedRevision, revision);
+        return new ChangeCursor(this, storage::completedRevision, revision);
     }
 
-    @Override
+    /** Starts a list of pairs for a result that counts against {@code budget}. */
     public PairCollector collector(ResultMeter budget, boolean keysOnly) {
-        return new StoredPairCollector(storage, this, budget, keysOnly, null);
+        return new PairCollector(storage, this, budget, keysOnly, null);
     }
 
-    @Override
+    /**
+     * Starts a list for the pairs that {@code range} finds at {@code revision} now. Later writes of
+     * the current command do not change the list.
+     */
     public PairCollector collector(ResultMeter budget, Range range, long revision) {
         RangeScan scan = new RangeScan(range, storage.endOf(revision));
-        return new StoredPairCollector(storage, this, budget, range.keysOnly(), scan);
+        return new PairCollector(storage, this, budget, range.keysOnly(), scan);
+    }
+
+    public Iterable<KeyVersions> in(KeyRange keyRange) {
+        if (keyRange.isSingleKey()) {
+            KeyVersions one = get(keyRange.key());
+            return one == null ? List.of() : List.of(one);
+        }
+        return in(KeyInterval.of(keyRange));
     }
 }

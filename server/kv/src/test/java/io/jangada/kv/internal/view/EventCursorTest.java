@@ -1,9 +1,9 @@
-package io.jangada.kv.internal.mvcc;
+package io.jangada.kv.internal.view;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.kv.Key;
-import io.jangada.kv.KeyValue;
+import io.jangada.kv.KeyVersion;
 import io.jangada.kv.Operation;
 import io.jangada.kv.Put;
 import io.jangada.kv.StoreFixtures;
@@ -35,7 +35,7 @@ final class EventCursorTest {
         EventCursor cursor = store.history().changes(2);
 
         List<String> keys = new ArrayList<>();
-        for (KeyValue event = cursor.peek(); event != null; event = cursor.peek()) {
+        for (KeyVersion event = cursor.peekVersion(); event != null; event = cursor.peekVersion()) {
             keys.add(event.key().toString());
             cursor.advance();
             StoreFixtures.sortPastEventsByKey(store);

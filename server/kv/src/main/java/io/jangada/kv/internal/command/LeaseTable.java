@@ -1,9 +1,10 @@
-package io.jangada.kv.internal.lease;
+package io.jangada.kv.internal.command;
 
 import io.jangada.kv.Key;
 import io.jangada.kv.Lease;
 import io.jangada.kv.LeaseKeeper;
-import io.jangada.kv.internal.mvcc.VersionStorage;
+import io.jangada.kv.internal.disk.VersionStorage;
+import io.jangada.kv.internal.lease.SortedLeases;
 
 import org.jspecify.annotations.Nullable;
 

@@ -2,8 +2,7 @@ package io.jangada.kv.internal.disk;
 
 import io.jangada.kv.KeyVersion;
 import io.jangada.kv.engine.Table;
-import io.jangada.kv.internal.mvcc.ChangeCursor;
-import io.jangada.kv.internal.mvcc.StoreHistory;
+import io.jangada.kv.internal.mvcc.StoreState;
 import io.jangada.kv.internal.record.RecordCursor;
 import io.jangada.kv.internal.record.Records;
 import io.jangada.kv.internal.record.Records.Position;
@@ -16,10 +15,13 @@ import java.util.function.LongSupplier;
 /**
  * Reads the changes of completed revisions from an engine. The summary of each revision says how
  * many follow, so a missing change is noticed, and a cursor at the end does not touch the engine.
+ * It reads no values, and one thread uses it.
  */
-final class StoredChangeCursor implements ChangeCursor {
+public final class ChangeCursor {
+    /** The place of a change in an engine. */
+    public record Bookmark(long revision, long slot, long unread) {}
 
-    private final EngineVersionReader reader;
+    private final VersionReader reader;
     private final LongSupplier completedRevision;
     private RecordCursor records;
 
@@ -34,15 +36,15 @@ final class StoredChangeCursor implements ChangeCursor {
     private @Nullable StoredVersion next;
     private long nextSlot;
 
-    StoredChangeCursor(EngineVersionReader reader, LongSupplier completedRevision, long from) {
+    ChangeCursor(VersionReader reader, LongSupplier completedRevision, long from) {
         this.reader = reader;
         this.completedRevision = completedRevision;
-        this.revision = Math.max(from, StoreHistory.FIRST_WRITE_REVISION) - 1;
+        this.revision = Math.max(from, StoreState.FIRST_WRITE_REVISION) - 1;
         byte[] start = Position.startOf(revision + 1).key();
         this.records = reader.cursor(Table.CHANGES, start, start);
     }
 
-    private StoredChangeCursor(StoredChangeCursor original) {
+    private ChangeCursor(ChangeCursor original) {
         reader = original.reader;
         completedRevision = original.completedRevision;
         records = original.records.fork();
@@ -54,7 +56,7 @@ final class StoredChangeCursor implements ChangeCursor {
         nextSlot = original.nextSlot;
     }
 
-    @Override
+    /** The next change; null if there is none yet. */
     public @Nullable KeyVersion peek() {
         while (next == null) {
             if (unread > 0) {
@@ -115,17 +117,17 @@ final class StoredChangeCursor implements ChangeCursor {
         }
     }
 
-    @Override
+    /** Moves past the change that {@link #peek} returned. */
     public void advance() {
         next = null;
     }
 
-    @Override
+    /** The place of the change that {@link #peek} returned; null if this cursor cannot seek. */
     public Bookmark bookmark() {
         return new Bookmark(revision, nextSlot, unread + 1);
     }
 
-    @Override
+    /** Moves a new cursor to a bookmark in its first revision. */
     public void moveTo(Bookmark bookmark) {
         Position position = new Position(bookmark.revision(), bookmark.slot());
         revision = position.revision();
@@ -136,12 +138,12 @@ final class StoredChangeCursor implements ChangeCursor {
                 reader.cursor(Table.CHANGES, position.key(), Position.startOf(revision + 1).key());
     }
 
-    @Override
+    /** Returns an independent cursor at the same position. */
     public ChangeCursor fork() {
-        return new StoredChangeCursor(this);
+        return new ChangeCursor(this);
     }
 
-    @Override
+    /** Tells the cursor that this many are in use together, and share the memory of one. */
     public void shareReadAhead(int cursors) {
         records.shareReadAhead(cursors);
     }

@@ -11,10 +11,9 @@ import io.jangada.kv.internal.mvcc.KeyInterval;
 
 import org.junit.jupiter.api.Test;
 
-final class EngineVersionStorageTest {
-    private final EngineVersionStorage storage =
-            EngineVersionStorage.open(new MemoryEngineDirectory().create(), 1 << 20, true)
-                    .storage();
+final class VersionStorageTest {
+    private final VersionStorage storage =
+            VersionStorage.open(new MemoryEngineDirectory().create(), 1 << 20, true).storage();
 
     /** The index's lock stops the writer, and lets this thread's scan report its count. */
     @Test

@@ -2,7 +2,6 @@ package io.jangada.kv.internal.disk;
 
 import io.jangada.kv.KeyVersion;
 import io.jangada.kv.engine.Table;
-import io.jangada.kv.internal.mvcc.KeyVersions;
 import io.jangada.kv.internal.record.RecordCursor;
 import io.jangada.kv.internal.record.Records;
 import io.jangada.kv.internal.record.Records.Position;
@@ -19,11 +18,12 @@ import java.util.NoSuchElementException;
  * The versions of one key in an engine, up to {@code newest}. A record has one or more of them,
  * newest first. Each record but the head is stored under the revision that replaced its first
  * version. The version at revision R is thus in the first record that was replaced after R, and no
- * scan passes over records that garbage collection has deleted.
+ * scan passes over records that garbage collection has deleted. A reader must have pinned what it
+ * asks for.
  */
-record StoredHistory(EngineVersionReader reader, StoredVersion newest) implements KeyVersions {
+public record KeyVersions(VersionReader reader, StoredVersion newest) {
 
-    @Override
+    /** The newest version or tombstone at or below {@code revision}; null if there is none. */
     public @Nullable KeyVersion at(long revision) {
         return newest.modRevision() <= revision ? newest : before(Position.startOf(revision + 1));
     }
@@ -66,7 +66,7 @@ record StoredHistory(EngineVersionReader reader, StoredVersion newest) implement
         return reader.missing("a version before revision " + version.modRevision());
     }
 
-    @Override
+    /** Whether a compaction at {@code compacted} retains any version. */
     public boolean isRetained(long compacted) {
         return isRetained(newest, compacted);
     }
@@ -75,7 +75,10 @@ record StoredHistory(EngineVersionReader reader, StoredVersion newest) implement
         return !version.isTombstone() || version.modRevision() >= compacted;
     }
 
-    @Override
+    /**
+     * The versions up to {@code revision} that a compaction at {@code compacted} retains, oldest
+     * first.
+     */
     public Iterable<StoredVersion> retainedVersions(long compacted, long revision) {
         if (newest.modRevision() <= compacted || !newest.hasPrevious()) {
             boolean retained = isRetained(compacted) && newest.modRevision() <= revision;

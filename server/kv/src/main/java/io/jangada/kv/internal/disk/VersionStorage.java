@@ -12,13 +12,9 @@ import io.jangada.kv.engine.Table;
 import io.jangada.kv.engine.WriteBatch;
 import io.jangada.kv.internal.index.CountedIndex;
 import io.jangada.kv.internal.lease.SortedLeases;
-import io.jangada.kv.internal.mvcc.KeyVersions;
 import io.jangada.kv.internal.mvcc.PinRegistry;
 import io.jangada.kv.internal.mvcc.RevisionPin;
-import io.jangada.kv.internal.mvcc.StoreHistory;
 import io.jangada.kv.internal.mvcc.StoreState;
-import io.jangada.kv.internal.mvcc.VersionReader;
-import io.jangada.kv.internal.mvcc.VersionStorage;
 import io.jangada.kv.internal.record.CorruptionLatch;
 import io.jangada.kv.internal.record.RecordCursor;
 import io.jangada.kv.internal.record.Records;
@@ -40,9 +36,10 @@ import java.util.TreeMap;
 
 /**
  * Keeps versions in a {@link StorageEngine}. Commands write to a buffer, which goes to the engine
- * after a commit record, or earlier if it is full. Opening undoes what follows the last commit.
+ * after a commit record, or earlier if it is full. Opening undoes what follows the last commit. It
+ * decides nothing that a client can observe. Only the writer may call the methods that change it.
  */
-public final class EngineVersionStorage implements VersionStorage {
+public final class VersionStorage {
 
     /** One scan finds all keys of most leases, and little more than the next one of any. */
     private static final int FIRST_LEASED_KEYS = 4;
@@ -59,8 +56,8 @@ public final class EngineVersionStorage implements VersionStorage {
     private final VersionRecords versionRecords;
     private final HeadCache cache;
     private final CountedIndex index;
-    private final EngineVersionReader reader;
-    private final EngineVersionReader cachedReader;
+    private final VersionReader reader;
+    private final VersionReader cachedReader;
     private final EngineGarbageCollector collector;
     private final SpaceReclaimer reclaimer;
 
@@ -98,24 +95,22 @@ public final class EngineVersionStorage implements VersionStorage {
     private int collectorHolds;
 
     public static OpenedStorage open(StorageEngine engine, long cacheBytes, boolean writable) {
-        EngineVersionStorage storage =
-                new EngineVersionStorage(engine, new EngineMemory(cacheBytes), writable);
+        VersionStorage storage = new VersionStorage(engine, new EngineMemory(cacheBytes), writable);
         return new OpenedStorage(storage, storage.committed, storage.readLeases());
     }
 
-    private EngineVersionStorage(StorageEngine engine, EngineMemory memory, boolean writable) {
+    private VersionStorage(StorageEngine engine, EngineMemory memory, boolean writable) {
         this.engine = engine;
         this.memory = memory;
         this.writable = writable;
         buffer = new WriteBuffer(engine, memory.writeBufferBytes());
         buffered = buffer.over(engine);
-        values = new ValueRecords(buffer, Placement.BY_KEY);
+        values = new ValueRecords(buffer);
         versionRecords = new VersionRecords(buffer, values);
         index = new CountedIndex(memory.indexBytes());
         cache = new HeadCache(memory.headCacheBytes());
-        reader = new EngineVersionReader(this, buffered, records, cache, null);
-        cachedReader =
-                new EngineVersionReader(this, buffer.over(engine.cached()), records, cache, null);
+        reader = new VersionReader(this, buffered, records, cache, null);
+        cachedReader = new VersionReader(this, buffer.over(engine.cached()), records, cache, null);
         if (isEmpty(engine)) {
             // The first batch thus has a commit record, and an engine without one is corrupt.
             initialize(buffer, new Commit(StoreState.EMPTY, 1, true));
@@ -192,12 +187,12 @@ public final class EngineVersionStorage implements VersionStorage {
         }
     }
 
-    @Override
+    /** Any thread may call this. */
     public Histories histories() {
         return histories;
     }
 
-    @Override
+    /** Replaces the histories, and stores them with the next commit. */
     public void saveHistories(Histories next) {
         histories = next;
         historiesChanged = true;
@@ -264,25 +259,24 @@ public final class EngineVersionStorage implements VersionStorage {
     RevisionPin retain(long revision) {
         long pinned = Math.min(revision, completedRevision);
         pins.retain(pinned);
-        return new RevisionPin(this, pinned);
+        return new RevisionPin(pins, pinned);
     }
 
-    @Override
     public PinRegistry pins() {
         return pins;
     }
 
-    @Override
-    public EngineVersionReader reader() {
+    /** The reader for the writer, and for a thread that closes its pin itself. */
+    public VersionReader reader() {
         return reader;
     }
 
-    @Override
-    public EngineVersionReader reader(RevisionPin pin) {
-        return new EngineVersionReader(this, buffered, records, cache, pin);
+    /** A reader under a pin that another thread may close at any time. */
+    public VersionReader reader(RevisionPin pin) {
+        return new VersionReader(this, buffered, records, cache, pin);
     }
 
-    @Override
+    /** A reader that throws {@code NotCachedException} where it would wait for the disk. */
     public VersionReader cachedReader() {
         return cachedReader;
     }
@@ -297,24 +291,28 @@ public final class EngineVersionStorage implements VersionStorage {
         }
     }
 
-    @Override
+    /** Called before each command. */
     public void startCommand() {
         requireWritable();
         writing = true;
         awaitsCommit = true;
     }
 
-    @Override
+    /** Called after each command that did not throw. */
     public void endCommand() {
         writing = false;
     }
 
-    @Override
+    /**
+     * Adds the newest version of a key, and moves the key to that version's lease.
+     *
+     * @param history what {@link #reader} has just returned for the key
+     */
     public void append(@Nullable KeyVersions history, KeyValue pair) {
         if (history == null && pair.isTombstone()) {
             throw corruption.missing("a key that is attached to a lease");
         }
-        StoredVersion replaced = history == null ? null : (StoredVersion) history.newest();
+        StoredVersion replaced = history == null ? null : history.newest();
         if (pair.isTombstone() != (replaced == null || replaced.isTombstone())) {
             index.add(pair.key(), pair.isTombstone() ? -1 : 1, pair.modRevision());
         }
@@ -332,7 +330,7 @@ public final class EngineVersionStorage implements VersionStorage {
         buffer.writeIfFull();
     }
 
-    @Override
+    /** Ends a revision, and records the total bytes that a compaction there discards. */
     public void endRevision(long revision, long discardedBytes) {
         if (revisionChanges == 0) {
             summaryKey = Records.changeKey(revision, Records.SUMMARY_SLOT);
@@ -342,9 +340,9 @@ public final class EngineVersionStorage implements VersionStorage {
         completedRevision = revision;
     }
 
-    @Override
+    /** Notes a compaction, and returns what {@link #endRevision} recorded for its revision. */
     public long compact(long revision) {
-        if (revision < StoreHistory.FIRST_WRITE_REVISION) {
+        if (revision < StoreState.FIRST_WRITE_REVISION) {
             return 0;
         }
         RecordCursor.Entry first =
@@ -368,12 +366,12 @@ public final class EngineVersionStorage implements VersionStorage {
         return summary.discardedBytes();
     }
 
-    @Override
+    /** Notes that a lease was granted or changed, or has ended if {@code lease} is null. */
     public void saveLease(long id, @Nullable Lease lease) {
         changedLeases.put(id, Optional.ofNullable(lease));
     }
 
-    @Override
+    /** The keys of a lease from {@code from} on, in order. Any thread may call this. */
     public Iterable<Key> leasedKeys(long id, Key from) {
         if (hasUncommittedRecords) {
             throw new IllegalStateException(
@@ -538,9 +536,5 @@ public final class EngineVersionStorage implements VersionStorage {
     /** The records, with the writes that the engine has not received. */
     public EngineReader buffered() {
         return buffered;
-    }
-
-    public static EngineVersionStorage of(StoreHistory history) {
-        return (EngineVersionStorage) history.storage();
     }
 }

@@ -5,14 +5,12 @@ import static java.util.Objects.requireNonNull;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.KeyVersion;
 import io.jangada.kv.Range;
-import io.jangada.kv.internal.mvcc.PairCollector;
 import io.jangada.kv.internal.mvcc.Ranges;
 import io.jangada.kv.internal.mvcc.ResultMeter;
 import io.jangada.kv.internal.mvcc.RevisionPin;
 import io.jangada.kv.internal.record.PackedKeys;
 import io.jangada.kv.internal.record.PackedVersions.Numbers;
 import io.jangada.kv.internal.record.PairSizes;
-import io.jangada.kv.internal.record.StoredPairs;
 import io.jangada.kv.internal.record.StoredVersion;
 import io.jangada.kv.internal.record.VersionIndex;
 
@@ -22,13 +20,14 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * Collects versions of an engine in a {@link VersionList}. Where the budget allows no list, it only
- * counts them, and the result repeats the scan.
+ * Collects the pairs of one result in a {@link VersionList}, and reads their values only at the
+ * end, if at all. Where the budget allows no list, it only counts them, and the result repeats the
+ * scan.
  */
-final class StoredPairCollector implements PairCollector {
+public final class PairCollector {
 
-    private final EngineVersionStorage storage;
-    private final EngineVersionReader reader;
+    private final VersionStorage storage;
+    private final VersionReader reader;
     private final ResultMeter budget;
     private final boolean keysOnly;
 
@@ -55,12 +54,9 @@ final class StoredPairCollector implements PairCollector {
     /** All candidates of a sort so far. */
     private final PairSizes candidates;
 
-    /** The last version of a range that is sorted in passes, if its limit cuts it. */
-    private @Nullable Numbers last;
-
-    StoredPairCollector(
-            EngineVersionStorage storage,
-            EngineVersionReader reader,
+    PairCollector(
+            VersionStorage storage,
+            VersionReader reader,
             ResultMeter budget,
             boolean keysOnly,
             @Nullable RangeScan scan) {
@@ -79,7 +75,7 @@ final class StoredPairCollector implements PairCollector {
         this.list = new VersionList(reader);
     }
 
-    @Override
+    /** Adds a pair that the budget has counted. */
     public void add(KeyVersion version) {
         counted.add((StoredVersion) version);
         if (packsKeys && budget.isStreaming()) {
@@ -128,7 +124,7 @@ final class StoredPairCollector implements PairCollector {
         return (int) counted.count();
     }
 
-    @Override
+    /** Adds a pair that the budget has not counted, as {@link #sortAndLimit} may yet drop it. */
     public void addCandidate(KeyVersion version) {
         candidates.add((StoredVersion) version);
         int limit = Ranges.keysMax(requireNonNull(scan).range());
@@ -141,19 +137,18 @@ final class StoredPairCollector implements PairCollector {
         }
     }
 
-    @Override
     public int size() {
         return list == null ? count() : list.size();
     }
 
-    @Override
+    /** The sort is stable, so keys that compare equal stay in key order. */
     public void sortAndLimit(Range.Sort sort, int limit) {
         if (list != null) {
             list.sortAndLimit(sort, limit);
         }
     }
 
-    @Override
+    /** Counts the remaining candidates against the budget. */
     public void countCandidates() {
         if (list != null) {
             countSorted(list);
@@ -177,17 +172,18 @@ final class StoredPairCollector implements PairCollector {
             if (page.size() == 0) {
                 throw reader.missing("a key that an earlier pass of a sort found");
             }
-            page.forEach(counted::add);
+            for (int index = 0; index < page.size(); index++) {
+                counted.add(page.numbers(index));
+            }
             after = page.version(page.size() - 1);
         }
-        last = Numbers.of(requireNonNull(after));
     }
 
-    private RescannedVersions.Pages pages(EngineVersionReader from) {
+    private RescannedVersions.Pages pages(VersionReader from) {
         RangeScan repeated = requireNonNull(scan);
         return repeated.range().sort().isByKey()
                 ? new KeyOrderPages(repeated, from)
-                : new SortedPages(repeated, from, budget.keysPerPass(), last);
+                : new SortedPages(repeated, from, budget.keysPerPass());
     }
 
     private void countSorted(VersionList sorted) {
@@ -199,7 +195,7 @@ final class StoredPairCollector implements PairCollector {
         }
     }
 
-    @Override
+    /** Returns the list, which may pin {@code revision}. That must be readable by the caller. */
     public List<KeyValue> finish(long revision) {
         if (!isStreamed()) {
             return loadAll();
@@ -209,7 +205,7 @@ final class StoredPairCollector implements PairCollector {
         return stream(pin);
     }
 
-    @Override
+    /** Returns a list that pins nothing itself, and is readable while {@code pin} is open. */
     public List<KeyValue> finishUnder(RevisionPin pin) {
         return isStreamed() ? Collections.unmodifiableList(stream(pin)) : loadAll();
     }
@@ -219,11 +215,11 @@ final class StoredPairCollector implements PairCollector {
     }
 
     private StoredPairs stream(RevisionPin pin) {
-        EngineVersionReader pinned = storage.reader(pin);
+        VersionReader pinned = storage.reader(pin);
         return new StoredPairs(index(pinned, pin), counted, pinned, pin);
     }
 
-    private VersionIndex index(EngineVersionReader pinned, RevisionPin pin) {
+    private VersionIndex index(VersionReader pinned, RevisionPin pin) {
         if (keys != null) {
             return keys;
         }

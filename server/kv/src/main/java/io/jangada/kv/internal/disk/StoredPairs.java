@@ -1,4 +1,4 @@
-package io.jangada.kv.internal.record;
+package io.jangada.kv.internal.disk;
 
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.KeyVersion;
@@ -7,8 +7,9 @@ import io.jangada.kv.Result;
 import io.jangada.kv.Value;
 import io.jangada.kv.internal.mvcc.RevisionPin;
 import io.jangada.kv.internal.mvcc.SizeAccounting;
-import io.jangada.kv.internal.mvcc.VersionReader;
 import io.jangada.kv.internal.record.PackedVersions.Numbers;
+import io.jangada.kv.internal.record.PairSizes;
+import io.jangada.kv.internal.record.VersionIndex;
 
 import org.jspecify.annotations.Nullable;
 
@@ -29,19 +30,6 @@ import java.util.List;
  * #release} it. Any thread may read or close the list. It is unmodifiable.
  */
 public final class StoredPairs extends AbstractList<KeyValue> implements AutoCloseable {
-
-    /** Receives what {@link #forEachOutline} knows of a pair without its key and value. */
-    @FunctionalInterface
-    public interface OutlineVisitor {
-        /** The arguments are those that the list's methods of the same names return. */
-        void visit(
-                int keySize,
-                int valueSize,
-                long createRevision,
-                long modRevision,
-                long version,
-                long lease);
-    }
 
     private final VersionIndex versions;
     private final PairSizes sizes;
@@ -65,6 +53,41 @@ public final class StoredPairs extends AbstractList<KeyValue> implements AutoClo
      */
     public static boolean isStored(KeyValue previous) {
         return previous.value().external() instanceof StoredValue;
+    }
+
+    /**
+     * Returns the size of a result: the key, the value and 256 bytes for each pair in it. The quota
+     * counts a stored version in the same way.
+     */
+    public static long bytesOf(Result result) {
+        return switch (result) {
+            case Result.PutResult put -> put.prev() == null ? 0 : bytesOf(put.prev());
+            case Result.DeleteResult delete -> bytesOf(delete.prevs());
+            case Result.RangeResult range -> bytesOf(range.kvs());
+            case Result.TxnResult txn -> {
+                long sum = 0;
+                for (int i = 0; i < txn.results().size(); i++) {
+                    sum += bytesOf(txn.results().get(i));
+                }
+                yield sum;
+            }
+            case Result.CompactResult _, Result.Done _, Refusal _ -> 0;
+        };
+    }
+
+    private static long bytesOf(List<KeyValue> pairs) {
+        if (pairs instanceof StoredPairs stored) {
+            return stored.bytes();
+        }
+        long sum = 0;
+        for (KeyValue pair : pairs) {
+            sum += bytesOf(pair);
+        }
+        return sum;
+    }
+
+    private static long bytesOf(KeyValue pair) {
+        return SizeAccounting.cost(pair.key(), pair.value());
     }
 
     /**
@@ -135,7 +158,7 @@ public final class StoredPairs extends AbstractList<KeyValue> implements AutoClo
         return versions.size();
     }
 
-    /** The size of all pairs, as {@code ResultBudget.bytesOf} counts it. */
+    /** The size of all pairs, as {@link #bytesOf} counts it. */
     public long bytes() {
         return sizes.bytes();
     }
@@ -166,21 +189,6 @@ public final class StoredPairs extends AbstractList<KeyValue> implements AutoClo
         return versions.scanBytes();
     }
 
-    /**
-     * Visits every pair once, in no particular order. A list that scans needs only one pass for
-     * this, even if it is sorted.
-     */
-    public void forEachOutline(OutlineVisitor visitor) {
-        versions.forEach(each ->
-                visitor.visit(
-                        each.keySize(),
-                        keysOnly ? 0 : each.valueSize(),
-                        each.createRevision(),
-                        each.modRevision(),
-                        each.version(),
-                        each.lease()));
-    }
-
     /** The size of a pair's key, in bytes. */
     public int keySize(int index) {
         return versions.numbers(index).keySize();
@@ -190,26 +198,6 @@ public final class StoredPairs extends AbstractList<KeyValue> implements AutoClo
     public int valueSize(int index) {
         int stored = versions.numbers(index).valueSize();
         return keysOnly ? 0 : stored;
-    }
-
-    /** The {@link KeyValue#createRevision} of a pair. */
-    public long createRevision(int index) {
-        return versions.numbers(index).createRevision();
-    }
-
-    /** The {@link KeyValue#modRevision} of a pair. */
-    public long modRevision(int index) {
-        return versions.numbers(index).modRevision();
-    }
-
-    /** The {@link KeyValue#version} of a pair. */
-    public long version(int index) {
-        return versions.numbers(index).version();
-    }
-
-    /** The {@link KeyValue#lease} of a pair. */
-    public long lease(int index) {
-        return versions.numbers(index).lease();
     }
 
     /** Describes the list without reading it. */

@@ -1,7 +1,8 @@
-package io.jangada.kv.internal.mvcc;
+package io.jangada.kv.internal.view;
 
-import io.jangada.kv.KeyValue;
 import io.jangada.kv.KeyVersion;
+import io.jangada.kv.internal.disk.ChangeCursor;
+import io.jangada.kv.internal.disk.VersionReader;
 
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +14,6 @@ import java.util.function.LongSupplier;
  */
 public final class EventCursor {
 
-    private final VersionReader reader;
     private final ChangeCursor changes;
     private final LongSupplier keyOrderUntil;
 
@@ -40,14 +40,14 @@ public final class EventCursor {
             ChangeCursor.@Nullable Bookmark bookmark) {}
 
     public EventCursor(VersionReader reader, long fromRevision, LongSupplier keyOrderUntil) {
-        this.reader = reader;
+
         this.changes = reader.changes(fromRevision);
         this.keyOrderUntil = keyOrderUntil;
     }
 
     /** Creates a cursor before the event at {@code mark}, for reading the rest of its revision. */
     EventCursor(VersionReader reader, Mark mark) {
-        this.reader = reader;
+
         this.changes = reader.changes(mark.revision);
         this.keyOrderUntil = () -> mark.keyOrder ? mark.revision : 0;
         if (mark.bookmark != null) {
@@ -69,12 +69,6 @@ public final class EventCursor {
     /** The {@link Mark#index} of the event that was peeked at. */
     public long index() {
         return index;
-    }
-
-    /** The next event with its value, which each call reads anew; null if there is none yet. */
-    public @Nullable KeyValue peek() {
-        KeyVersion event = peekVersion();
-        return event == null ? null : reader.load(event);
     }
 
     /** The next event, without reading its value; null if there is none yet. */

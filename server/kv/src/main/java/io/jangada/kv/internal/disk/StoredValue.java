@@ -1,9 +1,9 @@
-package io.jangada.kv.internal.record;
+package io.jangada.kv.internal.disk;
 
 import io.jangada.kv.ExternalValue;
 import io.jangada.kv.Value;
 import io.jangada.kv.internal.mvcc.RevisionPin;
-import io.jangada.kv.internal.mvcc.VersionReader;
+import io.jangada.kv.internal.record.StoredVersion;
 
 /**
  * The content of a {@link Value} that stays on disk until it is used.

@@ -1,15 +1,17 @@
-package io.jangada.kv.internal.mvcc;
+package io.jangada.kv.internal.view;
 
 import io.jangada.kv.Histories;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.KeyVersion;
 import io.jangada.kv.Refusal;
+import io.jangada.kv.internal.disk.VersionStorage;
+import io.jangada.kv.internal.mvcc.RevisionPin;
+import io.jangada.kv.internal.mvcc.StoreState;
 
 import org.jspecify.annotations.Nullable;
 
 /** The revisions of a store that readers may see. Only the writer publishes and compacts them. */
 public final class StoreHistory {
-    public static final long FIRST_WRITE_REVISION = 2;
 
     private final VersionStorage storage;
     private final Object identity = new Object();
@@ -100,7 +102,13 @@ public final class StoreHistory {
      * Pins a revision, even a compacted one; returns null if its versions may have been removed.
      */
     public @Nullable RevisionPin tryPin(long revision) {
-        return storage.pins().tryPin(revision) ? new RevisionPin(storage, revision) : null;
+        return storage.pins().tryPin(revision) ? new RevisionPin(storage.pins(), revision) : null;
+    }
+
+    /** Reads at the revision of an open pin, which another thread may close at any time. */
+    public RevisionView view(RevisionPin pin) {
+        pin.requireOpen();
+        return new RevisionView(storage.reader(pin), pin.revision());
     }
 
     public @Nullable Refusal checkReadable(long revision, long current) {
