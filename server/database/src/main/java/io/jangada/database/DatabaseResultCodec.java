@@ -108,9 +108,7 @@ public final class DatabaseResultCodec implements ResultCodec<Result> {
                 case Result.DeleteResult delete -> mayFit(delete.prevs());
                 case Result.RangeResult range -> mayFit(range.kvs());
                 case Result.TxnResult txn -> txn.results().stream().allMatch(this::mayFit);
-                case Result.CompactResult compact -> true;
-                case Result.Done done -> true;
-                case Refusal refusal -> true;
+                case Result.CompactResult _, Result.Done _, Refusal _ -> true;
             };
         }
 

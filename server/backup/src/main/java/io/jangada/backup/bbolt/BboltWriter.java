@@ -67,13 +67,9 @@ public final class BboltWriter implements Iterable<ByteBuffer> {
     /**
      * Lays out a file with these buckets, in time proportional to the number of entries.
      *
+     * @param onEntry runs for each entry of the layout, and may throw to give up
      * @throws IllegalArgumentException if a key is empty, repeated or out of order
      */
-    public BboltWriter(List<Bucket> buckets) {
-        this(buckets, () -> {});
-    }
-
-    /** Also runs {@code onEntry} for each entry of the layout. That may throw, to give up. */
     public BboltWriter(List<Bucket> buckets, Runnable onEntry) {
         this.buckets =
                 buckets.stream().sorted(Comparator.comparing(Bucket::name, KEY_ORDER)).toList();

@@ -109,12 +109,6 @@ public final class EtcdSnapshotFile implements RestoreSource {
         return read(file, hashCheck, temporaryDirectory, memoryBytes, onProgress);
     }
 
-    /** Reads {@code file}, and sorts its keys in the JVM's temporary directory. */
-    public static EtcdSnapshotFile read(Path file, HashCheck hashCheck, LongConsumer onProgress)
-            throws IOException {
-        return read(file, hashCheck, Path.of(System.getProperty("java.io.tmpdir")), onProgress);
-    }
-
     static EtcdSnapshotFile read(
             Path file,
             HashCheck hashCheck,

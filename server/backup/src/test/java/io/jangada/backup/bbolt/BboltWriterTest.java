@@ -52,7 +52,9 @@ final class BboltWriterTest {
 
     private void assertReadsBack(List<Entry> entries) throws IOException {
         byte[] file =
-                contents(new BboltWriter(List.of(bucket("z", entries), bucket("a", List.of()))));
+                contents(
+                        new BboltWriter(
+                                List.of(bucket("z", entries), bucket("a", List.of())), () -> {}));
         List<String> buckets = new ArrayList<>();
         List<Entry> found = new ArrayList<>();
         try (BboltReader reader = BboltReader.open(Files.write(folder.resolve("db"), file))) {
@@ -104,7 +106,9 @@ final class BboltWriterTest {
     @ValueSource(ints = {1400, 2100, 4100, 8200})
     void leavesAtMostAnEighthUnused(int valueBytes) {
         long used = 1000L * (BboltFormat.ELEMENT_BYTES + 4 + valueBytes);
-        long bytes = new BboltWriter(List.of(bucket("b", entries(1000, 4, valueBytes)))).bytes();
+        long bytes =
+                new BboltWriter(List.of(bucket("b", entries(1000, 4, valueBytes))), () -> {})
+                        .bytes();
         assertThat(bytes).isBetween(used, used * 8 / 7 + 16 * BboltFormat.DEFAULT_PAGE_BYTES);
     }
 
@@ -120,7 +124,7 @@ final class BboltWriterTest {
                                     return all.get(i);
                                 })
                                 .iterator();
-        var file = new BboltWriter(List.of(bucket("b", counted))).iterator();
+        var file = new BboltWriter(List.of(bucket("b", counted)), () -> {}).iterator();
         for (int bytes = 0; bytes < 100_000; ) {
             bytes += file.next().remaining();
         }
@@ -133,7 +137,7 @@ final class BboltWriterTest {
         Entry empty = Entry.of(new byte[0], new byte[0]);
         for (List<Entry> wrong :
                 List.of(List.of(empty), List.of(two.get(0), two.get(0)), two.reversed())) {
-            assertThatThrownBy(() -> new BboltWriter(List.of(bucket("b", wrong))))
+            assertThatThrownBy(() -> new BboltWriter(List.of(bucket("b", wrong)), () -> {}))
                     .isInstanceOf(IllegalArgumentException.class);
         }
     }
@@ -141,7 +145,7 @@ final class BboltWriterTest {
     @Test
     void noticesEntriesThatChangeAfterTheLayout() {
         List<Entry> entries = entries(100, 4, 1000);
-        BboltWriter writer = new BboltWriter(List.of(bucket("b", entries)));
+        BboltWriter writer = new BboltWriter(List.of(bucket("b", entries)), () -> {});
         entries.subList(50, 100).clear();
         assertThatThrownBy(() -> writer.forEach(_ -> {})).hasMessageContaining("have changed");
     }

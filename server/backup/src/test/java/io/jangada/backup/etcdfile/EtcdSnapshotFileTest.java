@@ -53,7 +53,8 @@ final class EtcdSnapshotFileTest {
     }
 
     private static EtcdSnapshotFile read(Path file) throws IOException {
-        return EtcdSnapshotFile.read(file, HashCheck.SKIPPED, _ -> {});
+        return EtcdSnapshotFile.read(
+                file, HashCheck.SKIPPED, Path.of(System.getProperty("java.io.tmpdir")), _ -> {});
     }
 
     private Store restore(EtcdFileBuilder file) throws IOException {
@@ -218,11 +219,22 @@ final class EtcdSnapshotFileTest {
     void refusesTruncatedHashWhereTheHashIsOptional() throws IOException {
         byte[] whole = Files.readAllBytes(SAMPLE);
         Path file = Files.write(folder.resolve("db"), Arrays.copyOf(whole, whole.length - 1));
-        assertThatThrownBy(() -> EtcdSnapshotFile.read(file, HashCheck.IF_PRESENT, _ -> {}))
+        assertThatThrownBy(() ->
+                        EtcdSnapshotFile.read(
+                                file,
+                                HashCheck.IF_PRESENT,
+                                Path.of(System.getProperty("java.io.tmpdir")),
+                                _ -> {}))
                 .isInstanceOf(DamagedFileException.class)
                 .hasMessageContaining("77855: the file is truncated");
         Files.write(file, Arrays.copyOf(whole, whole.length - EtcdSchema.HASH_BYTES));
-        assertThat(EtcdSnapshotFile.read(file, HashCheck.IF_PRESENT, _ -> {}).revision())
+        assertThat(
+                        EtcdSnapshotFile.read(
+                                        file,
+                                        HashCheck.IF_PRESENT,
+                                        Path.of(System.getProperty("java.io.tmpdir")),
+                                        _ -> {})
+                                .revision())
                 .isEqualTo(read(SAMPLE).revision());
     }
 
@@ -281,7 +293,11 @@ final class EtcdSnapshotFileTest {
         Path file = file().create(2, 0, "a").write(folder.resolve("db"));
         byte[] other = Files.readAllBytes(SAMPLE);
         assertThatThrownBy(() ->
-                        EtcdSnapshotFile.read(file, HashCheck.SKIPPED, _ -> write(file, other)))
+                        EtcdSnapshotFile.read(
+                                file,
+                                HashCheck.SKIPPED,
+                                Path.of(System.getProperty("java.io.tmpdir")),
+                                _ -> write(file, other)))
                 .hasMessageContaining("changed while it was read; stop etcd first");
     }
 
@@ -298,7 +314,11 @@ final class EtcdSnapshotFileTest {
         List<Long> checking = new ArrayList<>();
         List<Long> restoring = new ArrayList<>();
         EtcdSnapshotFile snapshot =
-                EtcdSnapshotFile.read(SAMPLE, HashCheck.REQUIRED, checking::add);
+                EtcdSnapshotFile.read(
+                        SAMPLE,
+                        HashCheck.REQUIRED,
+                        Path.of(System.getProperty("java.io.tmpdir")),
+                        checking::add);
         Store bumped =
                 RestoredDatabase.load(
                                 CompactedImage.bumped(snapshot.openSnapshot(restoring::add), 1, 7))

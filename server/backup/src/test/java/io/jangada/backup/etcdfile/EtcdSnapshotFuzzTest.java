@@ -35,7 +35,12 @@ final class EtcdSnapshotFuzzTest {
     @Tag("fuzz")
     void fileIsRefusedWithAnOffsetOrGivesAStoreThatLoads() throws IOException {
         byte[] valid = Files.readAllBytes(SAMPLE);
-        RestoredDatabase.of(EtcdSnapshotFile.read(SAMPLE, HashCheck.REQUIRED, _ -> {}));
+        RestoredDatabase.of(
+                EtcdSnapshotFile.read(
+                        SAMPLE,
+                        HashCheck.REQUIRED,
+                        Path.of(System.getProperty("java.io.tmpdir")),
+                        _ -> {}));
         Path file = folder.resolve("db");
         long accepted = 0;
         Fuzz fuzz = new Fuzz();
@@ -56,7 +61,8 @@ final class EtcdSnapshotFuzzTest {
     }
 
     private static EtcdSnapshotFile verify(Path file) throws IOException {
-        return EtcdSnapshotFile.read(file, HashCheck.SKIPPED, _ -> {});
+        return EtcdSnapshotFile.read(
+                file, HashCheck.SKIPPED, Path.of(System.getProperty("java.io.tmpdir")), _ -> {});
     }
 
     private static long allocated() {

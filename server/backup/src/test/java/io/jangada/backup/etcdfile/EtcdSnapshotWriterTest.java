@@ -84,7 +84,8 @@ final class EtcdSnapshotWriterTest {
     }
 
     private static EtcdSnapshotFile read(Path file) throws IOException {
-        return EtcdSnapshotFile.read(file, HashCheck.REQUIRED, _ -> {});
+        return EtcdSnapshotFile.read(
+                file, HashCheck.REQUIRED, Path.of(System.getProperty("java.io.tmpdir")), _ -> {});
     }
 
     private static byte[] joined(Image snapshot) {
@@ -203,7 +204,7 @@ final class EtcdSnapshotWriterTest {
                         }
                     });
         }
-        assertThat(read(write(new BboltWriter(buckets))).state().leases())
+        assertThat(read(write(new BboltWriter(buckets, () -> {}))).state().leases())
                 .contains(new Lease(7, 2, 600, 600));
     }
 

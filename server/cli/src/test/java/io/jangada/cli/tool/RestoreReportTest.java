@@ -23,6 +23,7 @@ final class RestoreReportTest {
                 EtcdSnapshotFile.read(
                         Path.of("../backup/src/test/resources/etcd/etcd-3.6.14.db"),
                         EtcdSnapshotFile.HashCheck.REQUIRED,
+                        Path.of(System.getProperty("java.io.tmpdir")),
                         _ -> {});
         InitialCluster cluster = InitialCluster.parse("c", "a=http://127.0.0.1:1", "t");
         return new RestoreReport(

@@ -83,10 +83,6 @@ public final class HttpServer implements AutoCloseable {
     final Http2Settings http2Settings;
     final Http2Settings compactHttp2Settings;
 
-    public HttpServer(Settings settings, ConnectionTable table, HttpHandler handler) {
-        this(settings, table, handler, RefusalListener.NONE, new BlockingExecutor());
-    }
-
     public HttpServer(
             Settings settings,
             ConnectionTable table,

@@ -47,7 +47,9 @@ final class ConnectionMemoryTest {
                 new HttpServer.Settings(
                         connectionsMax, 100_000, Duration.ZERO, ConnectionSteering.NONE),
                 table,
-                exchanges::add);
+                exchanges::add,
+                RefusalListener.NONE,
+                new BlockingExecutor());
     }
 
     private TestConnection connect(String bytes) {

@@ -28,7 +28,9 @@ final class Http1RequestsTest {
                     new HttpServer(
                             new HttpServer.Settings(1, 1, Duration.ZERO, ConnectionSteering.NONE),
                             new ConnectionTable(TestHttpServer.newAccount()),
-                            exchanges::add));
+                            exchanges::add,
+                            RefusalListener.NONE,
+                            new BlockingExecutor()));
 
     private void assertServed() {
         exchanges.getLast().respond(HttpResponseStatus.OK);

@@ -50,7 +50,9 @@ final class Http2GuardsTest {
                             exchange -> {
                                 exchanges.add(exchange);
                                 handler.handle(exchange);
-                            }));
+                            },
+                            RefusalListener.NONE,
+                            new BlockingExecutor()));
 
     /** Stream 1 stands for the client's other work. */
     @BeforeEach

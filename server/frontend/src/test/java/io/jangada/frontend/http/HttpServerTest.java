@@ -67,7 +67,9 @@ final class HttpServerTest {
                     exchange -> {
                         exchanges.add(exchange);
                         handler.handle(exchange);
-                    });
+                    },
+                    RefusalListener.NONE,
+                    new BlockingExecutor());
 
     private EmbeddedChannel connect(@Nullable SslHandlerFactory tls) {
         EmbeddedChannel client = new EmbeddedChannel();

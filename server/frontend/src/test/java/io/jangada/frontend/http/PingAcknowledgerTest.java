@@ -33,7 +33,9 @@ final class PingAcknowledgerTest {
                     new HttpServer(
                             new HttpServer.Settings(1, 1, Duration.ZERO, ConnectionSteering.NONE),
                             new ConnectionTable(TestHttpServer.newAccount()),
-                            exchanges::add));
+                            exchanges::add,
+                            RefusalListener.NONE,
+                            new BlockingExecutor()));
 
     @BeforeEach
     void startResponse() {

@@ -36,7 +36,14 @@ final class PipelinedRequestsTest implements StreamObserver<WatchRequest> {
                 new GrpcHandler(List.of(watch), 100, new AdmissionController(() -> false), _ -> {});
         var settings = new HttpServer.Settings(2, 100, Duration.ZERO, ConnectionSteering.NONE);
         var connections = new ConnectionTable(TestHttpServer.newAccount());
-        var client = new TestConnection(new HttpServer(settings, connections, handler));
+        var client =
+                new TestConnection(
+                        new HttpServer(
+                                settings,
+                                connections,
+                                handler,
+                                RefusalListener.NONE,
+                                new BlockingExecutor()));
         String postOverHttp = "\u0083\u0086";
         String headers =
                 postOverHttp

@@ -28,7 +28,9 @@ final class SharedUploadProgressTest {
                     new HttpServer(
                             new HttpServer.Settings(2, 100, Duration.ZERO, ConnectionSteering.NONE),
                             new ConnectionTable(account),
-                            exchanges::add));
+                            exchanges::add,
+                            RefusalListener.NONE,
+                            new BlockingExecutor()));
 
     @BeforeEach
     void startUploads() {

@@ -38,7 +38,9 @@ final class StalledRequestTest implements RequestBody.Listener {
         new HttpServer(
                         new HttpServer.Settings(2, 100, Duration.ZERO, ConnectionSteering.NONE),
                         new ConnectionTable(account),
-                        exchanges::add)
+                        exchanges::add,
+                        RefusalListener.NONE,
+                        new BlockingExecutor())
                 .accept(client, new HttpServer.Port(new InetSocketAddress(0), true, null));
         send("POST / HTTP/1.1\r\nHost: a\r\nContent-Length: " + LENGTH + "\r\n\r\n");
         body().read(this);

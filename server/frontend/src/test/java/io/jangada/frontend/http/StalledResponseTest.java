@@ -66,7 +66,9 @@ final class StalledResponseTest {
         new HttpServer(
                         new HttpServer.Settings(2, 100, Duration.ZERO, ConnectionSteering.NONE),
                         new ConnectionTable(account),
-                        exchanges::add)
+                        exchanges::add,
+                        RefusalListener.NONE,
+                        new BlockingExecutor())
                 .accept(client, new HttpServer.Port(new InetSocketAddress(0), true, null));
         client.writeInbound(Unpooled.copiedBuffer(bytes, ISO_8859_1));
         return exchanges.getFirst();

@@ -95,7 +95,7 @@ final class LargeBackupIT {
         for (String empty : List.of("lease", "auth", "authUsers", "authRoles")) {
             buckets.add(bucket(empty, List.of()));
         }
-        BboltWriter database = new BboltWriter(buckets);
+        BboltWriter database = new BboltWriter(buckets, () -> {});
         BackupStream stream = new HashingStream(database.iterator(), database.bytes());
         Path file = folder.resolve("source.db");
         try (OutputStream out = Files.newOutputStream(file)) {

@@ -100,7 +100,7 @@ public final class EtcdFileBuilder {
                         StandardOpenOption.CREATE,
                         StandardOpenOption.TRUNCATE_EXISTING,
                         StandardOpenOption.WRITE)) {
-            for (ByteBuffer part : new BboltWriter(all)) {
+            for (ByteBuffer part : new BboltWriter(all, () -> {})) {
                 while (part.hasRemaining()) {
                     channel.write(part);
                 }

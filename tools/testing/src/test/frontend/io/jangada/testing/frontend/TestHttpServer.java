@@ -5,10 +5,12 @@ import io.jangada.frontend.admission.AdmissionController;
 import io.jangada.frontend.call.ServiceMethod;
 import io.jangada.frontend.gateway.JsonGateway;
 import io.jangada.frontend.grpc.GrpcHandler;
+import io.jangada.frontend.http.BlockingExecutor;
 import io.jangada.frontend.http.ConnectionSteering;
 import io.jangada.frontend.http.ConnectionTable;
 import io.jangada.frontend.http.HttpHandler;
 import io.jangada.frontend.http.HttpServer;
+import io.jangada.frontend.http.RefusalListener;
 import io.jangada.frontend.http.RequestTarget;
 import io.jangada.frontend.http.RouteHandler;
 import io.jangada.frontend.memory.MemoryAccount;
@@ -74,7 +76,13 @@ public final class TestHttpServer {
 
     public static HttpServer start(
             HttpServer.Settings settings, MemoryAccount account, HttpHandler handler) {
-        HttpServer server = new HttpServer(settings, new ConnectionTable(account), handler);
+        HttpServer server =
+                new HttpServer(
+                        settings,
+                        new ConnectionTable(account),
+                        handler,
+                        RefusalListener.NONE,
+                        new BlockingExecutor());
         try {
             server.listen(
                     new HttpServer.Port(

@@ -40,10 +40,6 @@ public final class DirectoryTarget implements BackupTarget {
     private final @Nullable MountGuard mount;
     private final TargetRetries retries;
 
-    public DirectoryTarget(Path root, @Nullable Path dataDir) {
-        this(root, dataDir, MountGuard::findMountPoint, TargetRetries.NONE);
-    }
-
     public DirectoryTarget(
             Path root,
             @Nullable Path dataDir,

@@ -23,7 +23,8 @@ final class DirectoryTargetTest {
 
     @Test
     void fileAppearsOnlyWhenCompleteAndOnlyForItsOwner() throws IOException {
-        BackupTarget target = new DirectoryTarget(folder, null);
+        BackupTarget target =
+                new DirectoryTarget(folder, null, MountGuard::findMountPoint, TargetRetries.NONE);
         Path file = folder.resolve("a/b/c");
         assertThatIOException()
                 .isThrownBy(() ->
@@ -54,7 +55,12 @@ final class DirectoryTargetTest {
     @Test
     void leavesRoomOnTheMembersOwnDisk() throws IOException {
         Path data = Files.createDirectory(folder.resolve("data"));
-        BackupTarget target = new DirectoryTarget(folder.resolve("backup"), data);
+        BackupTarget target =
+                new DirectoryTarget(
+                        folder.resolve("backup"),
+                        data,
+                        MountGuard::findMountPoint,
+                        TargetRetries.NONE);
         long bytes = folder.toFile().getUsableSpace() - DirectoryTarget.MEMBER_RESERVE_BYTES / 8;
 
         assertThatIOException()
@@ -91,7 +97,10 @@ final class DirectoryTargetTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() ->
                         new DirectoryTarget(
-                                folder.resolve("x/../data/backup"), folder.resolve("data")))
+                                folder.resolve("x/../data/backup"),
+                                folder.resolve("data"),
+                                MountGuard::findMountPoint,
+                                TargetRetries.NONE))
                 .withMessageContaining("inside the data directory");
     }
 
@@ -103,7 +112,8 @@ final class DirectoryTargetTest {
                 Files.setLastModifiedTime(
                         Files.createFile(partials.resolve("old")), FileTime.fromMillis(1000));
 
-        new DirectoryTarget(folder, null).discardAbandonedWrites();
+        new DirectoryTarget(folder, null, MountGuard::findMountPoint, TargetRetries.NONE)
+                .discardAbandonedWrites();
 
         assertThat(fresh).exists();
         assertThat(old).doesNotExist();

@@ -3,6 +3,8 @@ package io.jangada.backup.archive.timeline;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.backup.archive.targets.DirectoryTarget;
+import io.jangada.backup.archive.targets.MountGuard;
+import io.jangada.backup.archive.targets.TargetRetries;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,7 +29,12 @@ final class ChangeListingTest {
             Files.createFile(folder.resolve(file.path()));
             files.add(file);
         }
-        Timeline timeline = new Timeline(new DirectoryTarget(folder, null), "", "");
+        Timeline timeline =
+                new Timeline(
+                        new DirectoryTarget(
+                                folder, null, MountGuard::findMountPoint, TargetRetries.NONE),
+                        "",
+                        "");
 
         for (int window : List.of(1, 7, 60)) {
             ChangeListing listing = new ChangeListing(timeline, 0, 0, window);

@@ -60,8 +60,7 @@ public final class ResultFormat {
                 to.unsigned(txn.results().size());
                 txn.results().forEach(nested -> writeAnswer(nested, to));
             }
-            case Result.CompactResult compact -> {}
-            case Result.Done done -> {}
+            case Result.CompactResult _, Result.Done _ -> {}
         }
     }
 

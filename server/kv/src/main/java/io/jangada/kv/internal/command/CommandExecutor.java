@@ -124,8 +124,7 @@ public final class CommandExecutor {
                 Refusal refusal = checkPrevious(put);
                 yield refusal == null ? checkLease(put) : refusal;
             }
-            case DeleteRange ignored -> null;
-            case Txn ignored -> null;
+            case DeleteRange _, Txn _ -> null;
         };
     }
 
