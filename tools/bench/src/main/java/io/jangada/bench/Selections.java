@@ -209,8 +209,6 @@ Measures three hosts with many Raft groups: idle, after a kill, and under load.
 A lost write fails the run; a missed target is marked in the table.\
 """,
                     List.of(Row.RATE, Row.HOSTS, Row.HOST_RESTART),
-                    Flag.BASELINE.optional(
-                            Path.class, "Also time the restart of this built checkout of Jangada."),
                     Flag.GROUPS.count(1000, "Number of idle groups").upTo(10_000),
                     TIMES.count(10, "Repeat with N times the groups, unless N is 1"),
                     Flag.BUSY_GROUPS.count(100, "Number of groups under load").upTo(1000),

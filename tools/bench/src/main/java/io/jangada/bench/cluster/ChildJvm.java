@@ -4,7 +4,6 @@ import com.google.gson.Gson;
 
 import java.io.BufferedReader;
 import java.io.Closeable;
-import java.io.File;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -16,14 +15,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * A JVM on this class path, so that its resources can be measured separately. The child responds to
  * each line of its standard input with one line of JSON, and exits at the end of its input.
  */
-public final class ChildJvm implements Closeable {
+public class ChildJvm implements Closeable {
     private static final long EXIT_TIMEOUT_SECONDS = 15;
     private static final String READY = "ready";
     private static final String FAILED = "failed: ";
@@ -40,22 +38,14 @@ public final class ChildJvm implements Closeable {
     private final PrintWriter commands;
     private final BufferedReader responses;
 
-    private ChildJvm(String label, Path log, Process process) {
-        this.label = label;
-        this.log = log;
-        this.process = process;
-        this.commands = new PrintWriter(process.outputWriter(StandardCharsets.UTF_8), true);
-        this.responses = process.inputReader(StandardCharsets.UTF_8);
-    }
-
     /** Returns when {@code main} has called {@link #serve}. */
-    public static ChildJvm start(String label, Path directory, Class<?> main, String... arguments)
+    public ChildJvm(String label, Path directory, Class<?> main, String... arguments)
             throws IOException {
-        return start(label, directory, List.of(), List.of(), main, arguments);
+        this(label, directory, List.of(), List.of(), main, arguments);
     }
 
     /** Starts the JVM behind the command prefix {@code wrapper}, with additional options. */
-    public static ChildJvm start(
+    public ChildJvm(
             String label,
             Path directory,
             List<String> wrapper,
@@ -63,24 +53,7 @@ public final class ChildJvm implements Closeable {
             Class<?> main,
             String... arguments)
             throws IOException {
-        return startWith(label, directory, wrapper, options, List.of(), main, arguments);
-    }
 
-    /** Like the method above, with classes that replace those of this class path. */
-    public static ChildJvm startWith(
-            String label,
-            Path directory,
-            List<String> wrapper,
-            List<String> options,
-            List<Path> overrides,
-            Class<?> main,
-            String... arguments)
-            throws IOException {
-        String classPath =
-                Stream.concat(
-                                overrides.stream().map(Path::toString),
-                                Stream.of(System.getProperty("java.class.path")))
-                        .collect(Collectors.joining(File.pathSeparator));
         List<String> command = new ArrayList<>(wrapper);
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(options);
@@ -93,23 +66,25 @@ public final class ChildJvm implements Closeable {
                         // Otherwise jraft's RPC layer logs into the user's home directory.
                         "-Dsofa.middleware.log.disable=true",
                         "-cp",
-                        classPath,
+                        System.getProperty("java.class.path"),
                         main.getName()));
         command.addAll(List.of(arguments));
-        Path log = directory.resolve(label + ".log");
+        this.label = label;
+        log = directory.resolve(label + ".log");
         // An overloaded jraft writes diagnostic dumps into its working directory.
-        Process process =
+        process =
                 new ProcessBuilder(command)
                         .directory(directory.toFile())
                         .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()))
                         .start();
-        ChildJvm started = new ChildJvm(label, log, process);
+        commands = new PrintWriter(process.outputWriter(StandardCharsets.UTF_8), true);
+        responses = process.inputReader(StandardCharsets.UTF_8);
         try {
             // JVM options may cause other output first.
-            while (!started.readResponse().equals(READY)) {}
-            return started;
+            while (!readResponse().equals(READY)) {}
+
         } catch (IOException failed) {
-            started.close();
+            close();
             throw failed;
         }
     }
@@ -151,7 +126,7 @@ public final class ChildJvm implements Closeable {
     }
 
     @Override
-    public void close() {
+    public final void close() {
         commands.close();
         ExternalCommands.awaitExitOrKill(process, EXIT_TIMEOUT_SECONDS);
     }

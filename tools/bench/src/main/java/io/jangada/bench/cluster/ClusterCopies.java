@@ -40,13 +40,10 @@ public final class ClusterCopies {
         IntStream.range(0, standby.size()).forEach(i -> standby.awaitKey(i, BenchCluster.READY));
     }
 
-    /** Restores three members at the same time, starts them and waits until all serve. */
-    public static BenchCluster startRestored(Path snapshot, Path directory)
-            throws IOException, InterruptedException {
-        return startRestored(List.of(snapshot.toString()), directory, null);
-    }
-
-    /** As above, from the backup that these arguments of {@code snapshot restore} name. */
+    /**
+     * Restores three members at the same time, starts them and waits until all serve. {@code
+     * origin} has the arguments of {@code snapshot restore} that name the backup.
+     */
     public static BenchCluster startRestored(
             List<String> origin, Path directory, @Nullable BenchCertificates certificates)
             throws IOException, InterruptedException {

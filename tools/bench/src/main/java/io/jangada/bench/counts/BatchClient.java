@@ -14,6 +14,7 @@ import io.jangada.api.etcdserverpb.TxnRequest;
 import io.jangada.api.etcdserverpb.WatchGrpc;
 import io.jangada.api.etcdserverpb.WatchRequest;
 import io.jangada.bench.cluster.LoadChannels;
+import io.jangada.bench.load.CallbackObserver;
 
 import org.jspecify.annotations.Nullable;
 
@@ -100,7 +101,7 @@ final class BatchClient implements AutoCloseable {
                     .setPrevKv(true);
             WatchGrpc.newStub(channel)
                     .watch(
-                            new Counter<>(response ->
+                            counting(response ->
                                     response.getCreated() ? 1 : response.getEventsCount()))
                     .onNext(watch.build());
             await(1);
@@ -123,12 +124,12 @@ final class BatchClient implements AutoCloseable {
             for (int i = batch * BATCH; i < (batch + 1) * BATCH; i++) {
                 PutRequest put = put(operation, i);
                 switch (operation) {
-                    case PUT -> kv.put(put, new Counter<>(_ -> 1));
-                    case GET -> kv.range(get(put), new Counter<>(RangeResponse::getKvsCount));
+                    case PUT -> kv.put(put, counting(_ -> 1));
+                    case GET -> kv.range(get(put), counting(RangeResponse::getKvsCount));
                     case UPDATE ->
                             kv.txn(
                                     swap(put, objectRevisions[batch]),
-                                    new Counter<>(response -> response.getSucceeded() ? 1 : 0));
+                                    counting(response -> response.getSucceeded() ? 1 : 0));
                 }
             }
         });
@@ -165,29 +166,20 @@ final class BatchClient implements AutoCloseable {
     }
 
     /** Counts the results in each response. A response without any is a failure. */
-    private final class Counter<T> implements StreamObserver<T> {
-        private final ToIntFunction<T> results;
+    private <T> StreamObserver<T> counting(ToIntFunction<T> results) {
+        return new CallbackObserver<>(
+                response -> {
+                    int count = results.applyAsInt(response);
+                    if (count == 0) {
+                        fail(new IllegalStateException("unexpected response " + response));
+                    }
+                    received.release(count);
+                },
+                this::fail);
+    }
 
-        Counter(ToIntFunction<T> results) {
-            this.results = results;
-        }
-
-        @Override
-        public void onNext(T response) {
-            int count = results.applyAsInt(response);
-            if (count == 0) {
-                onError(new IllegalStateException("unexpected response " + response));
-            }
-            received.release(count);
-        }
-
-        @Override
-        public void onError(Throwable cause) {
-            failure = cause;
-            received.release(2 * BATCH);
-        }
-
-        @Override
-        public void onCompleted() {}
+    private void fail(Throwable cause) {
+        failure = cause;
+        received.release(2 * BATCH);
     }
 }

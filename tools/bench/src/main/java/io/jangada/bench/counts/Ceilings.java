@@ -1,7 +1,7 @@
 package io.jangada.bench.counts;
 
 import io.jangada.bench.report.Figure;
-import io.jangada.bench.report.Metric;
+import io.jangada.bench.report.Figures;
 import io.jangada.bench.report.Target;
 
 import java.io.IOException;
@@ -11,7 +11,6 @@ import java.math.MathContext;
 import java.math.RoundingMode;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
 
@@ -30,21 +29,18 @@ public final class Ceilings {
     public static List<Figure> compare(List<Count> counts) throws IOException {
         Properties ceilings = new Properties();
         ceilings.load(new StringReader(Files.readString(path())));
-        List<Figure> figures = new ArrayList<>();
+        Figures figures = new Figures();
         for (Count count : counts) {
             String ceiling = ceilings.getProperty(count.key());
             if (ceiling == null) {
                 throw new IOException(
                         "%s has no %s; run %s".formatted(FILE, count.key(), RECORD_COMMAND));
             }
-            figures.add(
-                    Figure.alone(
-                            count.operation().description + ", in batches of " + BatchClient.BATCH,
-                            Metric.cost(count.unit().description, count.unit().symbol),
-                            count.value(),
-                            Target.Bound.AT_MOST.value(Double.parseDouble(ceiling))));
+            Target target = Target.Bound.AT_MOST.value(Double.parseDouble(ceiling));
+            figures.of(count.operation().description + ", in batches of " + BatchClient.BATCH)
+                    .alone(count.unit().description, count.unit().symbol, count.value(), target);
         }
-        return figures;
+        return figures.list();
     }
 
     /** Replaces all ceilings by the counts plus their margins. */

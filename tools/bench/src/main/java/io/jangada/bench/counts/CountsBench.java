@@ -59,7 +59,7 @@ public final class CountsBench {
     public static List<Count> run(Path directory) throws IOException, InterruptedException {
         Path traceFile = directory.resolve("system-calls");
         try (ChildJvm members =
-                        ChildJvm.start(
+                        new ChildJvm(
                                 "members",
                                 directory,
                                 wrapper(traceFile),

@@ -35,7 +35,7 @@ public record GroupRateBench(int groups, double seconds, double warmUpSeconds) {
     private List<Double> rates(LibraryProduct product, int count, Path parent) throws IOException {
         Path directory = Files.createDirectory(parent.resolve(product.label + count));
         List<Double> rates = new ArrayList<>();
-        try (LibraryProcess process = LibraryProcess.start(product, count, directory)) {
+        try (LibraryProcess process = new LibraryProcess(product, count, directory)) {
             process.run(IN_FLIGHT, warmUpSeconds);
             while (rates.size() < MEASUREMENTS) {
                 rates.add(process.run(IN_FLIGHT, seconds).rate());

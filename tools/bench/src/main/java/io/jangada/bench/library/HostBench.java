@@ -1,14 +1,16 @@
 package io.jangada.bench.library;
 
+import static io.jangada.bench.report.Target.Bound.AT_MOST;
+
 import io.jangada.bench.report.BenchOutput;
 import io.jangada.bench.report.Figure;
-import io.jangada.bench.report.Metric;
-import io.jangada.bench.report.Target.Bound;
+import io.jangada.bench.report.Figures;
+import io.jangada.bench.report.Paired;
+import io.jangada.bench.report.Target;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -29,64 +31,26 @@ public record HostBench(int groups, int times, double idleSeconds) {
     public List<Figure> run(Path directory) throws IOException, InterruptedException {
         HostRun small = measure(groups, directory);
         IdleCost idle = small.idle();
-        String idling = "%,d idle groups, each host".formatted(groups);
-        List<Figure> figures =
-                new ArrayList<>(
-                        List.of(
-                                limited(
-                                        idling,
-                                        Metric.cost("threads", "count"),
-                                        idle.threads(),
-                                        32),
-                                limited(
-                                        idling,
-                                        Metric.cost("heap", "MiB"),
-                                        idle.heapBytes() / MIB,
-                                        256),
-                                limited(
-                                        idling,
-                                        Metric.cost("disk", "MiB"),
-                                        idle.diskBytes() / MIB,
-                                        512),
-                                limited(
-                                        idling,
-                                        Metric.cost("CPU", "% of a core"),
-                                        idle.cpuPercent(),
-                                        3),
-                                limited(
-                                        "A host with %,d leaders is killed"
-                                                .formatted(small.leaders()),
-                                        Metric.cost("until every group has taken a write", "s"),
-                                        small.failoverSeconds(),
-                                        3)));
+        Figures figures = new Figures();
+        figures.of("%,d idle groups, each host".formatted(groups))
+                .alone("threads", "count", idle.threads(), AT_MOST.value(32))
+                .alone("heap", "MiB", idle.heapBytes() / MIB, AT_MOST.value(256))
+                .alone("disk", "MiB", idle.diskBytes() / MIB, AT_MOST.value(512))
+                .alone("CPU", "% of a core", idle.cpuPercent(), AT_MOST.value(3));
+        figures.of("A host with %,d leaders is killed".formatted(small.leaders()))
+                .alone(
+                        "until every group has taken a write",
+                        "s",
+                        small.failoverSeconds(),
+                        AT_MOST.value(3));
         if (times > 1) {
-            HostRun large = measure(groups * times, directory);
-            figures.add(
-                    growth(
-                            Metric.cost("heap", "MiB"),
-                            large.idle().heapBytes() / MIB,
-                            idle.heapBytes() / MIB));
-            figures.add(
-                    growth(
-                            Metric.cost("restart", "s"),
-                            large.startSeconds(),
-                            small.startSeconds()));
+            Paired<HostRun> runs = Paired.of(measure(groups * times, directory), small);
+            Target linear = AT_MOST.ratio(times);
+            figures.of("%,d groups".formatted(groups * times), "%,d".formatted(groups))
+                    .cost("heap", "MiB", runs.map(run -> run.idle().heapBytes() / MIB), linear)
+                    .cost("restart", "s", runs.map(HostRun::startSeconds), linear);
         }
-        return figures;
-    }
-
-    private static Figure limited(String workload, Metric metric, double value, double limit) {
-        return Figure.alone(workload, metric, value, Bound.AT_MOST.value(limit));
-    }
-
-    private Figure growth(Metric metric, double large, double small) {
-        return new Figure(
-                "%,d groups".formatted(groups * times),
-                metric,
-                "%,d".formatted(groups),
-                List.of(large),
-                List.of(small),
-                Bound.AT_MOST.ratio(times));
+        return figures.list();
     }
 
     private HostRun measure(int count, Path parent) throws IOException, InterruptedException {

@@ -3,7 +3,6 @@ package io.jangada.bench.library;
 import io.jangada.bench.cluster.ChildJvm;
 
 import java.io.BufferedReader;
-import java.io.Closeable;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
@@ -11,7 +10,7 @@ import java.time.Duration;
 import java.util.List;
 
 /** Runs one {@link BenchHost} in a JVM of its own. */
-final class HostProcess implements Closeable {
+final class HostProcess extends ChildJvm {
     /**
      * @param threads Java's, without those of the collector and the compilers
      * @param heapBytes after a full collection
@@ -19,59 +18,33 @@ final class HostProcess implements Closeable {
     record JvmUsage(int threads, long heapBytes) {}
 
     private final Path directory;
-    private final ChildJvm child;
 
-    HostProcess(Path parent, int index, List<String> addresses, int groups) throws IOException {
-        this(parent, index, addresses, groups, List.of(), List.of());
-    }
-
-    /**
-     * @param wrapper a command prefix
-     * @param library the classes of another release; empty for this one
-     */
-    HostProcess(
-            Path parent,
-            int index,
-            List<String> addresses,
-            int groups,
-            List<String> wrapper,
-            List<Path> library)
+    /** Starts the host behind the command prefix {@code wrapper}, if any. */
+    HostProcess(Path parent, int index, List<String> addresses, int groups, String... wrapper)
             throws IOException {
         String label = "host" + index;
-        directory = parent.resolve(label);
-        child =
-                ChildJvm.startWith(
-                        label,
-                        parent,
-                        wrapper,
-                        List.of(),
-                        library,
-                        HostProcess.class,
-                        directory.toString(),
-                        addresses.get(index),
-                        Integer.toString(groups));
+        Path data = parent.resolve(label);
+        String[] arguments = {data.toString(), addresses.get(index), Integer.toString(groups)};
+        super(label, parent, List.of(wrapper), List.of(), HostProcess.class, arguments);
+        directory = data;
     }
 
     void createGroups(List<String> addresses) throws IOException {
-        child.ask("create " + String.join(" ", addresses), Long.class);
+        ask("create " + String.join(" ", addresses), Long.class);
     }
 
     /** Waits until each replica has caught up, and returns how many of them lead. */
     long awaitReady() throws IOException {
-        return child.ask("ready", Long.class);
+        return ask("ready", Long.class);
     }
 
     /** Writes to every group, and returns the fewest commands that one has applied by then. */
     long writeToAll() throws IOException {
-        return child.ask("write", Long.class);
+        return ask("write", Long.class);
     }
 
     JvmUsage usage() throws IOException {
-        return child.ask("usage", JvmUsage.class);
-    }
-
-    long cpuNanos() {
-        return child.cpuNanos();
+        return ask("usage", JvmUsage.class);
     }
 
     /** The allocated blocks, which Java cannot tell for sparse files. */
@@ -91,15 +64,6 @@ final class HostProcess implements Closeable {
         long writtenMillis = directory.resolve("log/redo").toFile().lastModified();
         return directory.resolve("log/checkpoint").toFile().lastModified() >= writtenMillis
                 && System.currentTimeMillis() - writtenMillis >= time.toMillis();
-    }
-
-    void kill() throws InterruptedException {
-        child.kill();
-    }
-
-    @Override
-    public void close() {
-        child.close();
     }
 
     /** The entry point of the child process, whose data is of no use once its input has ended. */

@@ -37,8 +37,8 @@ public record LibraryBench(Api api, double seconds, double warmUpSeconds) {
 
     public List<InFlightResult> run(Path directory) throws IOException, InterruptedException {
         BenchOutput.progress("starting three members of each library in " + directory);
-        try (LibraryProcess ours = LibraryProcess.start(api.ours, directory);
-                LibraryProcess theirs = LibraryProcess.start(api.theirs, directory)) {
+        try (LibraryProcess ours = new LibraryProcess(api.ours, 1, directory);
+                LibraryProcess theirs = new LibraryProcess(api.theirs, 1, directory)) {
             BenchOutput.progress("warming up");
             ours.run(100, warmUpSeconds);
             theirs.run(100, warmUpSeconds);

@@ -4,50 +4,28 @@ import io.jangada.bench.cluster.ChildJvm;
 import io.jangada.bench.library.LibraryCluster.LibraryProduct;
 import io.jangada.bench.report.LoadMeasurement;
 
-import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 
 /** Runs one library's {@link LibraryCluster} and its load in a JVM of their own. */
-final class LibraryProcess implements Closeable {
-    private final ChildJvm child;
+final class LibraryProcess extends ChildJvm {
 
-    private LibraryProcess(ChildJvm child) {
-        this.child = child;
-    }
-
-    static LibraryProcess start(LibraryProduct product, Path directory) throws IOException {
-        return start(product, 1, directory);
-    }
-
-    static LibraryProcess start(LibraryProduct product, int groups, Path directory)
-            throws IOException {
-        return new LibraryProcess(
-                ChildJvm.start(
-                        product.label,
-                        directory,
-                        LibraryProcess.class,
-                        product.name(),
-                        Integer.toString(groups),
-                        directory.toString()));
+    LibraryProcess(LibraryProduct product, int groups, Path directory) throws IOException {
+        String[] arguments = {product.name(), Integer.toString(groups), directory.toString()};
+        super(product.label, directory, LibraryProcess.class, arguments);
     }
 
     LoadMeasurement run(int inFlight, double seconds) throws IOException {
-        return child.ask("run " + inFlight + " " + seconds, LoadMeasurement.class);
+        return ask("run " + inFlight + " " + seconds, LoadMeasurement.class);
     }
 
     /** Checks that all members applied the acknowledged entries, and returns their number. */
     long verify() throws IOException {
-        return child.ask("verify", Long.class);
+        return ask("verify", Long.class);
     }
 
     long failures() throws IOException {
-        return child.ask("failures", Long.class);
-    }
-
-    @Override
-    public void close() {
-        child.close();
+        return ask("failures", Long.class);
     }
 
     /** The entry point of the child process. */

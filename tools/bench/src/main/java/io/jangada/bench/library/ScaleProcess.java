@@ -1,14 +1,16 @@
 package io.jangada.bench.library;
 
+import com.google.gson.JsonElement;
+
 import io.jangada.bench.cluster.ChildJvm;
-import io.jangada.bench.library.SubscriberBench.SubscriberCost;
-import io.jangada.bench.library.TimerBench.TimerCost;
 import io.jangada.bench.report.BenchOutput;
+import io.jangada.bench.report.Figure;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * Runs a benchmark in a JVM of its own, at its usual size and at {@code times} that. A first run at
@@ -21,35 +23,31 @@ public record ScaleProcess(int times, double seconds, double warmUpSeconds) {
     private static final int MEASUREMENTS = 4;
 
     interface Bench extends AutoCloseable {
-        Record measure(int size, double seconds) throws InterruptedException;
+        List<Figure> measure(int size, double seconds) throws InterruptedException;
 
         @Override
         void close();
     }
 
-    public SortedMap<Integer, TimerCost> timers(Path directory) throws IOException {
-        return run(TIMERS, 100_000, TimerCost.class, directory);
+    public List<Figure> timers(Path directory) throws IOException {
+        return run(TIMERS, 100_000, directory);
     }
 
-    public SortedMap<Integer, SubscriberCost> subscribers(Path directory) throws IOException {
-        return run("subscribers", 1000, SubscriberCost.class, directory);
+    public List<Figure> subscribers(Path directory) throws IOException {
+        return run("subscribers", 1000, directory);
     }
 
-    private <T> SortedMap<Integer, T> run(String name, int usual, Class<T> type, Path directory)
-            throws IOException {
-        SortedMap<Integer, T> results = new TreeMap<>();
-        try (ChildJvm child =
-                ChildJvm.start(name, directory, ScaleProcess.class, name, directory.toString())) {
+    private List<Figure> run(String name, int usual, Path directory) throws IOException {
+        List<Figure> figures = new ArrayList<>();
+        try (var child = new ChildJvm(name, directory, ScaleProcess.class, name, "" + directory)) {
             BenchOutput.progress("warming up");
-            child.ask(usual + " " + warmUpSeconds / MEASUREMENTS, type);
-            for (int size : new int[] {usual, usual * times}) {
-                if (!results.containsKey(size)) {
-                    BenchOutput.progress(size + " " + name);
-                    results.put(size, child.ask(size + " " + seconds, type));
-                }
+            child.ask(usual + " " + warmUpSeconds / MEASUREMENTS, JsonElement.class);
+            for (int size : IntStream.of(usual, usual * times).distinct().toArray()) {
+                BenchOutput.progress(size + " " + name);
+                figures.addAll(List.of(child.ask(size + " " + seconds, Figure[].class)));
             }
         }
-        return results;
+        return figures;
     }
 
     /** The entry point of the child process. */

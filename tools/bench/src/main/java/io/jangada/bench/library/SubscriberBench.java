@@ -1,7 +1,11 @@
 package io.jangada.bench.library;
 
 import io.jangada.bench.cluster.Polling;
+import io.jangada.bench.report.BenchOutput;
+import io.jangada.bench.report.Figure;
+import io.jangada.bench.report.Figures;
 import io.jangada.bench.report.LoadMeasurement;
+import io.jangada.bench.report.Metric;
 import io.jangada.bench.report.Paired;
 import io.jangada.embedded.RaftClient;
 import io.jangada.embedded.RaftEmitter;
@@ -22,7 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 
 /** Measures what subscribers of one topic get, and cost three members in this JVM. */
-public final class SubscriberBench implements ScaleProcess.Bench {
+final class SubscriberBench implements ScaleProcess.Bench {
     private static final RaftTopic<Bytes> TOPIC = RaftTopic.of("events", RaftCodec.ofBytes());
     private static final int CLIENTS = 10;
     private static final int IN_FLIGHT = 100;
@@ -30,18 +34,6 @@ public final class SubscriberBench implements ScaleProcess.Bench {
     private static final int BUFFER_BYTES = 4 << 20;
     private static final int BURST_EVENTS = 5000;
     private static final long EVENT_INTERVAL_NANOS = 10_000_000;
-
-    /**
-     * @param commands with the subscribers, and without any; both beside 100 events a second
-     * @param steady the deliveries of 100 events a second, without other commands
-     * @param loaded the same beside the commands
-     * @param burstRate the deliveries per second of a burst of events
-     */
-    public record SubscriberCost(
-            Paired<LoadMeasurement> commands, Latency steady, Latency loaded, double burstRate) {}
-
-    /** The time from an event's proposal until a subscriber has it. */
-    public record Latency(double p50Millis, double p99Millis) {}
 
     /** Emits the commands that have the size of an event. */
     private static final class EventMachine extends ChecksumMachine {
@@ -79,7 +71,7 @@ public final class SubscriberBench implements ScaleProcess.Bench {
     }
 
     @Override
-    public SubscriberCost measure(int count, double seconds) throws InterruptedException {
+    public List<Figure> measure(int count, double seconds) throws InterruptedException {
         LoadMeasurement before = runCommands(seconds);
         List<SequenceSubscriber> subscribers = new ArrayList<>();
         for (int i = 0; i < count; i++) {
@@ -89,9 +81,9 @@ public final class SubscriberBench implements ScaleProcess.Bench {
         awaitDelivery(subscribers);
 
         emitSteadily(seconds);
-        Latency steady = awaitDelivery(subscribers);
+        Histogram steady = awaitDelivery(subscribers);
         var commands = List.of(runCommands(seconds), runCommands(seconds));
-        Latency loaded = awaitDelivery(subscribers);
+        Histogram loaded = awaitDelivery(subscribers);
 
         long startNanos = System.nanoTime();
         emit(BURST_EVENTS, 0);
@@ -101,8 +93,18 @@ public final class SubscriberBench implements ScaleProcess.Bench {
         subscribers.forEach(SequenceSubscriber::cancel);
         LoadMeasurement after = runCommands(seconds);
         load.verify();
-        return new SubscriberCost(
-                new Paired<>(commands, List.of(before, after)), steady, loaded, burstRate);
+        return new Figures()
+                .of(BenchOutput.format("%,d subscribers", count), "none")
+                .rate("commands/s", new Paired<>(commands, List.of(before, after)), null)
+                .alone(
+                        "event p99 under that load",
+                        "ms",
+                        loaded.getValueAtPercentile(99) / 1e6,
+                        null)
+                .alone("event p50 without it", "ms", steady.getValueAtPercentile(50) / 1e6, null)
+                .alone("event p99 without it", "ms", steady.getValueAtPercentile(99) / 1e6, null)
+                .alone(new Metric("a burst", "deliveries/s", true), burstRate, null)
+                .list();
     }
 
     private LoadMeasurement runCommands(double seconds) throws InterruptedException {
@@ -137,14 +139,12 @@ public final class SubscriberBench implements ScaleProcess.Bench {
         emitted = first + events;
     }
 
-    /** Returns the latency of the deliveries since the last call. */
-    private Latency awaitDelivery(List<SequenceSubscriber> subscribers) {
+    /** Returns the nanoseconds from proposal to delivery of the events since the last call. */
+    private Histogram awaitDelivery(List<SequenceSubscriber> subscribers) {
         Polling.untilTrue(
                 "not every subscriber got every event",
                 () -> subscribers.stream().allMatch(each -> each.hasReached(emitted)));
-        Histogram nanos = latencies.getIntervalHistogram();
-        return new Latency(
-                nanos.getValueAtPercentile(50) / 1e6, nanos.getValueAtPercentile(99) / 1e6);
+        return latencies.getIntervalHistogram();
     }
 
     @Override

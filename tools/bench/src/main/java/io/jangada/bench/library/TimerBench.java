@@ -1,6 +1,9 @@
 package io.jangada.bench.library;
 
 import io.jangada.bench.cluster.Polling;
+import io.jangada.bench.report.BenchOutput;
+import io.jangada.bench.report.Figure;
+import io.jangada.bench.report.Figures;
 import io.jangada.bench.report.LoadMeasurement;
 import io.jangada.bench.report.Paired;
 import io.jangada.bench.report.Statistics;
@@ -19,26 +22,13 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** Measures what pending timers cost three members in this JVM. */
-public final class TimerBench implements ScaleProcess.Bench {
+final class TimerBench implements ScaleProcess.Bench {
     private static final int IN_FLIGHT = 100;
     private static final int TIMERS_PER_COMMAND = 1000;
     private static final int SCHEDULE_BYTES = 3 * Long.BYTES;
     private static final int LONE_TIMERS = 21;
     private static final Duration LONE_DELAY = Duration.ofMillis(50);
     private static final Duration LEASE = Duration.ofHours(1);
-
-    /**
-     * @param commands with the timers, and without any
-     * @param heapBytes of one timer on one member
-     * @param latenessMillis the median time from a lone timer's deadline until it fires
-     * @param fireSeconds from the common deadline until all members have fired all timers
-     */
-    public record TimerCost(
-            Paired<LoadMeasurement> commands,
-            double heapBytes,
-            double latenessMillis,
-            double snapshotSeconds,
-            double fireSeconds) {}
 
     /** A command of the load renews one of the pending timers, as that of a lease would. */
     private static final class LeaseMachine extends ChecksumMachine
@@ -86,7 +76,7 @@ public final class TimerBench implements ScaleProcess.Bench {
     }
 
     @Override
-    public TimerCost measure(int count, double seconds) throws InterruptedException {
+    public List<Figure> measure(int count, double seconds) throws InterruptedException {
         LoadMeasurement before = load.run(IN_FLIGHT, seconds);
         Duration scheduling = schedule(0, count, Instant.now().plus(LEASE));
         awaitPending(count);
@@ -115,12 +105,17 @@ public final class TimerBench implements ScaleProcess.Bench {
 
         LoadMeasurement after = load.run(IN_FLIGHT, seconds);
         load.verify();
-        return new TimerCost(
-                new Paired<>(renewing, List.of(before, after)),
-                (double) heapBytes / count / LibraryCluster.MEMBERS,
-                Statistics.median(lateness),
-                snapshotSeconds,
-                fireSeconds);
+        var commands = new Paired<>(renewing, List.of(before, after));
+        double timerBytes = (double) heapBytes / count / LibraryCluster.MEMBERS;
+        return new Figures()
+                .of(BenchOutput.format("%,d pending timers", count), "none")
+                .rate("commands/s", commands, null)
+                .p99("command p99", commands, null)
+                .alone("heap per timer", "bytes", timerBytes, null)
+                .alone("lateness of one timer", "ms", Statistics.median(lateness), null)
+                .alone("snapshot", "s", snapshotSeconds, null)
+                .alone("all fire at once", "s", fireSeconds, null)
+                .list();
     }
 
     /** Returns how late the leader fires a timer, in milliseconds. */

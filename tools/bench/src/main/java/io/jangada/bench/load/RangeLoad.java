@@ -319,20 +319,4 @@ public final class RangeLoad implements AutoCloseable {
     public void close() {
         channel.shutdownNow();
     }
-
-    private record CallbackObserver<T>(Consumer<T> next, Consumer<Throwable> error)
-            implements StreamObserver<T> {
-        @Override
-        public void onNext(T response) {
-            next.accept(response);
-        }
-
-        @Override
-        public void onError(Throwable failure) {
-            error.accept(failure);
-        }
-
-        @Override
-        public void onCompleted() {}
-    }
 }

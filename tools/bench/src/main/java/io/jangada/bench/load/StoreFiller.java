@@ -28,7 +28,6 @@ public final class StoreFiller {
 
     public static final int TXN_BYTES_MAX = 1 << 20;
 
-    private static final int DEFAULT_VALUE_BYTES = 1024;
     private static final int TXN_PUTS_MAX = 100;
     private static final int CLIENTS = 20;
     private static final int SAMPLE_KEYS = 2000;
@@ -40,10 +39,6 @@ public final class StoreFiller {
     private final int valueBytes;
     private final int putsPerTxn;
 
-    public StoreFiller(BenchCluster cluster) {
-        this(cluster, DEFAULT_VALUE_BYTES);
-    }
-
     public StoreFiller(BenchCluster cluster, int valueBytes) {
         this(cluster, valueBytes, TXN_PUTS_MAX);
     }
@@ -52,11 +47,6 @@ public final class StoreFiller {
         this.cluster = cluster;
         this.valueBytes = valueBytes;
         this.putsPerTxn = Math.min(txnPutsMax, TXN_BYTES_MAX / valueBytes);
-    }
-
-    /** Writes until {@code bytes} of values are stored. */
-    public void fill(long bytes) {
-        fillKeys(Math.ceilDiv(bytes, valueBytes));
     }
 
     /** Writes the keys with the numbers from 0 up to {@code keys}. */

@@ -15,11 +15,13 @@ import io.jangada.api.etcdserverpb.PutResponse;
 import io.jangada.api.etcdserverpb.WatchCreateRequest;
 import io.jangada.api.etcdserverpb.WatchRequest;
 import io.jangada.bench.cluster.BenchCluster;
+import io.jangada.bench.cluster.Polling;
 import io.jangada.bench.report.BenchOutput;
 import io.jangada.bench.report.LoadMeasurement;
 
 import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
+import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -27,8 +29,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 
 /**
  * Measures watch fan-out: many watchers of one prefix under {@value #PUTS_PER_SECOND} puts per
@@ -36,7 +40,7 @@ import java.util.concurrent.locks.LockSupport;
  * watcher must receive every put once and in order, however long that takes. The measured
  * operations are the events.
  */
-public final class WatchLoad extends LoadRun {
+public final class WatchLoad {
     private static final int WATCHERS_PER_CONNECTION = 50;
     private static final int PUTS_PER_SECOND = 1000;
     private static final int EVENTS_PER_SECOND = 1_000_000;
@@ -52,6 +56,7 @@ public final class WatchLoad extends LoadRun {
             CallOptions.DEFAULT.withExecutor(Runnable::run);
 
     private final BenchCluster cluster;
+    private final AtomicReference<@Nullable String> failure = new AtomicReference<>();
     private final AtomicInteger watchesCreated = new AtomicInteger();
     private final AtomicInteger acknowledged = new AtomicInteger();
 
@@ -65,7 +70,7 @@ public final class WatchLoad extends LoadRun {
     private final Histogram putLatencies = new ConcurrentHistogram(3);
 
     public WatchLoad(BenchCluster cluster) {
-        super(cluster.product.label, TIMEOUT_SECONDS);
+
         this.cluster = cluster;
     }
 
@@ -164,31 +169,46 @@ public final class WatchLoad extends LoadRun {
                             .setKey(PREFIX.concat(ByteString.copyFromUtf8("" + i % 1000)))
                             .setValue(ByteString.copyFrom(sentNanos))
                             .build();
-            stubs.get(i % stubs.size()).put(request, new PutObserver());
+            stubs.get(i % stubs.size()).put(request, newPutObserver());
         }
     }
 
-    private final class PutObserver extends FailureObserver<PutResponse> {
-        private final long sentNanos = System.nanoTime();
+    private StreamObserver<PutResponse> newPutObserver() {
+        long sentNanos = System.nanoTime();
+        return new CallbackObserver<>(
+                _ -> {
+                    putLatencies.recordValue(System.nanoTime() - sentNanos);
+                    acknowledged.incrementAndGet();
+                },
+                this::onPutFailed);
+    }
 
-        @Override
-        public void onNext(PutResponse response) {
-            putLatencies.recordValue(System.nanoTime() - sentNanos);
-            acknowledged.incrementAndGet();
+    private void onPutFailed(Throwable failed) {
+        if (OpenLoopLoad.isOverloadRejection(Status.fromThrowable(failed))) {
+            rejected.incrementAndGet();
+        } else {
+            fail(failed.toString());
         }
+    }
 
-        @Override
-        public void onError(Throwable failed) {
-            if (OpenLoopLoad.isOverloadRejection(Status.fromThrowable(failed))) {
-                rejected.incrementAndGet();
-            } else {
-                super.onError(failed);
-            }
+    private void fail(String message) {
+        failure.compareAndSet(null, message);
+    }
+
+    /** Waits until {@code done} holds; throws as soon as any thread has reported a failure. */
+    private void await(String timeoutMessage, BooleanSupplier done) {
+        String product = cluster.product.label + ": ";
+        Polling.untilTrue(
+                product + timeoutMessage,
+                TIMEOUT_SECONDS,
+                () -> done.getAsBoolean() || failure.get() != null);
+        if (failure.get() != null) {
+            throw new IllegalStateException(product + failure.get());
         }
     }
 
     /** Receives the events of all watchers on one stream. */
-    private final class WatchStreamObserver extends FailureObserver<WatchResponseSummary>
+    private final class WatchStreamObserver
             implements ClientResponseObserver<WatchRequest, WatchResponseSummary> {
         /** The last revision that each watcher received, by watch id from 0. */
         private long[] last = new long[64];
@@ -200,6 +220,14 @@ public final class WatchLoad extends LoadRun {
         public void beforeStart(ClientCallStreamObserver<WatchRequest> stream) {
             stream.disableAutoRequestWithInitial(Integer.MAX_VALUE);
         }
+
+        @Override
+        public void onError(Throwable error) {
+            fail(error.toString());
+        }
+
+        @Override
+        public void onCompleted() {}
 
         @Override
         public void onNext(WatchResponseSummary response) {

@@ -17,6 +17,8 @@ public record Figure(
         List<Double> ours,
         List<Double> theirs,
         @Nullable Target target) {
+    public static final String ETCD = "etcd";
+
     public Figure {
         ours = List.copyOf(ours);
         theirs = List.copyOf(theirs);

@@ -35,8 +35,6 @@ final class Comparison {
     /** etcd is compiled ahead of time; it only has to grow its heap and its file. */
     private static final double ETCD_WARM_UP_MAX_SECONDS = 5;
 
-    private static final int DEFAULT_ELECTION_MILLIS = 1000;
-    private static final int FAILOVER_CLIENTS = 6;
     private static final int WATCHERS = 1000;
     private static final int CLI_RUNS = 5;
     private static final int SMALL_VALUE_BYTES = 256;
@@ -179,10 +177,7 @@ final class Comparison {
 
     List<Figure> failover() throws IOException, InterruptedException {
         var _ = warmLoads();
-        var bench =
-                new FailoverBench(
-                        settings.count(Flag.KILLS), FAILOVER_CLIENTS, 0, DEFAULT_ELECTION_MILLIS);
-        return TargetFigures.failover(bench.run(ours, theirs));
+        return TargetFigures.failover(FailoverBench.run(ours, theirs, settings.count(Flag.KILLS)));
     }
 
     List<Figure> kubernetes() throws IOException, InterruptedException {
@@ -210,19 +205,13 @@ final class Comparison {
                         settings.list(Flag.TIMES, CallBench.DEFAULT_MULTIPLES)));
     }
 
-    List<Figure> tls() throws IOException, InterruptedException {
-        return TargetFigures.tls(warmUpAndPut(settings.count(Flag.KEYS), SMALL_VALUE_BYTES, 100));
-    }
-
     List<Figure> logins() throws IOException, InterruptedException {
         List.of(ours, theirs).forEach(Logins::enable);
-        return TargetFigures.logins(
-                warmUpAndPut(settings.count(Flag.KEYS), SMALL_VALUE_BYTES, 100));
+        return TargetFigures.logins(smallPuts());
     }
 
-    List<Figure> fiveMembers() throws IOException, InterruptedException {
-        return TargetFigures.fiveMembers(
-                warmUpAndPut(settings.count(Flag.KEYS), SMALL_VALUE_BYTES, 100));
+    Paired<LoadMeasurement> smallPuts() throws IOException, InterruptedException {
+        return warmUpAndPut(settings.count(Flag.KEYS), SMALL_VALUE_BYTES, 100);
     }
 
     List<Figure> largeValues() throws IOException, InterruptedException {

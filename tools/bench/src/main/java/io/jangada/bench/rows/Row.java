@@ -37,12 +37,15 @@ public enum Row {
     KUBERNETES(
             "compare-and-swap, paged lists and watches, over TLS",
             run -> run.compare(3, true, Comparison::kubernetes)),
-    TLS("100 writers over mutual TLS", run -> run.compare(3, true, Comparison::tls)),
+    TLS(
+            "100 writers over mutual TLS",
+            run -> run.compare(3, true, both -> TargetFigures.tls(both.smallPuts()))),
     LOGINS(
             "100 writers that are logged in, with a role",
             run -> run.compare(3, false, Comparison::logins)),
     FIVE_MEMBERS(
-            "100 writers on five members", run -> run.compare(5, false, Comparison::fiveMembers)),
+            "100 writers on five members",
+            run -> run.compare(5, false, both -> TargetFigures.fiveMembers(both.smallPuts()))),
     LARGE_VALUES(
             "10 writers of 64 KiB values", run -> run.compare(3, false, Comparison::largeValues)),
     LARGE_RANGE(

@@ -168,8 +168,7 @@ final class Scenarios {
     static List<Figure> workloads(BenchRun run) throws IOException, InterruptedException {
         var rows = ClusterBench.rows(run.settings.list(Flag.ROW, List.of()));
         var bench = new ClusterBench(run.settings.seconds(SECONDS), run.settings.seconds(WARMUP));
-        var results = run.folder.use(data -> bench.run(data, rows));
-        return TargetFigures.workloads(results);
+        return run.folder.use(data -> bench.run(data, rows));
     }
 
     static List<Figure> embedded(BenchRun run, Api api, String name)
@@ -180,11 +179,11 @@ final class Scenarios {
     }
 
     static List<Figure> timers(BenchRun run) throws IOException, InterruptedException {
-        return TargetFigures.timers(run.folder.use(scale(run.settings)::timers));
+        return run.folder.use(scale(run.settings)::timers);
     }
 
     static List<Figure> subscribers(BenchRun run) throws IOException, InterruptedException {
-        return TargetFigures.subscribers(run.folder.use(scale(run.settings)::subscribers));
+        return run.folder.use(scale(run.settings)::subscribers);
     }
 
     private static ScaleProcess scale(Settings settings) {
@@ -240,10 +239,10 @@ final class Scenarios {
         double warmUpSeconds = run.settings.seconds(WARMUP);
         double seconds = run.settings.seconds(SECONDS);
         int keys = run.settings.count(KEYS);
-        return TargetFigures.standby(
-                run.folder.use(data -> StandbyBench.follow(data, warmUpSeconds, seconds)),
-                keys,
-                run.folder.use(data -> StandbyBench.migrate(data, keys)));
+        var load = run.folder.use(data -> StandbyBench.follow(data, warmUpSeconds, seconds));
+        List<Figure> figures = new ArrayList<>(TargetFigures.standby(load));
+        figures.addAll(run.folder.use(data -> StandbyBench.migrate(data, keys)));
+        return figures;
     }
 
     static List<Figure> pause(BenchRun run) throws IOException, InterruptedException {
@@ -257,8 +256,7 @@ final class Scenarios {
     static List<Figure> catchUp(BenchRun run) throws IOException, InterruptedException {
         int keys = run.settings.count(KEYS);
         double seconds = run.settings.seconds(SECONDS);
-        return TargetFigures.catchUp(
-                keys, run.folder.use(data -> CatchUpBench.run(data, keys, seconds)));
+        return run.folder.use(data -> CatchUpBench.run(data, keys, seconds));
     }
 
     static List<Figure> groupRate(BenchRun run) throws IOException, InterruptedException {
@@ -282,10 +280,7 @@ final class Scenarios {
     }
 
     static List<Figure> hostRestart(BenchRun run) throws IOException, InterruptedException {
-        return run.folder.use(
-                new HostRestartBench(
-                                run.settings.count(Flag.GROUPS), run.settings.file(Flag.BASELINE))
-                        ::run);
+        return run.folder.use(new HostRestartBench(run.settings.count(Flag.GROUPS))::run);
     }
 
     static List<Figure> capacity(BenchRun run) throws IOException, InterruptedException {
@@ -293,7 +288,6 @@ final class Scenarios {
         int valueBytes = run.settings.count(VALUE_BYTES);
         run.folder.requireFreeBytes(CAPACITY_DISK_FACTOR * bytes, "lower --mib");
         long keys = Math.ceilDiv(bytes, valueBytes);
-        return TargetFigures.capacity(
-                keys, run.folder.use(data -> CapacityBench.run(data, keys, valueBytes)));
+        return run.folder.use(data -> CapacityBench.run(data, keys, valueBytes));
     }
 }

@@ -103,7 +103,7 @@ public final class TargetTable {
 
     /** Returns the workload, with its peer unless that is etcd. */
     static String heading(Figure figure) {
-        return !figure.hasPeer() || figure.peer().equals(TargetFigures.ETCD)
+        return !figure.hasPeer() || figure.peer().equals(Figure.ETCD)
                 ? figure.workload()
                 : figure.workload() + ", beside " + figure.peer();
     }

@@ -8,6 +8,8 @@ import io.jangada.bench.cluster.RunDirectory;
 import io.jangada.bench.cluster.ServerProduct;
 import io.jangada.bench.load.StoreFiller;
 import io.jangada.bench.report.BenchOutput;
+import io.jangada.bench.report.Figure;
+import io.jangada.bench.report.Figures;
 import io.jangada.testing.cluster.LoggedProcess;
 
 import java.io.IOException;
@@ -23,30 +25,25 @@ import java.util.concurrent.TimeUnit;
 public final class CapacityBench {
 
     private static final long STEP_TIMEOUT_HOURS = 2;
-
-    /**
-     * The cost of one step.
-     *
-     * @param peakBytes the peak resident memory of the member since its start, or of the tool
-     * @param diskBytes the size of the data directory or the backup after the step
-     */
-    public record Step(String name, double seconds, long peakBytes, long diskBytes) {}
+    private static final double MIB = 1 << 20;
 
     private final BenchCluster cluster;
     private final Path directory;
-    private final List<Step> steps = new ArrayList<>();
+    private final long keys;
+    private final Figures figures = new Figures();
     private long stepStartNanos = System.nanoTime();
 
-    private CapacityBench(BenchCluster cluster, Path directory) {
+    private CapacityBench(BenchCluster cluster, Path directory, long keys) {
         this.cluster = cluster;
+        this.keys = keys;
         this.directory = directory;
     }
 
-    /** Returns the steps, or throws if the restored store differs from the original. */
-    public static List<Step> run(Path directory, long keys, int valueBytes)
+    /** Returns the cost of each step, or throws if the restored store differs from the original. */
+    public static List<Figure> run(Path directory, long keys, int valueBytes)
             throws IOException, InterruptedException {
         try (var cluster = BenchCluster.start(ServerProduct.JANGADA, directory, 1, null)) {
-            var bench = new CapacityBench(cluster, directory);
+            var bench = new CapacityBench(cluster, directory, keys);
             var filler = new StoreFiller(cluster, valueBytes);
             filler.fillKeys(keys);
             bench.endMemberStep("write");
@@ -60,7 +57,7 @@ public final class CapacityBench {
                                 .formatted(original, restored));
             }
             filler.verifySample(0, keys);
-            return bench.steps;
+            return bench.figures.list();
         }
     }
 
@@ -136,11 +133,15 @@ public final class CapacityBench {
         endStep(name, cluster.usage.residentBytesMax(), cluster.usage.diskBytes(0));
     }
 
+    /** The peak is that of the member since its start, or of the tool. */
     private void endStep(String name, long peakBytes, long diskBytes) {
         long now = System.nanoTime();
-        Step step = new Step(name, (now - stepStartNanos) / 1e9, peakBytes, diskBytes);
-        BenchOutput.progress(step.toString());
-        steps.add(step);
+        double seconds = (now - stepStartNanos) / 1e9;
+        BenchOutput.progress(BenchOutput.format("%s: %.1f s", name, seconds));
+        figures.of(BenchOutput.format("%,d keys: %s", keys, name))
+                .alone("time", "s", seconds, null)
+                .alone("peak resident memory", "MiB", peakBytes / MIB, null)
+                .alone("disk", "MiB", diskBytes / MIB, null);
         stepStartNanos = now;
     }
 }

@@ -1,11 +1,16 @@
 package io.jangada.bench.scenario;
 
+import static io.jangada.bench.report.Target.Bound.AT_MOST;
+
 import io.jangada.bench.cluster.BenchCluster;
 import io.jangada.bench.cluster.ClusterCopies;
 import io.jangada.bench.cluster.ServerProduct;
 import io.jangada.bench.load.PutProbe;
 import io.jangada.bench.load.StoreFiller;
 import io.jangada.bench.report.BenchOutput;
+import io.jangada.bench.report.Figure;
+import io.jangada.bench.report.Figures;
+import io.jangada.bench.report.Paired;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -19,17 +24,10 @@ public final class CatchUpBench {
     private static final int VALUE_BYTES = 100;
     private static final int PUTS_PER_REVISION = 10;
 
-    /**
-     * The mean latency of a put to etcd, before and during a catch-up.
-     *
-     * @param seconds from the standby's start until all its members have the backlog
-     */
-    public record CatchUp(double beforeMillis, double duringMillis, double seconds) {}
-
     private CatchUpBench() {}
 
     /** Writes {@code keys} while the standby is down; throws if it lacks them afterwards. */
-    public static CatchUp run(Path directory, long keys, double baselineSeconds)
+    public static List<Figure> run(Path directory, long keys, double baselineSeconds)
             throws IOException, InterruptedException {
         try (var etcd = BenchCluster.start(ServerProduct.ETCD, directory, List.of());
                 var standby = ClusterCopies.startStandby(etcd, directory)) {
@@ -41,7 +39,8 @@ public final class CatchUpBench {
                 TimeUnit.NANOSECONDS.sleep((long) (baselineSeconds * 1e9));
                 beforeMillis = probe.finish();
             }
-            CatchUp measured;
+            String workload = BenchOutput.format("A standby catches up on %,d puts", keys);
+            Figures figures = new Figures().of(workload, "the time before");
             long startNanos = System.nanoTime();
             try (PutProbe probe = new PutProbe(etcd)) {
                 for (int i = 0; i < standby.size(); i++) {
@@ -52,14 +51,16 @@ public final class CatchUpBench {
                 }
                 IntStream.range(0, standby.size())
                         .forEach(i -> standby.awaitKey(i, StoreFiller.key(keys - 1)));
-                measured =
-                        new CatchUp(
-                                beforeMillis,
-                                probe.finish(),
-                                (System.nanoTime() - startNanos) / 1e9);
+                var millis = Paired.of(probe.finish(), beforeMillis);
+                figures.cost("mean put to etcd", "ms", millis, AT_MOST.ratio(1.5))
+                        .alone(
+                                "start and catch-up",
+                                "s",
+                                (System.nanoTime() - startNanos) / 1e9,
+                                null);
             }
             new StoreFiller(standby, VALUE_BYTES).verifySample(0, keys);
-            return measured;
+            return figures.list();
         }
     }
 }

@@ -5,12 +5,13 @@ import io.jangada.bench.cluster.ServerProduct;
 import io.jangada.bench.load.ClosedLoopLoad;
 import io.jangada.bench.load.ClosedLoopLoad.OperationKind;
 import io.jangada.bench.report.BenchOutput;
+import io.jangada.bench.report.Figure;
+import io.jangada.bench.report.Figures;
 import io.jangada.bench.report.LoadMeasurement;
 import io.jangada.bench.report.Paired;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -39,9 +40,6 @@ public record ClusterBench(double seconds, double warmUpSeconds) {
                                     : clients == 1 ? "a follower" : "all members");
         }
     }
-
-    /** The measurements of both products for one workload. */
-    public record WorkloadResult(BenchWorkload row, Paired<LoadMeasurement> pairs) {}
 
     private static final double ETCD_WARM_UP_MAX_SECONDS = 30;
 
@@ -81,7 +79,7 @@ public record ClusterBench(double seconds, double warmUpSeconds) {
         return rows;
     }
 
-    public List<WorkloadResult> run(Path directory, List<BenchWorkload> rows)
+    public List<Figure> run(Path directory, List<BenchWorkload> rows)
             throws IOException, InterruptedException {
         BenchOutput.progress("starting three members of each product in " + directory);
         try (var ours = BenchCluster.start(ServerProduct.JANGADA, directory, List.of());
@@ -93,9 +91,19 @@ public record ClusterBench(double seconds, double warmUpSeconds) {
                 warmUp(a, ServerProduct.JANGADA);
                 warmUp(b, ServerProduct.ETCD);
             }
-            List<WorkloadResult> results = new ArrayList<>();
+            Figures figures = new Figures();
             for (BenchWorkload row : rows) {
-                results.add(measure(row, a, b));
+                BenchOutput.progress(row.label());
+                if (row.needsOwnWarmUp()) {
+                    warmUp(row, a, ServerProduct.JANGADA);
+                    warmUp(row, b, ServerProduct.ETCD);
+                }
+                var pairs = Paired.measure(2, a, b, load -> runOnce(row, load));
+                figures.of(row.label())
+                        .rate("operations/s", pairs, null)
+                        .p50("p50", pairs, null)
+                        .p99("p99", pairs, null)
+                        .cpu("operation", pairs, null);
             }
             if (keys) {
                 BenchOutput.progress("verifying the acknowledged writes");
@@ -103,7 +111,7 @@ public record ClusterBench(double seconds, double warmUpSeconds) {
                         "verified %s keys of jangada and %s of etcd"
                                 .formatted(a.verify(), b.verify()));
             }
-            return results;
+            return figures.list();
         }
     }
 
@@ -149,15 +157,5 @@ public record ClusterBench(double seconds, double warmUpSeconds) {
             load.compact();
         }
         return measured;
-    }
-
-    private WorkloadResult measure(BenchWorkload row, ClosedLoopLoad a, ClosedLoopLoad b)
-            throws IOException, InterruptedException {
-        BenchOutput.progress(row.label());
-        if (row.needsOwnWarmUp()) {
-            warmUp(row, a, ServerProduct.JANGADA);
-            warmUp(row, b, ServerProduct.ETCD);
-        }
-        return new WorkloadResult(row, Paired.measure(2, a, b, load -> runOnce(row, load)));
     }
 }

@@ -19,6 +19,8 @@ public record LargeStoreBench(int times) {
     /** More than the 5,000 entries that members keep after a snapshot. */
     private static final int PADDING_PUTS = 8000;
 
+    private static final int VALUE_BYTES = 1024;
+
     /**
      * The result for one product and size. Sizes are those of the largest member, and restarts are
      * medians.
@@ -40,7 +42,7 @@ public record LargeStoreBench(int times) {
             throws IOException, InterruptedException {
         BenchOutput.progress("starting three members of " + product.label + " in " + directory);
         try (BenchCluster cluster = BenchCluster.start(product, directory, FREQUENT_SNAPSHOTS)) {
-            StoreFiller filler = new StoreFiller(cluster);
+            StoreFiller filler = new StoreFiller(cluster, VALUE_BYTES);
             BenchOutput.progress("writing " + keys + " keys");
             long startNanos = System.nanoTime();
             filler.fillKeys(keys);

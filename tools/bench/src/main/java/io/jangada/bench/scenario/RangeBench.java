@@ -2,12 +2,14 @@ package io.jangada.bench.scenario;
 
 import static io.jangada.bench.report.Target.Bound.AT_MOST;
 
+import static java.util.Objects.requireNonNull;
+
 import io.jangada.bench.cluster.BenchCluster;
 import io.jangada.bench.cluster.ServerProduct;
 import io.jangada.bench.load.RangeLoad;
 import io.jangada.bench.report.BenchOutput;
 import io.jangada.bench.report.Figure;
-import io.jangada.bench.report.Metric;
+import io.jangada.bench.report.Figures;
 import io.jangada.bench.report.Paired;
 import io.jangada.bench.report.Target;
 
@@ -15,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
@@ -64,78 +65,53 @@ public record RangeBench(
     }
 
     public List<Figure> run(Path directory) throws IOException, InterruptedException {
-        List<Figure> figures = new ArrayList<>();
+        Figures figures = new Figures();
         try (BenchCluster jangada = BenchCluster.start(ServerProduct.JANGADA, directory, 1, null);
                 BenchCluster etcd = BenchCluster.start(ServerProduct.ETCD, directory, 1, null);
                 RangeLoad ours = new RangeLoad(jangada, valueBytes);
                 RangeLoad theirs = new RangeLoad(etcd, valueBytes)) {
-            Map<Work, Double> small = measure(keys, 2, ours, theirs, figures);
+            var small = measure(keys, 2, ours, theirs, figures);
             if (scale > 1) {
                 // One pair is enough here, where one list takes etcd minutes.
-                Map<Work, Double> large = measure(keys * scale, 1, ours, theirs, figures);
+                var both = Paired.of(measure(keys * scale, 1, ours, theirs, figures), small);
                 for (Work work : Stream.of(Work.PAGE, Work.COUNT).filter(rows::contains).toList()) {
-                    figures.add(
-                            new Figure(
-                                    "Jangada with " + scale + " times the keys",
-                                    Metric.cost(work.label, "ms"),
-                                    "itself",
-                                    List.of(large.get(work)),
-                                    List.of(small.get(work)),
-                                    GROWTH));
+                    figures.of("Jangada with " + scale + " times the keys", "itself")
+                            .cost(
+                                    work.label,
+                                    "ms",
+                                    both.map(ms -> requireNonNull(ms.get(work))),
+                                    GROWTH);
                 }
             }
         }
-        return figures;
+        return figures.list();
     }
 
     /** Adds the figures for one size, and returns Jangada's times. */
     private Map<Work, Double> measure(
-            int count, int pairs, RangeLoad ours, RangeLoad theirs, List<Figure> figures)
+            int count, int pairs, RangeLoad ours, RangeLoad theirs, Figures figures)
             throws IOException, InterruptedException {
         BenchOutput.progress("writing " + count + " keys");
         for (RangeLoad load : List.of(ours, theirs)) {
             load.growTo(count);
             load.writeHistory(EVENTS, DELETED_LOCKS);
         }
-        figures.add(
-                figure(
-                        count,
-                        "the first count, which builds the index",
-                        Paired.measure(
-                                1, ours, theirs, load -> load.meanMillis(RangeLoad::count, 0)),
-                        null));
+        var first = Paired.measure(1, ours, theirs, load -> load.meanMillis(RangeLoad::count, 0));
+        figures.of(BenchOutput.format("%,d keys", count))
+                .cost("the first count, which builds the index", "ms", first, null);
         Map<Work, Double> times = new EnumMap<>(Work.class);
         for (Work work : rows) {
             ours.meanMillis(work.operation, warmUpSeconds);
-            figures.add(
-                    figure(
-                            count,
-                            work.label,
-                            Paired.measure(
-                                    pairs,
-                                    ours,
-                                    theirs,
-                                    load -> load.meanMillis(work.operation, seconds)),
-                            work.target));
-            times.put(work, figures.getLast().ourMedian());
+            var millis =
+                    Paired.measure(
+                            pairs, ours, theirs, load -> load.meanMillis(work.operation, seconds));
+            Figure figure = figures.cost(work.label, "ms", millis, work.target).list().getLast();
+            BenchOutput.progress(
+                    BenchOutput.format(
+                            "%s: %.2f ms, etcd %.2f ms",
+                            work.label, figure.ourMedian(), figure.theirMedian()));
+            times.put(work, figure.ourMedian());
         }
         return times;
-    }
-
-    private static Figure figure(
-            int count, String label, Paired<Double> millis, @Nullable Target target) {
-        Figure figure =
-                new Figure(
-                        BenchOutput.format("%,d keys", count),
-                        Metric.cost(label, "ms"),
-                        "etcd",
-                        millis.ours(),
-                        millis.theirs(),
-                        target);
-        BenchOutput.progress(
-                BenchOutput.format(
-                        "%s: %.2f ms, etcd %.2f ms",
-                        label, figure.ourMedian(), figure.theirMedian()));
-        return figure;
     }
 }

@@ -1,6 +1,7 @@
 package io.jangada.bench.scenario;
 
 import static io.jangada.bench.load.ClosedLoopLoad.OperationKind.PUT;
+import static io.jangada.bench.report.Target.Bound.AT_MOST;
 
 import io.jangada.api.etcdserverpb.LeaseGrantRequest;
 import io.jangada.api.etcdserverpb.LeaseGrpc;
@@ -14,6 +15,9 @@ import io.jangada.bench.load.PauseProbe;
 import io.jangada.bench.load.SteadyWriter;
 import io.jangada.bench.load.StoreFiller;
 import io.jangada.bench.report.BenchOutput;
+import io.jangada.bench.report.Figure;
+import io.jangada.bench.report.Figures;
+import io.jangada.bench.report.Paired;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -39,13 +43,6 @@ public final class StandbyBench {
      */
     public record Following(
             double offeredRate, double sourceRate, double standbyRate, double lagMillis) {}
-
-    /**
-     * The times of two ways to move the same keys.
-     *
-     * @param copySeconds the standby's start and first copy, during which writers need not stop
-     */
-    public record Migration(double copySeconds, double promotionSeconds, double restoreSeconds) {}
 
     private StandbyBench() {}
 
@@ -98,7 +95,7 @@ public final class StandbyBench {
     }
 
     /** Moves {@code keys} both ways; throws if a sample of them has a wrong value afterwards. */
-    public static Migration migrate(Path directory, long keys)
+    public static List<Figure> migrate(Path directory, long keys)
             throws IOException, InterruptedException {
         try (var etcd = BenchCluster.start(ServerProduct.ETCD, directory, List.of())) {
             BenchOutput.progress(BenchOutput.format("writing %,d keys to etcd", keys));
@@ -116,8 +113,12 @@ public final class StandbyBench {
                 new StoreFiller(standby, VALUE_BYTES).verifySample(0, keys);
             }
             Path restoredData = Files.createDirectory(directory.resolve("restored"));
-            return new Migration(
-                    copySeconds, promotionSeconds, restoreSeconds(etcd, restoredData, keys));
+            var seconds = Paired.of(promotionSeconds, restoreSeconds(etcd, restoredData, keys));
+            return new Figures()
+                    .of(BenchOutput.format("%,d keys move from etcd", keys), "snapshot and restore")
+                    .cost("planned promotion", "s", seconds, AT_MOST.ratio(0.2))
+                    .alone("first copy", "s", copySeconds, null)
+                    .list();
         }
     }
 
@@ -153,7 +154,7 @@ public final class StandbyBench {
                         "snapshot",
                         "save",
                         snapshot.toString()));
-        try (var restored = ClusterCopies.startRestored(snapshot, directory)) {
+        try (var restored = ClusterCopies.startRestored(List.of("" + snapshot), directory, null)) {
             double seconds = secondsSince(startNanos);
             new StoreFiller(restored, VALUE_BYTES).verifySample(0, keys);
             return seconds;

@@ -24,14 +24,13 @@ final class ChildJvmTest {
 
     @Test
     void reportsTheWholeReason() {
-        assertThatThrownBy(
-                        () -> ChildJvm.start("child", directory, FailingChild.class, "two\nlines"))
+        assertThatThrownBy(() -> new ChildJvm("child", directory, FailingChild.class, "two\nlines"))
                 .hasMessage("child failed: java.io.IOException: two lines");
     }
 
     @Test
     void reportsAnUncaughtExceptionInsteadOfItsLastFrame() {
-        assertThatThrownBy(() -> ChildJvm.start("child", directory, FailingChild.class))
+        assertThatThrownBy(() -> new ChildJvm("child", directory, FailingChild.class))
                 .hasMessageContainingAll("exited with code 1", "IllegalStateException: uncaught");
     }
 }

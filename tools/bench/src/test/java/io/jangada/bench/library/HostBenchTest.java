@@ -27,7 +27,7 @@ final class HostBenchTest {
     @Test
     @Tag("slow")
     void countsTheFsyncsOfARestart() throws Exception {
-        List<Figure> figures = new HostRestartBench(6, null).run(directory);
+        List<Figure> figures = new HostRestartBench(6).run(directory);
 
         assertThat(figures).hasSize(3);
         assertThat(figures.get(1).ourMedian()).isPositive();

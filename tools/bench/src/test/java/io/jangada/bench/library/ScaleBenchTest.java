@@ -3,6 +3,7 @@ package io.jangada.bench.library;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.bench.report.Figure;
 import io.jangada.embedded.Positioned;
 import io.jangada.embedded.RaftPosition;
 import io.jangada.raft.Bytes;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.List;
 
 final class ScaleBenchTest {
     @ParameterizedTest
@@ -34,10 +36,10 @@ final class ScaleBenchTest {
     @Tag("slow")
     void noTimerFiresBeforeItsDeadline(@TempDir Path directory) throws Exception {
         try (var bench = new TimerBench(directory)) {
-            TimerBench.TimerCost cost = bench.measure(2500, 0.1);
+            List<Figure> cost = bench.measure(2500, 0.1);
 
-            assertThat(cost.latenessMillis()).isNotNegative();
-            assertThat(cost.fireSeconds()).isNotNegative();
+            assertThat(valueOf("lateness of one timer", cost)).isNotNegative();
+            assertThat(valueOf("all fire at once", cost)).isNotNegative();
         }
     }
 
@@ -45,7 +47,15 @@ final class ScaleBenchTest {
     @Tag("slow")
     void everySubscriberGetsTheEvents(@TempDir Path directory) throws Exception {
         try (var bench = new SubscriberBench(directory)) {
-            assertThat(bench.measure(100, 0.1).steady().p50Millis()).isPositive();
+            assertThat(valueOf("event p50 without it", bench.measure(100, 0.1))).isPositive();
         }
+    }
+
+    private static double valueOf(String metric, List<Figure> figures) {
+        return figures.stream()
+                .filter(figure -> figure.metric().name().equals(metric))
+                .findFirst()
+                .orElseThrow()
+                .ourMedian();
     }
 }

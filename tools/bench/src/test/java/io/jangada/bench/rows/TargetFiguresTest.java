@@ -14,8 +14,6 @@ import io.jangada.bench.report.Figure;
 import io.jangada.bench.report.LoadMeasurement;
 import io.jangada.bench.report.Paired;
 import io.jangada.bench.scenario.CallBench;
-import io.jangada.bench.scenario.FailoverBench.FailoverPauses;
-import io.jangada.bench.scenario.FailoverBench.FailoverResult;
 import io.jangada.bench.scenario.FirstCallsBench.FirstCalls;
 import io.jangada.bench.scenario.LargeStoreBench.StoreCost;
 
@@ -24,7 +22,6 @@ import org.junit.jupiter.api.Test;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.DoubleStream;
 
 /** Checks the arithmetic and the targets through the lines of the table. */
 final class TargetFiguresTest {
@@ -136,19 +133,13 @@ final class TargetFiguresTest {
         assertThat(
                         lines(
                                 TargetFigures.failover(
-                                        new FailoverResult(
-                                                kills(100, 3000, 600),
-                                                kills(2400, 2000, 4000),
-                                                2000))))
+                                        new Paired<>(
+                                                List.of(50.0, 1500.0, 300.0),
+                                                List.of(1200.0, 1000.0, 2000.0)))))
                 .containsExactly(
                         "| The leader is killed | median pause, election timeouts | 0.30 | 1.20 |"
                                 + " 0.25 |  | at most 0.333 election timeouts | met |");
-        assertThat(TargetFigures.failover(new FailoverResult(kills(340), kills(2000), 1000)))
-                .allMatch(Figure::missesTarget);
-    }
-
-    private static List<FailoverPauses> kills(double... millis) {
-        return DoubleStream.of(millis).mapToObj(pause -> new FailoverPauses(pause, 1, 1)).toList();
+        assertThat(TargetFigures.failover(Paired.of(340.0, 2000.0))).allMatch(Figure::missesTarget);
     }
 
     @Test
