@@ -6,7 +6,7 @@ import io.jangada.sim.internal.world.DurableCase;
 import io.jangada.sim.internal.world.HostCase;
 import io.jangada.sim.seed.Family;
 import io.jangada.simtools.load.ConsistencyCase;
-import io.jangada.simtools.load.database.DatabaseLoad;
+import io.jangada.simtools.load.DatabaseCase;
 import io.jangada.simtools.seed.WorkloadKind;
 
 import java.util.List;
@@ -77,7 +77,7 @@ final class CoverageChecks {
 
     private static List<String> casesOf(WorkloadKind workload) {
         return switch (workload) {
-            case DATABASE -> DatabaseLoad.cases();
+            case DATABASE -> DatabaseCase.labels();
             case HOSTS -> HostCase.labels();
             case CONSISTENCY ->
                     Stream.of(ConsistencyCase.values())

@@ -17,7 +17,6 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -25,7 +24,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.function.LongSupplier;
-import java.util.stream.Stream;
 
 /** The {@code explore} command: model-checks every interleaving of a few servers, within bounds. */
 @Command(
@@ -70,49 +68,49 @@ final class ExploreCommand implements Callable<Integer> {
             description =
                     "Maximum number of the feature's requests, such as membership changes,"
                             + " snapshots, reads or transfers (default: 1).")
-    private @Nullable Integer requests;
+    private int requests = 1;
 
     @Option(
             names = "--servers",
             paramLabel = "N",
             description = "Number of servers, 1 to 5 (default: 3).")
-    private @Nullable Integer servers;
+    private int servers = 3;
 
     @Option(
             names = "--terms",
             paramLabel = "N",
             description = "Highest term in which a server may campaign (default: 2).")
-    private @Nullable Integer terms;
+    private int terms = 2;
 
     @Option(
             names = "--entries",
             paramLabel = "N",
             description = "Maximum number of commands that clients propose (default: 0).")
-    private @Nullable Integer entries;
+    private int entries;
 
     @Option(
             names = "--crashes",
             paramLabel = "N",
             description = "Maximum number of power cuts, each followed by a restart (default: 0).")
-    private @Nullable Integer crashes;
+    private int crashes;
 
     @Option(
             names = "--duplicates",
             paramLabel = "N",
             description = "Maximum number of messages that are delivered twice (default: 0).")
-    private @Nullable Integer duplicates;
+    private int duplicates;
 
     @Option(
             names = "--drops",
             paramLabel = "N",
             description = "Maximum number of messages lost with a broken connection (default: 0).")
-    private @Nullable Integer drops;
+    private int drops;
 
     @Option(
             names = "--heartbeats",
             paramLabel = "N",
             description = "Maximum number of heartbeats that are delivered (default: 0).")
-    private @Nullable Integer heartbeats;
+    private int heartbeats;
 
     @Option(
             names = "--minutes",
@@ -172,9 +170,10 @@ final class ExploreCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         startNanos = nanoTime.getAsLong();
+        // The bounds are the options that take a whole number.
         boolean allSizes =
-                Stream.of(servers, terms, entries, crashes, duplicates, drops, heartbeats, requests)
-                        .allMatch(Objects::isNull);
+                commandLine().getParseResult().matchedOptions().stream()
+                        .noneMatch(option -> option.type() == int.class);
         List<ModelBounds> sizes;
         try {
             sizes = allSizes ? builtInSizes() : List.of(bounds());
@@ -217,15 +216,15 @@ final class ExploreCommand implements Callable<Integer> {
 
     private ModelBounds bounds() {
         return new ModelBounds(
-                Objects.requireNonNullElse(servers, 3),
-                Objects.requireNonNullElse(terms, 2),
-                Objects.requireNonNullElse(entries, 0),
-                Objects.requireNonNullElse(crashes, 0),
-                Objects.requireNonNullElse(duplicates, 0),
-                Objects.requireNonNullElse(drops, 0),
-                Objects.requireNonNullElse(heartbeats, 0),
+                servers,
+                terms,
+                entries,
+                crashes,
+                duplicates,
+                drops,
+                heartbeats,
                 feature(),
-                Objects.requireNonNullElse(requests, 1));
+                requests);
     }
 
     private Reductions reductions() {
@@ -323,17 +322,12 @@ final class ExploreCommand implements Callable<Integer> {
     }
 
     private int fail(String message) {
-        print(commandLine().getErr(), "jangada: explore: " + message);
+        commandLine().getErr().println("jangada: explore: " + message);
         return Main.EXIT_FAILURE;
     }
 
     private void printLine(String text) {
-        print(commandLine().getOut(), text);
-    }
-
-    private static void print(PrintWriter to, String text) {
-        to.println(text);
-        to.flush();
+        commandLine().getOut().println(text);
     }
 
     private CommandLine commandLine() {

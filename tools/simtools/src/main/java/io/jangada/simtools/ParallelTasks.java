@@ -1,42 +1,40 @@
 package io.jangada.simtools;
 
-import org.jspecify.annotations.Nullable;
-
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionService;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorCompletionService;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
 
 /**
- * Runs numbered tasks on several threads. This is the only class of the simulator that starts
- * threads: an atomic counter hands out the numbers and a queue returns the results.
+ * Runs numbered tasks on a pool of threads. This is the only class of the simulator that starts
+ * threads.
  */
 final class ParallelTasks<T> implements AutoCloseable {
-    private record Completion<T>(@Nullable T result, @Nullable Throwable thrown) {}
+    private final ExecutorService pool;
+    private final CompletionService<T> completions;
+    private final Iterator<Callable<T>> unsubmitted;
 
-    private final LongFunction<T> work;
-    private final AtomicLong next;
-    private final long last;
-    private final BlockingQueue<Completion<T>> completions = new LinkedBlockingQueue<>();
-    private final AtomicBoolean stopped = new AtomicBoolean();
-
-    /**
-     * Starts {@code threads} threads that run {@code work} for each number from {@code first} to
-     * {@code last}, inclusive.
-     */
+    /** Runs {@code work} for each number from {@code first} to {@code last}, inclusive. */
     ParallelTasks(LongFunction<T> work, long first, long last, int threads) {
-        this.work = work;
-        this.next = new AtomicLong(first);
-        this.last = last;
+        pool =
+                Executors.newFixedThreadPool(
+                        threads, Thread.ofPlatform().name("worker-", 0).daemon().factory());
+        completions = new ExecutorCompletionService<>(pool);
+        unsubmitted =
+                LongStream.rangeClosed(first, last)
+                        .<Callable<T>>mapToObj(number -> () -> work.apply(number))
+                        .iterator();
         for (int i = 0; i < threads; i++) {
-            Thread thread = new Thread(this::work, "worker-" + i);
-            thread.setDaemon(true);
-            thread.start();
+            submitNext();
         }
     }
 
@@ -52,32 +50,25 @@ final class ParallelTasks<T> implements AutoCloseable {
         return List.copyOf(results.values());
     }
 
-    private void work() {
-        for (long number = next.getAndIncrement();
-                number <= last && !stopped.get();
-                number = next.getAndIncrement()) {
-            try {
-                completions.add(new Completion<>(work.apply(number), null));
-            } catch (RuntimeException | Error thrown) {
-                completions.add(new Completion<>(null, thrown));
-            }
+    private void submitNext() {
+        if (unsubmitted.hasNext()) {
+            var _ = completions.submit(unsubmitted.next());
         }
     }
 
-    /**
-     * Waits for the next result, in order of completion. If its task threw, throws with that as the
-     * cause.
-     */
+    /** Waits for the next result, in order of completion. */
     T next() throws InterruptedException {
-        Completion<T> ended = completions.take();
-        if (ended.result == null) {
-            throw new IllegalStateException("a worker task failed", ended.thrown);
+        try {
+            T result = completions.take().get();
+            submitNext();
+            return result;
+        } catch (ExecutionException failed) {
+            throw new IllegalStateException("a worker task failed", failed.getCause());
         }
-        return ended.result;
     }
 
     @Override
     public void close() {
-        stopped.set(true);
+        pool.shutdown();
     }
 }

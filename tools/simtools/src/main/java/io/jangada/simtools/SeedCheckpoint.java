@@ -1,7 +1,5 @@
 package io.jangada.simtools;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonDeserializer;
@@ -11,20 +9,14 @@ import com.google.gson.JsonSerializer;
 
 import io.jangada.sim.world.Distinct;
 
-import org.jspecify.annotations.Nullable;
-
 import java.io.File;
 import java.io.IOException;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.Collections;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipFile;
 
 /**
  * The checkpoint file of a run of many seeds, from which {@code --resume} continues an interrupted
@@ -41,15 +33,6 @@ record SeedCheckpoint(Path file, String code, String options) {
      */
     record Saved(String code, String options, long next, long nanos, SeedStatistics sums) {}
 
-    /** The checkpoint is missing, is unreadable or belongs to a different run. */
-    static final class CannotResumeException extends Exception {
-        private static final long serialVersionUID = 1;
-
-        CannotResumeException(String message) {
-            super(message);
-        }
-    }
-
     private static final JsonSerializer<Distinct> STATES_TO_TEXT =
             (states, type, context) -> new JsonPrimitive(states.text());
     private static final JsonDeserializer<Distinct> STATES_FROM_TEXT =
@@ -65,34 +48,31 @@ record SeedCheckpoint(Path file, String code, String options) {
     }
 
     /** Reads the checkpoint, and checks that it has the same options and code as this run. */
-    Saved load() throws CannotResumeException, IOException {
+    Saved load() throws IOException {
         if (!exists()) {
-            throw new CannotResumeException(
+            throw new IllegalArgumentException(
                     "cannot resume: the checkpoint " + file + " does not exist");
         }
-        Saved saved = parseOrNull(Files.readString(file));
+        Saved saved;
+        try {
+            saved = GSON.fromJson(Files.readString(file), Saved.class);
+        } catch (JsonParseException broken) {
+            saved = null;
+        }
         if (saved == null || saved.sums() == null) {
-            throw new CannotResumeException(file + " is not a checkpoint of a simulator run");
+            throw new IllegalArgumentException(file + " is not a checkpoint of a simulator run");
         }
         if (!saved.options().equals(options)) {
-            throw new CannotResumeException(
+            throw new IllegalArgumentException(
                     "%s belongs to a run with %s, but this run has %s"
                             .formatted(file, saved.options(), options));
         }
         if (!saved.code().equals(code)) {
-            throw new CannotResumeException(
+            throw new IllegalArgumentException(
                     "%s was written by different code (checksum %s, now %s); start again without --resume"
                             .formatted(file, saved.code(), code));
         }
         return saved;
-    }
-
-    private static @Nullable Saved parseOrNull(String text) {
-        try {
-            return GSON.fromJson(text, Saved.class);
-        } catch (JsonParseException broken) {
-            return null;
-        }
     }
 
     /**
@@ -117,42 +97,28 @@ record SeedCheckpoint(Path file, String code, String options) {
      * classPath}.
      */
     static String codeChecksum(String classPath) throws IOException {
-        Map<String, Long> found = new TreeMap<>();
+        CRC32 all = new CRC32();
         for (String entry : classPath.split(File.pathSeparator, -1)) {
             Path path = Path.of(entry);
             if (Files.isDirectory(path)) {
-                addDirectory(path, found);
+                addClasses(path, all);
             } else if (entry.endsWith(".jar") && Files.exists(path)) {
-                addJar(path, found);
-            }
-        }
-        CRC32 all = new CRC32();
-        found.forEach((name, crc) -> all.update((name + crc).getBytes(UTF_8)));
-        return "%08x".formatted(all.getValue());
-    }
-
-    private static boolean isProjectClass(String name) {
-        return name.startsWith("io/jangada/") && name.endsWith(".class");
-    }
-
-    private static void addDirectory(Path folder, Map<String, Long> found) throws IOException {
-        try (Stream<Path> files = Files.walk(folder)) {
-            for (Path one : files.filter(Files::isRegularFile).toList()) {
-                String name = folder.relativize(one).toString().replace(File.separatorChar, '/');
-                if (isProjectClass(name)) {
-                    CRC32 crc = new CRC32();
-                    crc.update(Files.readAllBytes(one));
-                    found.put(name, crc.getValue());
+                try (var jar = FileSystems.newFileSystem(path)) {
+                    addClasses(jar.getPath("/"), all);
                 }
             }
         }
+        return "%08x".formatted(all.getValue());
     }
 
-    private static void addJar(Path jar, Map<String, Long> found) throws IOException {
-        try (ZipFile zip = new ZipFile(jar.toFile())) {
-            for (ZipEntry entry : Collections.list(zip.entries())) {
-                if (isProjectClass(entry.getName())) {
-                    found.put(entry.getName(), entry.getCrc());
+    private static void addClasses(Path root, CRC32 all) throws IOException {
+        if (Files.isDirectory(root.resolve("io/jangada"))) {
+            try (Stream<Path> files = Files.walk(root.resolve("io/jangada"))) {
+                for (Path one :
+                        files.filter(file -> file.toString().endsWith(".class"))
+                                .sorted()
+                                .toList()) {
+                    all.update(Files.readAllBytes(one));
                 }
             }
         }

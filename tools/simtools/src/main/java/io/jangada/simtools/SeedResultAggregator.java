@@ -25,7 +25,7 @@ final class SeedResultAggregator {
     }
 
     /** Starts at the first seed, or at the checkpoint if {@code resumed} is set. */
-    void begin(boolean resumed) throws IOException, SeedCheckpoint.CannotResumeException {
+    void begin(boolean resumed) throws IOException {
         if (resumed) {
             SeedCheckpoint.Saved found = checkpoint.load();
             statistics = found.sums();

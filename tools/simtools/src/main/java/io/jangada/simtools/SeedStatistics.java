@@ -1,12 +1,10 @@
 package io.jangada.simtools;
 
-import com.google.gson.annotations.SerializedName;
-
 import io.jangada.sim.internal.cluster.SimWorld;
 import io.jangada.sim.internal.world.HostCase;
 import io.jangada.sim.world.Distinct;
 import io.jangada.sim.world.World;
-import io.jangada.simtools.load.database.DatabaseLoad;
+import io.jangada.simtools.load.DatabaseCase;
 import io.jangada.simtools.subsystem.Subsystem;
 
 import java.util.ArrayList;
@@ -42,7 +40,6 @@ final class SeedStatistics {
     private final SortedMap<String, Integer> seeds = new TreeMap<>();
     private final Distinct states = new Distinct();
 
-    @SerializedName("busy")
     private long busyNanos;
 
     private long checks;
@@ -60,7 +57,7 @@ final class SeedStatistics {
 
     /** Adds the cases of a seed's later run. All other figures are those of its first run. */
     void addCases(World.Run run) {
-        List<String> cases = new ArrayList<>(DatabaseLoad.cases());
+        List<String> cases = new ArrayList<>(DatabaseCase.labels());
         cases.addAll(HostCase.labels());
         Stream.of(Subsystem.values()).map(Subsystem::label).forEach(cases::add);
         for (String counter : cases) {

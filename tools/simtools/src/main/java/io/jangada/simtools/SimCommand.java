@@ -17,6 +17,7 @@ import io.jangada.sim.internal.seed.SceneGenerator;
 import io.jangada.sim.internal.world.MinimumActivity;
 import io.jangada.sim.seed.Family;
 import io.jangada.sim.world.World;
+import io.jangada.simtools.mutants.MutantRunner;
 import io.jangada.simtools.seed.RunPlan;
 import io.jangada.simtools.seed.SavedSeed;
 import io.jangada.simtools.seed.SeedRunner;
@@ -288,24 +289,27 @@ final class SimCommand implements Callable<Integer> {
         }
         if (seed != null && mutantIds.size() == 1) {
             String id = mutantIds.getFirst();
-            return SingleMutantRun.runSeed(id, seed, failureFile(id + "-" + seed));
+            return MutantCommands.runSeed(id, seed, failureFile(id + "-" + seed));
         }
         if (mutating) {
             int each = (int) Math.min(Integer.MAX_VALUE, seeds == null ? MUTANT_SEEDS : seeds);
             long timeout = minutes == null ? Long.MAX_VALUE : (long) (minutes * 60 * SECOND_NANOS);
-            return new MutantSuiteRun(mutantIds, from, each, timeout, threads).run();
+            var limits = new MutantRunner.SearchLimits(from, each, Math.max(1, timeout), true);
+            return MutantCommands.runAll(mutantIds, limits, threads);
         }
+        List<SavedSeed> saved;
         try {
             if (generatorVersion != null) {
                 SavedSeed.requireGeneratorVersion(generatorVersion);
             }
-            if (file != null) {
-                return runSeedFile(file);
-            }
-        } catch (SavedSeed.UnusableSeedException unusable) {
+            saved = file == null ? List.of() : SavedSeed.parse(Files.readAllLines(file));
+        } catch (IllegalArgumentException unusable) {
             return Main.fail((file == null ? "" : file + ": ") + unusable.getMessage());
         } catch (NoSuchFileException missing) {
             return Main.fail("no such file: " + missing.getMessage());
+        }
+        if (file != null) {
+            return runSaved(saved);
         }
         return seed == null ? runMany(chosen) : runOne(chosen, seed);
     }
@@ -342,8 +346,8 @@ final class SimCommand implements Callable<Integer> {
     }
 
     /** Runs each seed listed in the file, and shrinks the first one that fails. */
-    private int runSeedFile(Path seeds) throws IOException, SavedSeed.UnusableSeedException {
-        for (SavedSeed next : SavedSeed.parse(Files.readAllLines(seeds))) {
+    private int runSaved(List<SavedSeed> saved) {
+        for (SavedSeed next : saved) {
             family = next.family().displayName();
             int exit = runOne(select(next.family()), next.seed());
             if (exit != 0) {
@@ -401,7 +405,7 @@ final class SimCommand implements Callable<Integer> {
         SeedResultAggregator aggregator = new SeedResultAggregator(checkpoint, from);
         try {
             aggregator.begin(resume);
-        } catch (SeedCheckpoint.CannotResumeException unfit) {
+        } catch (IllegalArgumentException unfit) {
             return Main.fail(String.valueOf(unfit.getMessage()));
         }
         try (ParallelTasks<SeedResult> workers =

@@ -85,7 +85,7 @@ final class SeedResultAggregatorTest {
 
     private void assertCannotResume(SeedCheckpoint progress, String message) {
         assertThatThrownBy(() -> new SeedResultAggregator(progress, 3).begin(true))
-                .isInstanceOf(SeedCheckpoint.CannotResumeException.class)
+                .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage(message);
     }
 

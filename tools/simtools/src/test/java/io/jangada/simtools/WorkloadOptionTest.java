@@ -7,7 +7,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.jangada.sim.seed.Family;
 import io.jangada.sim.world.Coverage;
 import io.jangada.sim.world.World;
-import io.jangada.simtools.load.database.DatabaseLoad;
+import io.jangada.simtools.load.DatabaseCase;
 import io.jangada.simtools.seed.WorkloadKind;
 
 import org.junit.jupiter.api.Test;
@@ -85,7 +85,7 @@ final class WorkloadOptionTest {
             sums.add(run, 1);
         }
         assertThat(CoverageChecks.checkCases(sums, Family.MIX, WorkloadKind.DATABASE)).isOne();
-        DatabaseLoad.cases().forEach(coverage::count);
+        DatabaseCase.labels().forEach(coverage::count);
         sums.addCases(run);
         assertThat(CoverageChecks.checkCases(sums, Family.MIX, WorkloadKind.DATABASE)).isZero();
     }

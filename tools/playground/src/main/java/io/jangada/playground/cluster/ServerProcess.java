@@ -318,7 +318,7 @@ final class ServerProcess {
             case Output.SaveHardState(var hardState) ->
                     disk.write(
                             now,
-                            stored.withHardState(hardState),
+                            new StoredState(hardState, stored.snapshot(), stored.log()),
                             new Input.HardStatePersisted(hardState));
             case Output.Append append -> {
                 List<Payload> appended = input.payloadsFor(append);

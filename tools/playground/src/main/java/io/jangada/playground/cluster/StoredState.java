@@ -22,10 +22,6 @@ record StoredState(HardState hardState, Snapshot snapshot, List<LogEntry> log) {
         return new StoredState(HardState.INITIAL, Snapshot.none(members), List.of());
     }
 
-    StoredState withHardState(HardState next) {
-        return new StoredState(next, snapshot, log);
-    }
-
     StoredState withSnapshot(Snapshot next, List<LogEntry> entries) {
         return new StoredState(hardState, next, entries);
     }

@@ -1,7 +1,8 @@
 package io.jangada.simtools.backup;
 
+import static io.jangada.simtools.load.ClientLoad.encode;
+
 import io.jangada.database.Commands;
-import io.jangada.kv.Command;
 import io.jangada.kv.Compact;
 import io.jangada.kv.DeleteRange;
 import io.jangada.kv.Key;
@@ -38,9 +39,5 @@ public final class BackupLoad {
             case 5 -> Commands.encode(new AuthCommand.DeleteUser("u" + lease));
             default -> encode(new Put(key, value, lease, false, false, false));
         };
-    }
-
-    private static Bytes encode(Command command) {
-        return Commands.encode(command, 1 << 30);
     }
 }

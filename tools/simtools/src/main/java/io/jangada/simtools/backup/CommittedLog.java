@@ -2,7 +2,6 @@ package io.jangada.simtools.backup;
 
 import io.jangada.backup.archive.timeline.Discontinuity;
 import io.jangada.database.Database;
-import io.jangada.node.Loader;
 import io.jangada.raft.Bytes;
 
 import java.time.Instant;
@@ -38,9 +37,7 @@ final class CommittedLog extends RecordedHistory {
 
     /** Replaces the store, as the copy of a standby does. */
     void install(StoreBytes copy, Discontinuity kind, Instant time) {
-        Loader restorer = database.restorer();
-        restorer.take(copy.bytes());
-        restorer.end();
+        copy.restoreInto(database);
         commands.add(kind.encode());
         record(lastIndex() + 1, database.snapshot(), time);
     }

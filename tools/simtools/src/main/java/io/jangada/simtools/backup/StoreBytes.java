@@ -1,10 +1,11 @@
 package io.jangada.simtools.backup;
 
 import io.jangada.database.Database;
-import io.jangada.database.StoreImage;
 import io.jangada.embedded.internal.backup.Sha256;
 import io.jangada.kv.store.Store;
+import io.jangada.node.Image;
 import io.jangada.node.Loader;
+import io.jangada.node.StateMachine;
 import io.jangada.raft.Bytes;
 
 import java.io.ByteArrayOutputStream;
@@ -12,7 +13,7 @@ import java.util.HexFormat;
 
 /** A whole snapshot of a store. */
 public record StoreBytes(Bytes bytes) {
-    public static StoreBytes of(StoreImage store) {
+    public static StoreBytes of(Image store) {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         for (Bytes piece = store.next(); piece != null; piece = store.next()) {
             all.writeBytes(piece.toArray());
@@ -21,11 +22,15 @@ public record StoreBytes(Bytes bytes) {
     }
 
     public Store load() {
-        Database database = new Database();
-        Loader restorer = database.restorer();
+        return restoreInto(new Database()).store();
+    }
+
+    /** Replaces the state of {@code machine}, and returns it. */
+    public <M extends StateMachine<?>> M restoreInto(M machine) {
+        Loader restorer = machine.restorer();
         restorer.take(bytes);
         restorer.end();
-        return database.store();
+        return machine;
     }
 
     public String hash() {

@@ -82,13 +82,7 @@ public final class ModelSizes {
     public static String withCount(String text, ModelBounds bounds, long states) {
         String line = bounds + ": " + states;
         List<String> lines = new ArrayList<>(text.lines().toList());
-        for (int i = 0; i < lines.size(); i++) {
-            if (lines.get(i).startsWith(bounds + ":")) {
-                lines.set(i, line);
-                return String.join("\n", lines) + "\n";
-            }
-        }
-        lines.add(line);
-        return String.join("\n", lines) + "\n";
+        lines.replaceAll(old -> old.startsWith(bounds + ":") ? line : old);
+        return String.join("\n", lines) + "\n" + (lines.contains(line) ? "" : line + "\n");
     }
 }

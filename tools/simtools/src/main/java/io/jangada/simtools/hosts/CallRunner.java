@@ -2,6 +2,8 @@ package io.jangada.simtools.hosts;
 
 import static io.jangada.sim.internal.check.ViolationError.require;
 
+import static java.util.Objects.requireNonNull;
+
 import io.jangada.sim.chance.Choice;
 
 import org.jspecify.annotations.Nullable;
@@ -31,8 +33,8 @@ record CallRunner(HostWorld world) {
         switch (trouble) {
             case CRASHED -> machine.crash();
             case STOPPED -> machine.stop();
-            case PAUSED -> machine.setPaused(true);
-            case HUNG -> machine.setHung(true);
+            case PAUSED -> requireNonNull(machine.process()).setPaused(true);
+            case HUNG -> requireNonNull(machine.process()).setHung(true);
             case ISOLATED -> machine.setIsolated(true);
             case BROKEN -> machine.isBroken = true;
             case DISK_FULL -> machine.files.isFull = true;

@@ -3,7 +3,6 @@ package io.jangada.simtools.hosts;
 import static io.jangada.sim.internal.check.ViolationError.require;
 
 import io.jangada.embedded.GroupProgress;
-import io.jangada.embedded.RaftHost;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -11,7 +10,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 
 /**
  * Hosts call {@code ensureGroup} for one group at each stage of its life. Checks GL6.
@@ -42,17 +40,10 @@ record GroupEnsuring(
     private OperatorCall ensureAt(SimMachine caller, List<SimMachine> hosts) {
         List<String> addresses = new ArrayList<>(hosts.stream().map(host -> host.address).toList());
         Collections.rotate(addresses, world.choice.below(addresses.size()));
-        return call(
+        return new OperatorCall(
                 "ensure group " + group + " on " + addresses,
                 caller,
                 host -> host.ensureGroup(group, addresses));
-    }
-
-    private static OperatorCall call(
-            String description,
-            SimMachine caller,
-            Function<RaftHost<Long>, CompletableFuture<?>> action) {
-        return new OperatorCall(description, caller, action, () -> true, null, () -> {});
     }
 
     /** The founders start one after the other, and one may die within the creation. */
@@ -154,7 +145,7 @@ record GroupEnsuring(
 
     private void refill(SimMachine wiped, SimMachine caller) {
         calls.runToEnd(
-                call(
+                new OperatorCall(
                         "refill " + wiped,
                         caller,
                         host -> host.refill(wiped.address, GroupProgress.NONE)));
@@ -167,7 +158,7 @@ record GroupEnsuring(
             SimMachine from = founders.get(i);
             SimMachine to = others.get(i);
             calls.runToEnd(
-                    call(
+                    new OperatorCall(
                             "move group " + group + " from " + from + " to " + to,
                             to,
                             host -> host.moveReplica(group, from.address, to.address)));
@@ -178,7 +169,7 @@ record GroupEnsuring(
         founders.forEach(SimMachine::start);
         List<SimMachine> link = List.of(founders.getLast(), world.pick(others));
         calls.runToEnd(
-                call(
+                new OperatorCall(
                         "create another group on " + link,
                         link.getFirst(),
                         host ->
@@ -193,7 +184,7 @@ record GroupEnsuring(
         world.run.record("ensureGroup after a deletion");
         world.oracle.onDeleting(group);
         calls.runToEnd(
-                call(
+                new OperatorCall(
                         "delete group " + group,
                         world.pick(founders),
                         host -> host.deleteGroup(group)));

@@ -11,7 +11,6 @@ import io.jangada.embedded.internal.backup.NodeBackupHeader;
 import io.jangada.node.ClusterVersion;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -46,33 +45,21 @@ final class GroupForking {
         this.hosts = hosts;
     }
 
-    void play() {
+    void play() throws IOException {
+        Path file = Files.createTempFile("simulated", ".backup");
         try {
-            Path file = Files.createTempFile("simulated", ".backup");
-            try {
-                var header =
-                        new NodeBackupHeader(
-                                "simulated." + GROUP,
-                                1,
-                                1,
-                                ClusterVersion.LATEST,
-                                9,
-                                4,
-                                9,
-                                0,
-                                true);
-                BackupWriter.write(header, new NumberSet(true, () -> false).snapshot(), file);
-                for (int round = 0; round < 2; round++) {
-                    restore(file);
-                    if (world.choice.happens(0.5)) {
-                        force();
-                    }
+            var header =
+                    new NodeBackupHeader(
+                            "simulated." + GROUP, 1, 1, ClusterVersion.LATEST, 9, 4, 9, 0, true);
+            BackupWriter.write(header, new NumberSet(true, () -> false).snapshot(), file);
+            for (int round = 0; round < 2; round++) {
+                restore(file);
+                if (world.choice.happens(0.5)) {
+                    force();
                 }
-            } finally {
-                Files.deleteIfExists(file);
             }
-        } catch (IOException failed) {
-            throw new UncheckedIOException(failed);
+        } finally {
+            Files.deleteIfExists(file);
         }
     }
 

@@ -8,6 +8,7 @@ import io.jangada.sim.internal.cluster.SimRun;
 
 import org.jspecify.annotations.Nullable;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -36,11 +37,11 @@ public final class HostOperator {
     }
 
     /** Runs one seed of real {@code RaftHost}s and their operator. */
-    public static void play(SimRun run) {
+    public static void play(SimRun run) throws IOException {
         new HostOperator(new HostWorld(run)).act();
     }
 
-    private void act() {
+    private void act() throws IOException {
         int upgrades = world.choice.below(3);
         for (SimMachine machine : world.machines) {
             machine.isUpgraded = upgrades == 2 || (upgrades == 1 && world.choice.happens(0.7));
@@ -79,7 +80,7 @@ public final class HostOperator {
     }
 
     /** It wipes several hosts at once, so it comes last, and begins with empty ones. */
-    private void ensure() {
+    private void ensure() throws IOException {
         oracle.groups().forEach(oracle::onDeleting);
         world.machines.forEach(SimMachine::wipe);
         for (SimMachine machine : world.machines) {
@@ -273,10 +274,7 @@ public final class HostOperator {
                     new OperatorCall(
                             "refill " + machine,
                             world.pick(peers),
-                            host -> host.refill(machine.address, GroupProgress.NONE),
-                            () -> true,
-                            null,
-                            () -> {});
+                            host -> host.refill(machine.address, GroupProgress.NONE));
             if (world.choice.happens(0.5)) {
                 world.pick(world.machines).files.changesUntilCrash =
                         (int) world.choice.spread(1, 120);
@@ -323,13 +321,7 @@ public final class HostOperator {
     private void returnAfterAbsence(SimMachine absent, long group, List<SimMachine> formerPeers) {
         // The operator's obvious cleanup, at any time. Whatever it answers, the group must survive.
         OperatorCall cleanup =
-                new OperatorCall(
-                        "delete group " + group,
-                        absent,
-                        host -> host.deleteGroup(group),
-                        () -> false,
-                        null,
-                        () -> {});
+                new OperatorCall("delete group " + group, absent, host -> host.deleteGroup(group));
         List<SimMachine> away =
                 switch (world.choice.below(3)) {
                     case 0 -> formerPeers;
@@ -348,10 +340,7 @@ public final class HostOperator {
                     new OperatorCall(
                             "remove the replica of group " + group,
                             absent,
-                            host -> host.removeReplica(group),
-                            () -> true,
-                            null,
-                            () -> {}));
+                            host -> host.removeReplica(group)));
         } else if (world.choice.happens(0.5)) {
             calls.attempt(cleanup);
         }

@@ -21,4 +21,12 @@ record OperatorCall(
         Function<RaftHost<Long>, CompletableFuture<?>> action,
         BooleanSupplier needsAreWell,
         @Nullable String fineFailure,
-        Runnable onSuccess) {}
+        Runnable onSuccess) {
+    /** A call that must succeed whatever else is sick, and has no check of its own. */
+    OperatorCall(
+            String description,
+            SimMachine caller,
+            Function<RaftHost<Long>, CompletableFuture<?>> action) {
+        this(description, caller, action, () -> true, null, () -> {});
+    }
+}

@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 
 /** The directories of one machine, which outlast its processes. */
 final class SimHostFiles implements HostFiles, SimDisk.Faults {
+    private final HostWorld world;
     private final SimMachine machine;
     private final SimDisk catalog = newDisk();
     private final SimDisk log = newDisk();
@@ -30,6 +31,7 @@ final class SimHostFiles implements HostFiles, SimDisk.Faults {
 
     SimHostFiles(HostWorld world, SimMachine machine) {
         this.secrets = new SimSecrets(world, machine);
+        this.world = world;
         this.machine = machine;
     }
 
@@ -42,7 +44,8 @@ final class SimHostFiles implements HostFiles, SimDisk.Faults {
         boolean reads =
                 kind == SimDisk.Kind.READ || kind == SimDisk.Kind.LIST || kind == SimDisk.Kind.SIZE;
         if (!reads && changesUntilCrash >= 0 && changesUntilCrash-- == 0) {
-            machine.crashInOperation();
+            world.run.record("crash within a step");
+            machine.crash();
         }
         if (!machine.isUp()) {
             throw new SimProcess.DeathException();

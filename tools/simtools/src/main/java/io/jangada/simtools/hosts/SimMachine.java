@@ -117,23 +117,10 @@ final class SimMachine {
         }
     }
 
-    void crashInOperation() {
-        world.run.record("crash within a step");
-        crash();
-    }
-
     void stop() {
         world.run.trace(this + " stops");
         host().close();
         requireNonNull(process).die();
-    }
-
-    void setPaused(boolean paused) {
-        requireNonNull(process).setPaused(paused);
-    }
-
-    void setHung(boolean hung) {
-        requireNonNull(process).setHung(hung);
     }
 
     void setIsolated(boolean isolated) {
@@ -162,8 +149,8 @@ final class SimMachine {
         files.changesUntilCrash = -1;
         setIsolated(false);
         start();
-        setPaused(false);
-        setHung(false);
+        requireNonNull(process).setPaused(false);
+        requireNonNull(process).setHung(false);
         if (wasSick) {
             world.run(HostWorld.ELECTION_TIMEOUT);
             host().failedGroups()

@@ -5,9 +5,10 @@ import io.jangada.database.DurableDatabase;
 import io.jangada.kv.Result;
 import io.jangada.node.DurableStateMachine;
 import io.jangada.node.DurableStateMachine.Position;
-import io.jangada.node.Image;
 import io.jangada.node.Loader;
 import io.jangada.raft.Bytes;
+import io.jangada.simtools.load.DatabaseWrapper;
+import io.jangada.simtools.load.ObservedLoader;
 
 import java.util.function.LongConsumer;
 
@@ -17,7 +18,7 @@ import java.util.function.LongConsumer;
  * @param onApplied receives the index of each command and each commit
  */
 record PodStateMachine(DurableDatabase database, ChangeRecorder recorder, LongConsumer onApplied)
-        implements DurableStateMachine<Result> {
+        implements DurableStateMachine<Result>, DatabaseWrapper {
     @Override
     public Position open() {
         return database.position();
@@ -40,34 +41,7 @@ record PodStateMachine(DurableDatabase database, ChangeRecorder recorder, LongCo
 
     @Override
     public Loader restorer(int clusterVersion) {
-        Loader store = database.restorer(clusterVersion);
-        return new Loader() {
-            @Override
-            public void take(Bytes piece) {
-                store.take(piece);
-            }
-
-            @Override
-            public void end() {
-                store.end();
-                recorder.storeRestored();
-            }
-        };
-    }
-
-    @Override
-    public Image snapshot() {
-        return database.snapshot();
-    }
-
-    @Override
-    public void clusterVersionRaised(int version) {
-        database.clusterVersionRaised(version);
-    }
-
-    @Override
-    public boolean maintain() {
-        return database.maintain();
+        return new ObservedLoader(database.restorer(clusterVersion), recorder::storeRestored);
     }
 
     @Override

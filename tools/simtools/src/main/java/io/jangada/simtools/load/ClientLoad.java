@@ -1,6 +1,10 @@
 package io.jangada.simtools.load;
 
+import io.jangada.database.Commands;
+import io.jangada.kv.Command;
 import io.jangada.kv.Result;
+import io.jangada.node.StateMachine;
+import io.jangada.raft.Bytes;
 import io.jangada.sim.world.Workload;
 
 import org.jspecify.annotations.Nullable;
@@ -14,7 +18,7 @@ public abstract class ClientLoad implements Workload<Result> {
     protected ClientLoad() {}
 
     @Override
-    public final long digest(Result result) {
+    public long digest(Result result) {
         return comparesResults() ? HistoryMapper.digest(result) : 0;
     }
 
@@ -40,5 +44,22 @@ public abstract class ClientLoad implements Workload<Result> {
     @Override
     public @Nullable String check() {
         return null;
+    }
+
+    /** Throws, unless the workload also runs without a storage engine. */
+    @Override
+    public StateMachine<Result> machine() {
+        throw new UnsupportedOperationException("this workload needs a storage engine");
+    }
+
+    /** True, unless the end of the run must wait for requests in flight. */
+    @Override
+    public boolean isIdle() {
+        return true;
+    }
+
+    /** Encodes a command under a quota that no run reaches. */
+    public static Bytes encode(Command command) {
+        return Commands.encode(command, 1L << 30);
     }
 }

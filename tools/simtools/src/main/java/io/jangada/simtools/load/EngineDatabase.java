@@ -7,7 +7,6 @@ import io.jangada.node.DurableStateMachine;
 import io.jangada.node.Image;
 import io.jangada.node.Loader;
 import io.jangada.node.StateMachine;
-import io.jangada.node.session.ResultCodec;
 import io.jangada.raft.Bytes;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.cluster.HostProcess;
@@ -21,7 +20,7 @@ import java.util.function.Predicate;
  * Checker}, and everything that concerns the disk goes straight to the database.
  */
 public record EngineDatabase(DurableDatabase database, Checker checker, Choice choice)
-        implements DurableStateMachine<Result> {
+        implements DurableStateMachine<Result>, DatabaseWrapper {
     /** The share of snapshots in the logical format, as cluster version 1 and a backup have it. */
     private static final double LOGICAL_SNAPSHOTS = 0.3;
 
@@ -46,10 +45,6 @@ public record EngineDatabase(DurableDatabase database, Checker checker, Choice c
 
         /** Called when the process has ended, and its engine can no longer be read. */
         default void onCrashed() {}
-    }
-
-    Store store() {
-        return database.store();
     }
 
     @Override
@@ -92,11 +87,6 @@ public record EngineDatabase(DurableDatabase database, Checker checker, Choice c
     }
 
     @Override
-    public Image snapshot() {
-        return database.snapshot();
-    }
-
-    @Override
     public Image snapshotForFollower() {
         return choice.happens(LOGICAL_SNAPSHOTS)
                 ? database.snapshot()
@@ -116,29 +106,7 @@ public record EngineDatabase(DurableDatabase database, Checker checker, Choice c
     @Override
     public Loader restorer(int clusterVersion) {
         checker.onRestoreStarted();
-        Loader restorer = database.restorer(clusterVersion);
-        return new Loader() {
-            @Override
-            public void take(Bytes piece) {
-                restorer.take(piece);
-            }
-
-            @Override
-            public void end() {
-                restorer.end();
-                checker.onRestoreEnded();
-            }
-        };
-    }
-
-    @Override
-    public ResultCodec<Result> resultCodec() {
-        return database.resultCodec();
-    }
-
-    @Override
-    public void clusterVersionRaised(int version) {
-        database.clusterVersionRaised(version);
+        return new ObservedLoader(database.restorer(clusterVersion), checker::onRestoreEnded);
     }
 
     @Override

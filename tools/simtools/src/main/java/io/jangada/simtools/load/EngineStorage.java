@@ -28,6 +28,7 @@ public final class EngineStorage implements MachineStorage<Result> {
     private final boolean discardsOwnState;
     private final MemoryEngineDirectory directory = new MemoryEngineDirectory();
     private EngineDatabase.@Nullable Checker running;
+    private Choice snapshotFormats;
 
     public EngineStorage(Host host, Function<DurableDatabase, EngineDatabase.Checker> checkers) {
         this(host, checkers, false);
@@ -40,8 +41,17 @@ public final class EngineStorage implements MachineStorage<Result> {
         this.discardsOwnState = discardsOwnState;
         this.host = host;
         this.choice = host.choice();
+        this.snapshotFormats = choice;
         this.checkers = checkers;
         directory.delayFlushes(true);
+    }
+
+    /** Its snapshots for followers are always its files, which carry the standby's record. */
+    public static EngineStorage ofStandby(
+            Host host, Function<DurableDatabase, EngineDatabase.Checker> checkers) {
+        EngineStorage storage = new EngineStorage(host, checkers);
+        storage.snapshotFormats = () -> -1L; // The highest draw makes nothing happen.
+        return storage;
     }
 
     @Override
@@ -56,7 +66,7 @@ public final class EngineStorage implements MachineStorage<Result> {
                         (int) choice.spread(64, 16 << 10));
         running = checkers.apply(database);
         running.useDamage(this::tryWithUnreadableValues);
-        return new EngineDatabase(database, running, choice);
+        return new EngineDatabase(database, running, snapshotFormats);
     }
 
     /** The checks read every value, so the damage shows only during the command. */

@@ -4,7 +4,6 @@ import io.jangada.client.internal.retry.Decision;
 import io.jangada.client.internal.retry.Endpoints;
 import io.jangada.client.internal.retry.Failure;
 import io.jangada.client.internal.retry.Retry;
-import io.jangada.database.Commands;
 import io.jangada.kv.Range;
 import io.jangada.kv.Result;
 import io.jangada.node.Outcome;
@@ -32,7 +31,6 @@ import java.util.function.Consumer;
  */
 final class KeyValueClient {
     private static final long TIMEOUT_NANOS = 7_000_000_000L;
-    private static final long QUOTA_BYTES = 1L << 30;
 
     private final KeyValueLoad load;
     private final Cluster<Result> cluster;
@@ -178,7 +176,7 @@ final class KeyValueClient {
         }
 
         private Bytes command() {
-            return Commands.encode(HistoryMapper.command(request), QUOTA_BYTES);
+            return ClientLoad.encode(HistoryMapper.command(request));
         }
 
         private static Answer<Result> result(Answer<Outcome.Applied<Result>> answer) {
@@ -190,8 +188,7 @@ final class KeyValueClient {
 
         private void onResponse(int attemptGeneration, int member, Answer<Result> answer) {
             switch (answer) {
-                case Answer.Failed(var how) ->
-                        onFailure(attemptGeneration, member, AttemptFailures.of(how));
+                case Answer.Failed(var how) -> onFailure(attemptGeneration, member, failureOf(how));
                 case Answer.Got(var result) -> {
                     if (attemptGeneration == generation) {
                         endpoints.answered(member);
@@ -243,5 +240,13 @@ final class KeyValueClient {
             load.record(operation);
             scheduleNext();
         }
+    }
+
+    static Failure failureOf(Answer.Failure failure) {
+        return switch (failure) {
+            case NOT_SENT -> Failure.NOT_SENT;
+            case UNAVAILABLE -> Failure.UNAVAILABLE;
+            case REFUSED -> Failure.REFUSED;
+        };
     }
 }

@@ -93,14 +93,9 @@ public class KeyValueLoad extends ClientLoad implements StoreWorkload<Result> {
         sessions = true;
     }
 
-    /** Returns the store's revision. {@code machine} must have been created by this workload. */
-    public static long revision(StateMachine<Result> machine) {
-        return store(machine).revision();
-    }
-
     public static Store store(StateMachine<Result> machine) {
         return machine instanceof EngineDatabase onEngine
-                ? onEngine.store()
+                ? onEngine.database().store()
                 : ((ObservedDatabase) machine).database().store();
     }
 

@@ -63,14 +63,12 @@ final class KeyValueSession {
         cluster.<SessionOutcome<Result>>call(
                 member,
                 target -> target.propose(request, command),
-                answer -> done.accept(onAnswer(request, answer)));
-    }
-
-    private Answer<Result> onAnswer(RequestId request, Answer<SessionOutcome<Result>> answer) {
-        return switch (answer) {
-            case Answer.Got(var outcome) -> onOutcome(request, outcome);
-            case Answer.Failed(var how) -> new Answer.Failed<>(how);
-        };
+                answer ->
+                        done.accept(
+                                switch (answer) {
+                                    case Answer.Got(var outcome) -> onOutcome(request, outcome);
+                                    case Answer.Failed(var how) -> new Answer.Failed<>(how);
+                                }));
     }
 
     private Answer<Result> onOutcome(RequestId request, SessionOutcome<Result> outcome) {

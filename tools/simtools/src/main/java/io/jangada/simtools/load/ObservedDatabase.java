@@ -3,15 +3,12 @@ package io.jangada.simtools.load;
 import io.jangada.database.Database;
 import io.jangada.kv.Result;
 import io.jangada.kv.store.Store;
-import io.jangada.node.Image;
 import io.jangada.node.Loader;
-import io.jangada.node.StateMachine;
-import io.jangada.node.session.ResultCodec;
 import io.jangada.raft.Bytes;
 import io.jangada.sim.internal.cluster.MachineStorage;
 
 /** The product's database on the heap, for a workload that observes each command. */
-record ObservedDatabase(Database database, Listener listener) implements StateMachine<Result> {
+record ObservedDatabase(Database database, Listener listener) implements DatabaseWrapper {
     /** Observes a command, and the store that has just applied it. */
     interface Listener {
         void onApplied(long index, Bytes command, Result result, Store store);
@@ -34,26 +31,6 @@ record ObservedDatabase(Database database, Listener listener) implements StateMa
         Result result = database.apply(index, command);
         listener.onApplied(index, command, result, database.store());
         return result;
-    }
-
-    @Override
-    public boolean maintain() {
-        return database.maintain();
-    }
-
-    @Override
-    public ResultCodec<Result> resultCodec() {
-        return database.resultCodec();
-    }
-
-    @Override
-    public void clusterVersionRaised(int version) {
-        database.clusterVersionRaised(version);
-    }
-
-    @Override
-    public Image snapshot() {
-        return database.snapshot();
     }
 
     @Override

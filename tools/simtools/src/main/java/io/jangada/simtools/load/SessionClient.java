@@ -267,7 +267,7 @@ final class SessionClient {
                     if (how == Answer.Failure.NOT_SENT) {
                         sessions.endpointDisconnected(member);
                     }
-                    onFailure(AttemptFailures.of(how));
+                    onFailure(KeyValueClient.failureOf(how));
                 }
             }
         }

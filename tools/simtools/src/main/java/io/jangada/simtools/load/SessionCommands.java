@@ -1,8 +1,7 @@
 package io.jangada.simtools.load;
 
-import io.jangada.database.Commands;
-import io.jangada.kv.Command;
-import io.jangada.kv.Compact;
+import static io.jangada.simtools.load.ClientLoad.encode;
+
 import io.jangada.kv.Compare;
 import io.jangada.kv.Key;
 import io.jangada.kv.KeyRange;
@@ -26,7 +25,6 @@ import java.util.List;
 final class SessionCommands {
     static final int COMMAND_BYTES_MAX = 64 << 10;
 
-    private static final long QUOTA_BYTES = 1L << 30;
     private static final long MISSING_LEASE = 7;
     private static final int KEYS = 4;
 
@@ -72,10 +70,6 @@ final class SessionCommands {
         return withReads(READS_BEYOND_CACHE - 1);
     }
 
-    static Bytes compact(long revision) {
-        return encode(new Compact(revision));
-    }
-
     private Bytes fragmented() {
         int bytes = (int) choice.between(entryBytesMax, 3L * entryBytesMax);
         return encode(txn(Value.of("v5" + "x".repeat(bytes)), List.of()));
@@ -103,9 +97,5 @@ final class SessionCommands {
 
     private Key key() {
         return Key.of("k" + choice.below(KEYS));
-    }
-
-    private static Bytes encode(Command command) {
-        return Commands.encode(command, QUOTA_BYTES);
     }
 }

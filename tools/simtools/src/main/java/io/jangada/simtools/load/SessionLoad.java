@@ -1,6 +1,7 @@
 package io.jangada.simtools.load;
 
 import io.jangada.database.Database;
+import io.jangada.kv.Compact;
 import io.jangada.kv.Result;
 import io.jangada.kv.store.Store;
 import io.jangada.node.StateMachine;
@@ -151,7 +152,7 @@ public final class SessionLoad extends ClientLoad implements StoreWorkload<Resul
                 COMPACTION_INTERVAL_NANOS,
                 () -> {
                     if (!isStopped()) {
-                        Bytes command = SessionCommands.compact(revision);
+                        Bytes command = encode(new Compact(revision));
                         cluster.propose(choice.below(cluster.members()), command, answer -> {});
                         compactRegularly(cluster, choice);
                     }

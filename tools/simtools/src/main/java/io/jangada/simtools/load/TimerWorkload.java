@@ -17,7 +17,6 @@ import io.jangada.sim.internal.world.HealingGoal;
 import io.jangada.sim.internal.world.Setup;
 import io.jangada.sim.world.Answer;
 import io.jangada.sim.world.Cluster;
-import io.jangada.sim.world.Workload;
 
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +28,7 @@ import java.util.Objects;
  * Clients that set, move and cancel timers, while the wall clocks step: all together, and that of
  * one member by up to years. A {@link TimerCheck} judges what the state machines see.
  */
-public final class TimerWorkload implements Workload<Result>, HealingGoal {
+public final class TimerWorkload extends ClientLoad implements HealingGoal {
     /** The coverage counter of the firings. */
     public static final String FIRED = "timer fired";
 
@@ -47,9 +46,7 @@ public final class TimerWorkload implements Workload<Result>, HealingGoal {
     private final TimerCheck check =
             new TimerCheck((rule, text) -> cluster().report(rule, text), this::latestMillis);
     private @Nullable Cluster<Result> cluster;
-    private long acknowledged;
     private long sent;
-    private boolean stopped;
 
     // The steps of all clocks together, and the error of the first machine's.
     private long offsetMillis;
@@ -107,7 +104,7 @@ public final class TimerWorkload implements Workload<Result>, HealingGoal {
     }
 
     private void send(Choice random) {
-        if (stopped) {
+        if (isStopped()) {
             return;
         }
         long delay = random.happens(0.2) ? CANCEL : random.spread(1, DELAY_MILLIS_MAX) - 3;
@@ -124,14 +121,18 @@ public final class TimerWorkload implements Workload<Result>, HealingGoal {
                 .propose(
                         random.below(cluster().members()),
                         Bytes.copyOf(command.flip()),
-                        answer -> acknowledged += answer instanceof Answer.Got ? 1 : 0);
+                        answer -> {
+                            if (answer instanceof Answer.Got) {
+                                countAcknowledged();
+                            }
+                        });
         // A long pause lets the leader's readings of the clocks expire.
         long pauseMillis = random.happens(0.01) ? 1500 : random.between(1, 80);
         cluster().after(pauseMillis * MS, () -> send(random));
     }
 
     private void stepClocks(Choice random) {
-        if (stopped) {
+        if (isStopped()) {
             return;
         }
         long step = random.spread(1, ERROR_MILLIS_MAX) * (random.happens(0.5) ? 1 : -1);
@@ -150,26 +151,6 @@ public final class TimerWorkload implements Workload<Result>, HealingGoal {
             cluster().count("all wall clocks stepped");
         }
         cluster().after(random.between(200, 2000) * MS, () -> stepClocks(random));
-    }
-
-    @Override
-    public void stop() {
-        stopped = true;
-    }
-
-    @Override
-    public boolean isIdle() {
-        return stopped;
-    }
-
-    @Override
-    public long acknowledged() {
-        return acknowledged;
-    }
-
-    @Override
-    public @Nullable String check() {
-        return null;
     }
 
     @Override

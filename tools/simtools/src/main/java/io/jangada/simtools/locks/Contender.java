@@ -87,7 +87,7 @@ final class Contender {
     void onFailed(SimLockCall call) {
         if (call.equals(current)) {
             current = null;
-            boolean repeats = !load.isStopped && load.choice.happens(0.6);
+            boolean repeats = !load.isStopped() && load.choice.happens(0.6);
             load.afterPause(repeats ? this::ask : this::finish);
         }
     }

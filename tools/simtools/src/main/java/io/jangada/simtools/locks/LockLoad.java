@@ -20,8 +20,8 @@ import io.jangada.sim.internal.world.HealingGoal;
 import io.jangada.sim.seed.Family;
 import io.jangada.sim.world.Answer;
 import io.jangada.sim.world.Cluster;
-import io.jangada.sim.world.Workload;
 import io.jangada.sim.world.World;
+import io.jangada.simtools.load.ClientLoad;
 
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +34,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /** Clients that contend for one lock, and the checks LK1 and LK2. One object serves one run. */
-public final class LockLoad implements Workload<Result>, HealingGoal {
+public final class LockLoad extends ClientLoad implements HealingGoal {
     static final KeyRange QUEUE = KeyRange.prefix(Key.of("lock/"));
 
     private static final long FAULT_PHASE_NANOS = Duration.ofSeconds(20).toNanos();
@@ -43,14 +43,12 @@ public final class LockLoad implements Workload<Result>, HealingGoal {
     private static final int CLIENTS = 3;
 
     final Choice choice;
-    boolean isStopped;
 
     private final List<Contender> contenders = new ArrayList<>();
     private final List<LockProcess> processes = new ArrayList<>();
     private @Nullable Cluster<Result> cluster;
     private @Nullable Contender holder;
     private int activeClients;
-    private long acknowledged;
 
     private LockLoad(long seed) {
         choice = KeyedRandom.of(seed, "locks", 0);
@@ -83,7 +81,7 @@ public final class LockLoad implements Workload<Result>, HealingGoal {
     }
 
     private void contend() {
-        if (isStopped) {
+        if (isStopped()) {
             activeClients--;
         } else {
             contenders.add(new Contender(this, contenders.size() + 1, this::contend));
@@ -109,7 +107,7 @@ public final class LockLoad implements Workload<Result>, HealingGoal {
                         entry,
                         answer -> {
                             if (answer instanceof Answer.Got<Outcome.Applied<Result>> got) {
-                                acknowledged++;
+                                countAcknowledged();
                                 done.accept(got.value().result());
                             } else {
                                 done.accept(null);
@@ -185,32 +183,7 @@ public final class LockLoad implements Workload<Result>, HealingGoal {
     }
 
     @Override
-    public long digest(Result result) {
-        return result instanceof Result.Answer answer ? answer.revision() : 0;
-    }
-
-    @Override
     public boolean comparesResults() {
         return false;
-    }
-
-    @Override
-    public void stop() {
-        isStopped = true;
-    }
-
-    @Override
-    public boolean isIdle() {
-        return true;
-    }
-
-    @Override
-    public long acknowledged() {
-        return acknowledged;
-    }
-
-    @Override
-    public @Nullable String check() {
-        return null;
     }
 }

@@ -8,21 +8,18 @@ import io.jangada.node.Image;
 import io.jangada.node.Loader;
 import io.jangada.node.StateMachine;
 import io.jangada.raft.Bytes;
+import io.jangada.simtools.load.ObservedLoader;
 
 /** The state machine of one process, which shows its commands to its pending claims. */
 final class LockProcess implements StateMachine<Result> {
     final Database database = new Database();
     final PendingClaims claims;
 
-    private int restores;
+    /** Counts the restored snapshots, each of which hides the commands that it contains. */
+    int restores;
 
     LockProcess(long random) {
         claims = new PendingClaims(random);
-    }
-
-    /** Counts the restored snapshots, each of which hides the commands that it contains. */
-    int restores() {
-        return restores;
     }
 
     @Override
@@ -59,18 +56,6 @@ final class LockProcess implements StateMachine<Result> {
 
     @Override
     public Loader restorer() {
-        Loader store = database.restorer();
-        return new Loader() {
-            @Override
-            public void take(Bytes piece) {
-                store.take(piece);
-            }
-
-            @Override
-            public void end() {
-                store.end();
-                restores++;
-            }
-        };
+        return new ObservedLoader(database.restorer(), () -> restores++);
     }
 }

@@ -59,7 +59,10 @@ final class SimLockCall {
             case LockProtocol.Scan() -> onMember(this::scan);
             case LockProtocol.Wait ignored ->
                     load.cluster().after(POLL_NANOS, () -> take(protocol.onChanged(false)));
-            case LockProtocol.Grant grant -> grant(grant.created());
+            case LockProtocol.Grant grant -> {
+                isEnded = true;
+                contender.onGranted(this, grant.created());
+            }
             case LockProtocol.Lost() -> contender.onFailed(this);
             case LockProtocol.Withdraw(Txn txn) ->
                     load.afterLongPause(() -> onMember(() -> withdraw(txn)));
@@ -71,7 +74,7 @@ final class SimLockCall {
         boolean creates = !write.txn().failure().isEmpty();
         LockProcess proposer = Objects.requireNonNull(process);
         PendingClaims.Claim claim = proposer.claims.track(write);
-        int restores = proposer.restores();
+        int restores = proposer.restores;
         hasSentWrite = true;
         Consumer<Result.TxnResult> onWritten =
                 result -> {
@@ -102,7 +105,7 @@ final class SimLockCall {
         if (claim.applied().isDone()) {
             load.cluster().count("lock write applied after its failure");
             onWritten.accept(claim.applied().join());
-        } else if (Objects.requireNonNull(process).restores() != restores) {
+        } else if (Objects.requireNonNull(process).restores != restores) {
             contender.excuse();
         } else {
             Runnable again = () -> awaitLateWrite(claim, restores, onWritten);
@@ -119,11 +122,6 @@ final class SimLockCall {
             }
             take(protocol.onScanned(position));
         });
-    }
-
-    private void grant(long created) {
-        isEnded = true;
-        contender.onGranted(this, created);
     }
 
     private void withdraw(Txn txn) {

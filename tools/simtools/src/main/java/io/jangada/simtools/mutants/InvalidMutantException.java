@@ -7,7 +7,7 @@ package io.jangada.simtools.mutants;
 public final class InvalidMutantException extends Exception {
     private static final long serialVersionUID = 1;
 
-    InvalidMutantException(String message) {
+    public InvalidMutantException(String message) {
         super(message);
     }
 }

@@ -1,7 +1,5 @@
 package io.jangada.simtools.mutants;
 
-import org.jspecify.annotations.Nullable;
-
 import java.util.List;
 
 /**
@@ -14,8 +12,7 @@ import java.util.List;
  * @param engine the test engine to run
  * @param argument the engine's argument, such as a fault family or model bounds
  * @param seed a seed that is known to kill it quickly, or 0
- * @param skipReason the reason why it cannot be built yet, or null if it can
- * @param edits the source edits; empty if it cannot be built yet
+ * @param edits the source edits
  */
 public record Mutant(
         String id,
@@ -25,7 +22,6 @@ public record Mutant(
         MutantEngine engine,
         String argument,
         long seed,
-        @Nullable String skipReason,
         List<SourceEdit> edits) {
     /** Copies the lists. */
     public Mutant {

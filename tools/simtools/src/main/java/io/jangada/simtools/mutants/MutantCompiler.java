@@ -57,21 +57,6 @@ public final class MutantCompiler implements AutoCloseable {
         this.folder = Files.createTempDirectory("jangada-mutants-");
     }
 
-    /** Source text held in memory. */
-    private static final class InMemorySource extends SimpleJavaFileObject {
-        private final String text;
-
-        InMemorySource(Path place, String text) {
-            super(place.toUri(), Kind.SOURCE);
-            this.text = text;
-        }
-
-        @Override
-        public CharSequence getCharContent(boolean ignoreEncodingErrors) {
-            return text;
-        }
-    }
-
     /**
      * Compiles the files that the mutant changes, and returns a directory with only those classes.
      * If the change is visible to other classes, such as a constant that javac inlines, the
@@ -101,7 +86,7 @@ public final class MutantCompiler implements AutoCloseable {
                 if (text == null) {
                     files.getJavaFileObjects(source).forEach(units::add);
                 } else {
-                    units.add(new InMemorySource(source, text));
+                    units.add(SimpleJavaFileObject.forSource(source.toUri(), text));
                 }
             }
         }
@@ -118,10 +103,11 @@ public final class MutantCompiler implements AutoCloseable {
 
     private List<JavaFileObject> changedFiles(Mutant mutant)
             throws IOException, InvalidMutantException {
-        List<JavaFileObject> units = new ArrayList<>();
-        MutantCatalogue.mutatedSources(root, mutant)
-                .forEach((path, text) -> units.add(new InMemorySource(root.resolve(path), text)));
-        return units;
+        return MutantCatalogue.mutatedSources(root, mutant).entrySet().stream()
+                .map(each ->
+                        SimpleJavaFileObject.forSource(
+                                root.resolve(each.getKey()).toUri(), each.getValue()))
+                .toList();
     }
 
     private void compile(Mutant mutant, List<JavaFileObject> units, List<String> more)

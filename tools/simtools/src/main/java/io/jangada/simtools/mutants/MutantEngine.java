@@ -3,8 +3,6 @@ package io.jangada.simtools.mutants;
 import io.jangada.simtools.seed.SeedRunner;
 import io.jangada.simtools.subsystem.Subsystem;
 
-import java.util.Locale;
-
 /**
  * The test engine that is expected to kill a mutant. Engines are called by class name, so that they
  * can be loaded together with the mutated code.
@@ -50,10 +48,5 @@ public enum MutantEngine {
 
     boolean takesSeeds() {
         return this != EXPLORE && this != STORAGE;
-    }
-
-    /** Returns the engine's name as written in a mutant file. */
-    String keyword() {
-        return name().toLowerCase(Locale.ROOT);
     }
 }

@@ -16,7 +16,6 @@ import java.util.TreeMap;
  */
 final class MutantParser {
     private static final Set<String> REQUIRED_KEYS = Set.of("title", "breaks", "killer", "engine");
-    private static final Set<String> OPTIONAL_KEYS = Set.of("seed", "waits");
 
     private final String id;
     private final Map<String, String> header = new TreeMap<>();
@@ -45,7 +44,7 @@ final class MutantParser {
     private void parseHeaderLine(String line) throws InvalidMutantException {
         int colon = line.indexOf(": ");
         String key = colon < 0 ? line : line.substring(0, colon);
-        if (colon < 0 || !(REQUIRED_KEYS.contains(key) || OPTIONAL_KEYS.contains(key))) {
+        if (colon < 0 || !(REQUIRED_KEYS.contains(key) || key.equals("seed"))) {
             throw invalid("unknown header line \"" + line + "\"");
         }
         if (header.put(key, line.substring(colon + 2).strip()) != null) {
@@ -94,9 +93,8 @@ final class MutantParser {
                 throw invalid("the header " + key + " is missing");
             }
         }
-        String waits = header.get("waits");
-        if ((waits == null) == edits.isEmpty()) {
-            throw invalid("it must have either edits or a waits header, but not both");
+        if (edits.isEmpty()) {
+            throw invalid("it has no edits");
         }
         List<String> killers = List.of(value("killer").split(", *", -1));
         for (String killer : killers) {
@@ -114,7 +112,6 @@ final class MutantParser {
                 engine(engine[0]),
                 engine.length == 1 ? "" : engine[1],
                 seed(),
-                waits,
                 edits);
     }
 

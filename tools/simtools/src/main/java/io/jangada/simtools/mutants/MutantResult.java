@@ -13,12 +13,12 @@ public record MutantResult(String id, String title, String expected, MutantVerdi
     /** The id of the unmutated code. A violation in it is a false alarm. */
     public static final String UNMUTATED = "none";
 
-    /** Returns whether a mutant was killed or skipped, or the unmutated code passed. */
+    /** Returns whether a mutant was killed, or the unmutated code passed. */
     public boolean isSuccess() {
         return switch (verdict) {
             case MutantVerdict.Killed ignored -> !id.equals(UNMUTATED);
             case MutantVerdict.Survived ignored -> id.equals(UNMUTATED);
-            case MutantVerdict.Skipped ignored -> true;
+
             case MutantVerdict.Broken ignored -> false;
         };
     }

@@ -10,6 +10,7 @@ import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -130,7 +131,9 @@ public final class MutantRunner {
         for (int i = 0; i < rows.size(); i++) {
             Mutant mutant = mutants.get(i);
             long taken = rows.get(i).verdict().seeds();
-            String what = (mutant.engine().keyword() + " " + mutant.argument()).strip();
+            String what =
+                    (mutant.engine().name().toLowerCase(Locale.ROOT) + " " + mutant.argument())
+                            .strip();
             if (taken > 0) {
                 Control control = controls.computeIfAbsent(what, key -> new Control(mutant));
                 control.knownSeeds.addAll(knownSeeds(mutant));
@@ -178,9 +181,7 @@ public final class MutantRunner {
     }
 
     private MutantVerdict verdict(Mutant mutant, ClassLoader shared, MutantSwapper swapper) {
-        if (mutant.skipReason() != null) {
-            return new MutantVerdict.Skipped(mutant.skipReason());
-        }
+
         try {
             Path classes = compiler.compile(mutant);
             List<Long> known = knownSeeds(mutant);
@@ -221,12 +222,10 @@ public final class MutantRunner {
                 }
             }
             return runInBatches(run, mutant, seeds, started);
-        } catch (ClassNotFoundException | NoSuchMethodException missing) {
-            return new MutantVerdict.Skipped(
-                    "the engine's class or method is missing: " + className);
+
         } catch (InvocationTargetException thrown) {
             return new MutantVerdict.Broken(className + " threw " + thrown.getCause());
-        } catch (IllegalAccessException | LinkageError wrong) {
+        } catch (ReflectiveOperationException | LinkageError wrong) {
             return new MutantVerdict.Broken(className + " cannot be called: " + wrong);
         }
     }

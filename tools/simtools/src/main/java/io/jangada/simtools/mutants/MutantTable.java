@@ -12,7 +12,7 @@ public final class MutantTable {
 
     private MutantTable() {}
 
-    /** Returns the table, a remark on each failed or skipped mutant, and the totals. */
+    /** Returns the table, a remark on each failed mutant, and the totals. */
     public static List<String> lines(List<MutantResult> rows) {
         List<List<String>> cells = new ArrayList<>();
         cells.add(HEADER);
@@ -26,10 +26,8 @@ public final class MutantTable {
         List<String> lines = new ArrayList<>();
         cells.forEach(line -> lines.add(line(line, widths)));
         lines.add("");
-        rows.stream()
-                .filter(row -> !row.isSuccess() || row.verdict() instanceof MutantVerdict.Skipped)
-                .forEach(row -> lines.add(remark(row)));
-        lines.add(MutantTotals.of(rows).toString());
+        rows.stream().filter(row -> !row.isSuccess()).forEach(row -> lines.add(remark(row)));
+        lines.add(totals(rows));
         return lines;
     }
 
@@ -50,7 +48,7 @@ public final class MutantTable {
                     List.of(killed.invariant() + mark, seeds, seconds(killed.nanos()));
             case MutantVerdict.Survived survived ->
                     List.of(unmutated ? "nothing" : "SURVIVED", seeds, seconds(survived.nanos()));
-            case MutantVerdict.Skipped ignored -> List.of("skipped", "", "");
+
             case MutantVerdict.Broken ignored -> List.of("BROKEN", "", "");
         };
     }
@@ -75,8 +73,31 @@ public final class MutantTable {
             case MutantVerdict.Killed killed ->
                     "false alarm in " + row.title() + ": " + killed.message();
             case MutantVerdict.Survived ignored -> row.id() + " SURVIVED: " + row.title();
-            case MutantVerdict.Skipped waiting -> row.id() + " is skipped: " + waiting.reason();
+
             case MutantVerdict.Broken broken -> row.id() + " is broken: " + broken.message();
         };
+    }
+
+    private static String totals(List<MutantResult> rows) {
+        List<MutantVerdict> verdicts =
+                rows.stream()
+                        .filter(row -> !row.id().equals(MutantResult.UNMUTATED))
+                        .map(MutantResult::verdict)
+                        .toList();
+        long[] seeds =
+                verdicts.stream()
+                        .filter(MutantVerdict.Killed.class::isInstance)
+                        .mapToLong(MutantVerdict::seeds)
+                        .sorted()
+                        .toArray();
+        long broken = verdicts.stream().filter(MutantVerdict.Broken.class::isInstance).count();
+        return "%d of %d killed, %d survived, %d broken; seeds to kill: median %d, maximum %d"
+                .formatted(
+                        seeds.length,
+                        verdicts.size(),
+                        verdicts.size() - seeds.length - broken,
+                        broken,
+                        seeds.length == 0 ? 0 : seeds[seeds.length / 2],
+                        seeds.length == 0 ? 0 : seeds[seeds.length - 1]);
     }
 }

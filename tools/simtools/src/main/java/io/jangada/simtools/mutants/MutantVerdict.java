@@ -20,11 +20,6 @@ public sealed interface MutantVerdict {
     /** No invariant caught the mutant in this many seeds. */
     record Survived(long seeds, long nanos) implements MutantVerdict {}
 
-    /**
-     * The feature that the mutant breaks, or the engine that would catch it, does not exist yet.
-     */
-    record Skipped(String reason) implements MutantVerdict {}
-
     /** The mutant could not be built, or the engine itself failed. This never counts as a kill. */
     record Broken(String message) implements MutantVerdict {}
 }

@@ -13,8 +13,6 @@ import io.jangada.kv.Result;
 import io.jangada.kv.Value;
 import io.jangada.kv.store.Store;
 import io.jangada.node.Image;
-import io.jangada.node.Loader;
-import io.jangada.raft.Bytes;
 import io.jangada.simtools.backup.StoreBytes;
 
 import java.util.Comparator;
@@ -48,14 +46,10 @@ record Backup(
     Backup lowered(Fleet fleet) {
         RevisionLowering lowering =
                 new RevisionLowering(Image.of(store.bytes()), histories, digest | 1);
-        Database loaded = new Database();
-        Loader loader = loaded.restorer();
+        Database loaded;
         try (Image image = lowering.apply(Image.of(store.bytes()))) {
-            for (Bytes piece = image.next(); piece != null; piece = image.next()) {
-                loader.take(piece);
-            }
+            loaded = StoreBytes.of(image).restoreInto(new Database());
         }
-        loader.end();
         StoreBytes bytes;
         try (StoreImage image = loaded.snapshot()) {
             bytes = StoreBytes.of(image);

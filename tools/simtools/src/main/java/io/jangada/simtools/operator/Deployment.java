@@ -4,14 +4,13 @@ import io.jangada.database.ForkRequest;
 import io.jangada.kv.Fork;
 import io.jangada.kv.Result;
 import io.jangada.node.ClusterVersion;
-import io.jangada.node.StateMachine;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.cluster.MachineStorage;
 import io.jangada.sim.internal.cluster.SimHost;
 import io.jangada.sim.internal.cluster.SimWorld;
 import io.jangada.sim.internal.extension.DurableMachines;
 import io.jangada.sim.world.Cluster;
-import io.jangada.sim.world.Workload;
+import io.jangada.simtools.load.ClientLoad;
 
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +20,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /** One cluster, in a {@link SimWorld} whose hosts stand for the addresses of its {@link Site}. */
-final class Deployment implements Workload<Result> {
+final class Deployment extends ClientLoad {
     /** As in the server, the same flags always found a cluster with the same ID. */
     static final long FOUNDED_CLUSTER_ID = 7;
 
@@ -161,11 +160,6 @@ final class Deployment implements Workload<Result> {
     }
 
     @Override
-    public StateMachine<Result> machine() {
-        throw new UnsupportedOperationException("the members run only on an engine");
-    }
-
-    @Override
     public long digest(Result result) {
         return result instanceof Result.Answer answer ? answer.revision() : 0;
     }
@@ -173,24 +167,6 @@ final class Deployment implements Workload<Result> {
     /** The clients outlive a cluster, so they belong to the {@link Fleet}. */
     @Override
     public void start(Cluster<Result> cluster) {}
-
-    @Override
-    public void stop() {}
-
-    @Override
-    public boolean isIdle() {
-        return true;
-    }
-
-    @Override
-    public long acknowledged() {
-        return 0;
-    }
-
-    @Override
-    public @Nullable String check() {
-        return null;
-    }
 
     @Override
     public String toString() {

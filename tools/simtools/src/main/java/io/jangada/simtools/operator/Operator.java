@@ -4,6 +4,7 @@ import io.jangada.node.storage.Identity;
 import io.jangada.raft.Members;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.check.ViolationError;
+import io.jangada.sim.internal.cluster.SimRun;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +16,9 @@ import java.util.TreeMap;
  * Draws procedures and carries them out, one at a time. Each begins and ends with a healthy cluster
  * in service (FK6).
  */
-final class Operator {
+public final class Operator {
+    private static final int CLIENTS = 5;
+    private static final int PROCEDURES = 5;
     private static final long RECOVERY_NANOS_MAX = 60 * Fleet.SECOND_NANOS;
     private static final long RIVALRY_NANOS_MAX = 6 * Fleet.SECOND_NANOS;
 
@@ -34,6 +37,19 @@ final class Operator {
         accidents = new Accidents(fleet.choice("accidents", 0));
         fleet.current.startAll();
         awaitHealthy();
+    }
+
+    /** Runs the operator's procedures and the clients beside them. */
+    public static void play(SimRun run) {
+        Fleet fleet = new Fleet(run);
+        Operator operator = new Operator(fleet);
+        for (int number = 0; number < CLIENTS; number++) {
+            new RememberingClient(fleet, number).scheduleRequest();
+        }
+        for (int left = PROCEDURES; left > 0; left--) {
+            operator.runProcedure();
+        }
+        operator.letClientsWork();
     }
 
     void runProcedure() {

@@ -276,7 +276,7 @@ final class RememberingClient {
     }
 
     private void resumeWatch(SimServer server) {
-        ResumedWatch watch = new ResumedWatch(server.store(), revision + 1);
+        ResumedWatch watch = new ResumedWatch(server::store, revision + 1).end();
         String across = server.cluster.equals(source) ? "" : " across a fork";
         if (watch.isCompacted()) {
             fleet.count("watch compacted" + across);

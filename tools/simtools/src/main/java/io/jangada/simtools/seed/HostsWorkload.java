@@ -19,12 +19,7 @@ final class HostsWorkload {
 
     private HostsWorkload() {}
 
-    /** Returns the first group, whose run includes the others. */
-    static ConfiguredWorld<Result> world(Scene scene) {
-        return world(scene, Variant.LOG_DAMAGE);
-    }
-
-    /** Like {@link #world(Scene)}, with this variant for the second group. */
+    /** Returns the first group, whose run includes the others. The second has this variant. */
     static ConfiguredWorld<Result> world(Scene scene, Variant second) {
         HostedGroups hosts = new HostedGroups();
         ConfiguredWorld<Result> first = group(scene, scene.seed(), 6 * SECOND, hosts);

@@ -14,17 +14,9 @@ import java.util.List;
  * @param seed any number
  */
 public record SavedSeed(Family family, long seed) {
-    /** Thrown for a malformed seed file, or for seeds of another generator version. */
-    public static final class UnusableSeedException extends Exception {
-        private static final long serialVersionUID = 1;
-
-        UnusableSeedException(String message) {
-            super(message);
-        }
-    }
 
     /** Parses the lines of a seed file and returns its seeds in order. */
-    public static List<SavedSeed> parse(List<String> lines) throws UnusableSeedException {
+    public static List<SavedSeed> parse(List<String> lines) {
         List<SavedSeed> seeds = new ArrayList<>();
 
         for (int i = 0; i < lines.size(); i++) {
@@ -34,7 +26,7 @@ public record SavedSeed(Family family, long seed) {
             }
             String[] words = line.split(" +", -1);
             if (words.length != 2 || !words[1].matches("-?[0-9]{1,18}")) {
-                throw new UnusableSeedException(
+                throw new IllegalArgumentException(
                         "line %d: expected FAMILY SEED, but found: %s".formatted(i + 1, line));
             }
             try {
@@ -43,21 +35,21 @@ public record SavedSeed(Family family, long seed) {
                 } else {
                     seeds.add(new SavedSeed(Family.of(words[0]), Long.parseLong(words[1])));
                 }
-            } catch (IllegalArgumentException | UnusableSeedException invalid) {
-                throw new UnusableSeedException(
+            } catch (IllegalArgumentException invalid) {
+                throw new IllegalArgumentException(
                         "line %d: %s".formatted(i + 1, invalid.getMessage()));
             }
         }
         if (seeds.isEmpty()) {
-            throw new UnusableSeedException("the file contains no seeds");
+            throw new IllegalArgumentException("the file contains no seeds");
         }
         return seeds;
     }
 
     /** Throws unless {@code worlds} is this simulator's generator version. */
-    public static void requireGeneratorVersion(long worlds) throws UnusableSeedException {
+    public static void requireGeneratorVersion(long worlds) {
         if (worlds != SceneGenerator.WORLDS) {
-            throw new UnusableSeedException(
+            throw new IllegalArgumentException(
                     "seeds of generator version %d produce different runs in this simulator, which has version %d; use the release that found them"
                             .formatted(worlds, SceneGenerator.WORLDS));
         }

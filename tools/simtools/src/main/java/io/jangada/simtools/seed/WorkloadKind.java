@@ -2,6 +2,7 @@ package io.jangada.simtools.seed;
 
 import io.jangada.kv.Result;
 import io.jangada.sim.internal.run.ConfiguredWorld;
+import io.jangada.sim.internal.run.Variant;
 import io.jangada.sim.internal.seed.LoadSize;
 import io.jangada.sim.internal.seed.Scene;
 import io.jangada.sim.internal.world.DurableCase;
@@ -83,7 +84,7 @@ public enum WorkloadKind {
                     case DURABLE_SESSIONS ->
                             SessionLoad.durableDatabaseWorld(
                                     seed, chunked, faults, sessionClients(scene));
-                    case HOSTS -> HostsWorkload.world(scene);
+                    case HOSTS -> HostsWorkload.world(scene, Variant.LOG_DAMAGE);
                     case TIMERS -> TimerWorkload.world(seed, chunked, faults);
                     case CONSISTENCY -> ConsistencyLoad.world(seed, chunked, faults);
                 };

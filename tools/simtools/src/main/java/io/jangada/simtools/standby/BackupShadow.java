@@ -7,8 +7,8 @@ import io.jangada.database.StoreImage;
 import io.jangada.kv.Result;
 import io.jangada.kv.engine.MemoryEngineDirectory;
 import io.jangada.node.DurableStateMachine.Position;
-import io.jangada.node.Loader;
 import io.jangada.raft.Bytes;
+import io.jangada.simtools.backup.StoreBytes;
 import io.jangada.standby.backup.StandbyRecorder;
 import io.jangada.standby.backup.StandbyReplayer;
 import io.jangada.standby.state.StandbyCodec;
@@ -24,7 +24,7 @@ import java.util.function.Supplier;
  * Restores a member's continuous backup as it is recorded: a full backup, and the commands since.
  * The result must be the member's store (BK1). It draws nothing, so it changes no run.
  */
-public final class BackupShadow {
+final class BackupShadow {
     /** The entries between two full backups, which thus also fall inside transfers. */
     private static final int FULL_INTERVAL = 23;
 
@@ -33,14 +33,14 @@ public final class BackupShadow {
     private final StandbyRecorder recorder;
     private @Nullable DurableDatabase restored;
 
-    public BackupShadow(DurableDatabase member) {
+    BackupShadow(DurableDatabase member) {
         this.member = member;
         this.machine = new StandbyMachine(member);
         this.recorder = new StandbyRecorder(member);
     }
 
     /** Lets {@code execution} apply the command to the member, and repeats its record. */
-    public Result apply(
+    Result apply(
             BiConsumer<String, String> violations,
             long index,
             Bytes command,
@@ -97,19 +97,15 @@ public final class BackupShadow {
         discard();
         DurableDatabase shadow = new DurableDatabase(new MemoryEngineDirectory(), 1 << 20);
         shadow.open();
-        Loader restorer = shadow.restorer();
         try (StoreImage full = member.snapshot()) {
-            for (Bytes piece = full.next(); piece != null; piece = full.next()) {
-                restorer.take(piece);
-            }
+            StoreBytes.of(full).restoreInto(shadow);
         }
-        restorer.end();
         shadow.commit(new Position(index, 1));
         restored = shadow;
     }
 
     /** The next command is followed by a full backup. */
-    public void discard() {
+    void discard() {
         if (restored != null) {
             restored.close();
             restored = null;

@@ -248,7 +248,7 @@ final class SimConnection implements SourceConnection {
                 collect();
             }
             if (unsent.isEmpty() && !isEnded() && nextRevision > data.store.revision()) {
-                source.afterNextChange(() -> poll(response));
+                source.waitingWatches.add(() -> poll(response));
             } else {
                 respond(response, this::take);
             }

@@ -49,7 +49,7 @@ final class SimSource {
     private final long pauseNanos;
     private final double compactions;
     private final double failures;
-    private final List<Runnable> waitingWatches = new ArrayList<>();
+    final List<Runnable> waitingWatches = new ArrayList<>();
     private SourceWriter writer;
 
     /** Rises with each restart of the source, which breaks all connections. */
@@ -85,10 +85,6 @@ final class SimSource {
         act();
     }
 
-    SourceConnection connect() {
-        return new SimConnection(this);
-    }
-
     SourceStore current() {
         return writer.source();
     }
@@ -109,10 +105,6 @@ final class SimSource {
     /** Draws how long a snapshot travels, while the clients write and compact. */
     long downloadNanos() {
         return downloads.between(0, downloadNanosMax);
-    }
-
-    void afterNextChange(Runnable watch) {
-        waitingWatches.add(watch);
     }
 
     private void act() {

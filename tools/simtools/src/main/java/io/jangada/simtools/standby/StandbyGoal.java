@@ -99,8 +99,8 @@ final class StandbyGoal implements HealingGoal {
     }
 
     private boolean isAttemptDue() {
-        boolean isDue = load.nowNanos() >= nextAttemptNanos;
-        nextAttemptNanos = isDue ? load.nowNanos() + RETRY_NANOS : nextAttemptNanos;
+        boolean isDue = load.cluster().now() >= nextAttemptNanos;
+        nextAttemptNanos = isDue ? load.cluster().now() + RETRY_NANOS : nextAttemptNanos;
         return isDue;
     }
 

@@ -8,7 +8,6 @@ import io.jangada.kv.Result;
 import io.jangada.kv.Value;
 import io.jangada.kv.auth.Caller;
 import io.jangada.node.Outcome;
-import io.jangada.node.StateMachine;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
 import io.jangada.sim.chance.Choice;
@@ -18,8 +17,8 @@ import io.jangada.sim.internal.seed.SceneGenerator;
 import io.jangada.sim.seed.Family;
 import io.jangada.sim.world.Answer;
 import io.jangada.sim.world.Cluster;
-import io.jangada.sim.world.Workload;
 import io.jangada.sim.world.World;
+import io.jangada.simtools.load.ClientLoad;
 import io.jangada.simtools.load.EngineStorage;
 import io.jangada.standby.follow.PromotionMode;
 import io.jangada.standby.source.Source;
@@ -37,7 +36,7 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /** The clients and the operator of a standby. One object serves one run. */
-public final class StandbyLoad implements Workload<Result>, Source {
+public final class StandbyLoad extends ClientLoad implements Source {
     private static final long FAULT_PHASE_NANOS = Duration.ofSeconds(40).toNanos();
     private static final int COMMAND_BYTES_MAX = 32 << 10;
     private static final long SECOND_NANOS = 1_000_000_000;
@@ -56,8 +55,6 @@ public final class StandbyLoad implements Workload<Result>, Source {
     private @Nullable Cluster<Result> cluster;
     private @Nullable SimSource source;
     private @Nullable StandbyOracle oracle;
-    private long acknowledged;
-    private boolean isStopped;
 
     boolean hasWritten;
 
@@ -97,7 +94,7 @@ public final class StandbyLoad implements Workload<Result>, Source {
 
     @Override
     public SourceConnection connect(String endpoints, List<String> members) {
-        return source().connect();
+        return new SimConnection(source());
     }
 
     @Override
@@ -111,8 +108,7 @@ public final class StandbyLoad implements Workload<Result>, Source {
     }
 
     MachineStorage<Result> storage(MachineStorage.Host host) {
-        return new StandbyStorage(
-                new EngineStorage(host, database -> new StandbyProcess(this, database)));
+        return EngineStorage.ofStandby(host, database -> new StandbyProcess(this, database));
     }
 
     @Override
@@ -130,7 +126,7 @@ public final class StandbyLoad implements Workload<Result>, Source {
     }
 
     private void replaceSource() {
-        if (accident == null || isStopped || oracle().isPromoted) {
+        if (accident == null || isStopped() || oracle().isPromoted) {
             return;
         }
         if (oracle().hasCopy) {
@@ -142,7 +138,7 @@ public final class StandbyLoad implements Workload<Result>, Source {
 
     /** The source's writers never stop. */
     private void tryPromotion() {
-        if (!isStopped) {
+        if (!isStopped()) {
 
             promote(choice.happens(0.15));
             if (choice.happens(0.5)) {
@@ -184,7 +180,7 @@ public final class StandbyLoad implements Workload<Result>, Source {
     }
 
     private void runClient() {
-        if (isStopped) {
+        if (isStopped()) {
             return;
         }
         if (oracle().isClaimed) {
@@ -207,7 +203,7 @@ public final class StandbyLoad implements Workload<Result>, Source {
                         put,
                         answer -> {
                             if (answer instanceof Answer.Got<Outcome.Applied<Result>> got) {
-                                acknowledged++;
+                                countAcknowledged();
                                 hasWritten |= !(got.value().result() instanceof Refusal);
                                 oracle().require(
                                                 !hasWritten || oracle().isPromoted,
@@ -250,15 +246,6 @@ public final class StandbyLoad implements Workload<Result>, Source {
         }
     }
 
-    long nowNanos() {
-        return cluster().now();
-    }
-
-    @Override
-    public StateMachine<Result> machine() {
-        throw new UnsupportedOperationException("a standby runs only on an engine");
-    }
-
     @Override
     public long digest(Result result) {
         return result instanceof Refusal ? 1 : 0;
@@ -266,22 +253,7 @@ public final class StandbyLoad implements Workload<Result>, Source {
 
     @Override
     public void stop() {
-        isStopped = true;
+        super.stop();
         source().heal();
-    }
-
-    @Override
-    public boolean isIdle() {
-        return true;
-    }
-
-    @Override
-    public long acknowledged() {
-        return acknowledged;
-    }
-
-    @Override
-    public @Nullable String check() {
-        return null;
     }
 }

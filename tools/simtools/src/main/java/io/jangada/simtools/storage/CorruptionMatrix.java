@@ -1,6 +1,7 @@
 package io.jangada.simtools.storage;
 
 import io.jangada.node.ClusterVersion;
+import io.jangada.node.boot.LogPosition;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.chance.KeyedRandom;
 import io.jangada.sim.internal.check.ViolationError;
@@ -9,9 +10,9 @@ import io.jangada.sim.internal.disk.StoredRecord;
 import io.jangada.simtools.storage.Tally.Part;
 
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
 
 /**
  * Three members have four committed entries each, and every subset of these twelve copies is
@@ -23,11 +24,6 @@ final class CorruptionMatrix {
     private static final int COMBINATIONS = 1 << (ThreeMemberCluster.SIZE * ENTRIES);
 
     private final int step;
-
-    /** Runs all combinations. */
-    CorruptionMatrix() {
-        this(1);
-    }
 
     /** Runs every {@code step}th combination. */
     CorruptionMatrix(int step) {
@@ -68,7 +64,7 @@ final class CorruptionMatrix {
                         choice, ThreeMemberCluster.SMALL_SEGMENTS, ClusterVersion.LATEST);
         cluster.write(ENTRIES);
         cluster.stopAll();
-        Set<ThreeMemberCluster.EntryId> lost = new TreeSet<>();
+        Set<LogPosition> lost = new LinkedHashSet<>();
         for (int entry = 0; entry < ENTRIES; entry++) {
             long index = cluster.committed() - entry;
             int copies = 0;

@@ -1,14 +1,15 @@
 package io.jangada.simtools.storage;
 
 import io.jangada.node.ClusterVersion;
+import io.jangada.node.boot.LogPosition;
 import io.jangada.raft.Entries;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.check.ViolationError;
 import io.jangada.sim.internal.disk.StoredRecord;
 import io.jangada.simtools.storage.RepairScenarios.Ending;
 import io.jangada.simtools.storage.RepairScenarios.Scenario;
-import io.jangada.simtools.storage.ThreeMemberCluster.EntryId;
 
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -122,14 +123,14 @@ final class DivergentLogScenarios {
         ThreeMemberCluster cluster = ThreeMemberCluster.start(choice);
         diverge(cluster, choice);
         double share = choice.logUniform(0.05, 0.5);
-        Set<EntryId> lost = new TreeSet<>();
-        Set<EntryId> intact = new TreeSet<>();
+        Set<LogPosition> lost = new LinkedHashSet<>();
+        Set<LogPosition> intact = new LinkedHashSet<>();
         for (ScriptedHost host : cluster.hosts()) {
             Entries log = host.inspect().log();
             Set<Long> chosen = new TreeSet<>();
             for (long index = log.first(); index <= log.last(); index++) {
                 boolean damaged = choice.happens(share) && chosen.add(index);
-                (damaged ? lost : intact).add(new EntryId(index, log.term(index)));
+                (damaged ? lost : intact).add(new LogPosition(index, log.term(index)));
             }
             host.damageRecords(record -> record.isEntry() && chosen.contains(record.index()));
         }

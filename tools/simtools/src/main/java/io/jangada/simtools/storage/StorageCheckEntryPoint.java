@@ -29,7 +29,7 @@ public final class StorageCheckEntryPoint {
             case "cuts" -> firstViolation("I9", new WalPowerCuts().parts(), step);
             case "damages" -> firstViolation("I20", new FileCorruptions().parts(), step);
             case "records" -> firstViolation("I20", FileCorruptions.writtenLogBytes(), step);
-            case "matrix" -> firstViolation("I11", new CorruptionMatrix().parts(), step);
+            case "matrix" -> firstViolation("I11", new CorruptionMatrix(1).parts(), step);
             case "divergent" -> firstBrokenRule(DivergentLogScenarios.all(), step);
             case "snapshots" -> firstBrokenRule(SnapshotDamageScenarios.all(), step);
             case "helical" -> firstBrokenRule(HelicalDamageScenarios.all(), step);

@@ -6,6 +6,7 @@ import io.jangada.node.ClusterVersion;
 import io.jangada.node.Outcome;
 import io.jangada.node.SaveSnapshotOutcome;
 import io.jangada.node.SnapshotPolicy;
+import io.jangada.node.boot.LogPosition;
 import io.jangada.node.internal.member.Member;
 import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.storage.Limits;
@@ -75,16 +76,6 @@ final class ThreeMemberCluster implements Extension {
     private final SimWorld<Result> world;
     private final List<ScriptedHost> hosts = new ArrayList<>();
     private final List<Key> acknowledged = new ArrayList<>();
-
-    /** Identifies a log entry on any member. */
-    record EntryId(long index, long term) implements Comparable<EntryId> {
-        @Override
-        public int compareTo(EntryId other) {
-            return index != other.index
-                    ? Long.compare(index, other.index)
-                    : Long.compare(term, other.term);
-        }
-    }
 
     private ThreeMemberCluster(Choice choice, Limits limits, int clusterVersion) {
         Setup setup =
@@ -160,8 +151,8 @@ final class ThreeMemberCluster implements Extension {
         return world.oracle().committed();
     }
 
-    EntryId committedEntry(long index) {
-        return new EntryId(index, world.oracle().committedTerm(index));
+    LogPosition committedEntry(long index) {
+        return new LogPosition(index, world.oracle().committedTerm(index));
     }
 
     void startAll() {
@@ -281,7 +272,7 @@ final class ThreeMemberCluster implements Extension {
      * Requires that no member serves a read, that a member stops, and that each member that stops
      * names one of the {@code lost} entries.
      */
-    void requireStopsNaming(Set<EntryId> lost) {
+    void requireStopsNaming(Set<LogPosition> lost) {
         require(
                 "a member names a lost entry",
                 () -> {
@@ -299,11 +290,11 @@ final class ThreeMemberCluster implements Extension {
         }
     }
 
-    private static boolean namesOneOf(String reason, Set<EntryId> lost) {
+    private static boolean namesOneOf(String reason, Set<LogPosition> lost) {
         Matcher named = NAMED_ENTRY.matcher(reason);
         return named.find()
                 && lost.contains(
-                        new EntryId(
+                        new LogPosition(
                                 Long.parseLong(named.group(1)), Long.parseLong(named.group(2))));
     }
 

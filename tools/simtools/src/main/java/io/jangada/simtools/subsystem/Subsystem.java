@@ -6,10 +6,10 @@ import io.jangada.simtools.backup.BackupSimulation;
 import io.jangada.simtools.hosts.HostOperator;
 import io.jangada.simtools.kubernetes.ReleaseOperator;
 import io.jangada.simtools.locks.LockLoad;
-import io.jangada.simtools.operator.OperatorSimulation;
+import io.jangada.simtools.operator.Operator;
 import io.jangada.simtools.seed.SeedRunner;
 import io.jangada.simtools.standby.StandbyLoad;
-import io.jangada.simtools.switchover.SwitchoverSimulation;
+import io.jangada.simtools.switchover.PairOperator;
 
 import org.jspecify.annotations.Nullable;
 
@@ -76,8 +76,8 @@ public enum Subsystem {
                             case BACKUP -> run.play(() -> BackupSimulation.play(run, scratchFile));
                             case RELEASE -> run.play(() -> ReleaseOperator.play(run, scratchFile));
                             case HOSTS -> run.play(() -> HostOperator.play(run));
-                            case OPERATOR -> run.play(() -> OperatorSimulation.play(run));
-                            case SWITCHOVER -> run.play(() -> SwitchoverSimulation.play(run));
+                            case OPERATOR -> run.play(() -> Operator.play(run));
+                            case SWITCHOVER -> run.play(() -> PairOperator.play(run));
                             case LOCKS -> run.play(LockLoad.world(seed));
                             case STANDBY -> run.play(StandbyLoad.world(seed));
                         };

@@ -115,7 +115,7 @@ final class PairClient {
             return;
         }
         Contents now = Contents.of(member.machine);
-        ResumedWatch watch = new ResumedWatch(store, revision + 1);
+        ResumedWatch watch = new ResumedWatch(() -> store, revision + 1).end();
         for (Event event : watch.events()) {
             KeyValue next = event.kv();
             var _ = next.isTombstone() ? cache.remove(next.key()) : cache.put(next.key(), next);

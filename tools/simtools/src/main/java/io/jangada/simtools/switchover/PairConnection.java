@@ -239,7 +239,7 @@ final class PairConnection implements SourceConnection {
 
         private List<KeyValue> take(PairedMember member) {
             Store store = member.servedStore();
-            ResumedWatch watch = new ResumedWatch(store, nextRevision);
+            ResumedWatch watch = new ResumedWatch(() -> store, nextRevision).end();
             if (watch.isCompacted()) {
                 throw new StandbyException(
                         Kind.COMPACTED, "revision " + nextRevision + " is compacted");

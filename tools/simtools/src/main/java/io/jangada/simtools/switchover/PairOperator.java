@@ -7,6 +7,7 @@ import io.jangada.raft.Bytes;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.check.ViolationError;
 import io.jangada.sim.internal.cluster.SeparateClusters;
+import io.jangada.sim.internal.cluster.SimRun;
 import io.jangada.sim.internal.world.Fault;
 import io.jangada.simtools.operator.Accidents;
 import io.jangada.standby.follow.PromotionMode;
@@ -24,7 +25,9 @@ import java.util.function.BooleanSupplier;
  * Draws the standby's commands in any order and at either cluster, without waiting for the last
  * one. In the end it does what the manual says, and checks SW7.
  */
-final class PairOperator {
+public final class PairOperator {
+    private static final int CLIENTS = 3;
+    private static final int COMMANDS = 14;
     private static final long SECOND_NANOS = ClusterPair.SECOND_NANOS;
 
     /** Longer than a late request takes. */
@@ -49,6 +52,21 @@ final class PairOperator {
         choice = pair.run.choice("operator");
         accidents = new Accidents(pair.run.choice("accidents"));
         forces = choice.happens(0.5);
+    }
+
+    /** Runs two clusters, their clients and the operator who swaps their roles. */
+    public static void play(SimRun run) {
+        ClusterPair pair = new ClusterPair(run);
+        PairOperator operator = new PairOperator(pair);
+        operator.foundPrimary();
+        for (int number = 0; number < CLIENTS; number++) {
+            new PairClient(pair, number).scheduleRequest();
+        }
+        operator.startStandby();
+        for (int left = COMMANDS; left > 0; left--) {
+            operator.runCommand();
+        }
+        operator.settle();
     }
 
     void foundPrimary() {

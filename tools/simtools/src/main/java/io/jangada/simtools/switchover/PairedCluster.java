@@ -1,16 +1,14 @@
 package io.jangada.simtools.switchover;
 
 import io.jangada.kv.Result;
-import io.jangada.node.StateMachine;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.cluster.SeparateClusters;
 import io.jangada.sim.internal.cluster.SimWorld;
 import io.jangada.sim.internal.extension.DurableMachines;
 import io.jangada.sim.internal.world.Setup;
 import io.jangada.sim.world.Cluster;
-import io.jangada.sim.world.Workload;
+import io.jangada.simtools.load.ClientLoad;
 import io.jangada.simtools.load.EngineStorage;
-import io.jangada.simtools.standby.StandbyStorage;
 import io.jangada.standby.source.Source;
 import io.jangada.standby.source.SourceConnection;
 
@@ -21,7 +19,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** One cluster of a {@link ClusterPair}, and its means to reach the other. */
-final class PairedCluster implements Workload<Result>, Source {
+final class PairedCluster extends ClientLoad implements Source {
     private static final int COMMAND_BYTES_MAX = 32 << 10;
 
     final ClusterPair pair;
@@ -57,10 +55,8 @@ final class PairedCluster implements Workload<Result>, Source {
                 new DurableMachines<>(
                         world,
                         host ->
-                                new StandbyStorage(
-                                        new EngineStorage(
-                                                host,
-                                                database -> new PairedMember(this, database)))));
+                                EngineStorage.ofStandby(
+                                        host, database -> new PairedMember(this, database))));
     }
 
     void startAll() {
@@ -98,11 +94,6 @@ final class PairedCluster implements Workload<Result>, Source {
     }
 
     @Override
-    public StateMachine<Result> machine() {
-        throw new UnsupportedOperationException("the members run only on an engine");
-    }
-
-    @Override
     public long digest(Result result) {
         return result instanceof Result.Answer answer ? answer.revision() : 0;
     }
@@ -110,24 +101,6 @@ final class PairedCluster implements Workload<Result>, Source {
     /** The clients use both clusters, so they belong to the pair. */
     @Override
     public void start(Cluster<Result> cluster) {}
-
-    @Override
-    public void stop() {}
-
-    @Override
-    public boolean isIdle() {
-        return true;
-    }
-
-    @Override
-    public long acknowledged() {
-        return 0;
-    }
-
-    @Override
-    public @Nullable String check() {
-        return null;
-    }
 
     @Override
     public String toString() {

@@ -2,97 +2,36 @@ package io.jangada.simtools.switchover;
 
 import io.jangada.database.DurableDatabase;
 import io.jangada.kv.Result;
-import io.jangada.kv.store.ResultBudget;
 import io.jangada.kv.store.Store;
-import io.jangada.node.Outcome;
 import io.jangada.node.ReadMode;
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.internal.member.Member;
-import io.jangada.node.internal.runtime.Agent;
 import io.jangada.raft.Bytes;
-import io.jangada.raft.Standing;
 import io.jangada.sim.internal.cluster.HostProcess;
-import io.jangada.simtools.load.EngineDatabase;
-import io.jangada.simtools.load.SimThread;
-import io.jangada.simtools.standby.BackupShadow;
-import io.jangada.standby.follow.FollowContext;
-import io.jangada.standby.follow.SourceFollower;
-import io.jangada.standby.follow.SourceReadBarrier;
-import io.jangada.standby.follow.StandbyHost;
+import io.jangada.simtools.standby.StandbyMember;
 import io.jangada.standby.source.StandbyException;
-import io.jangada.standby.state.StandbyMachine;
 
 import org.jspecify.annotations.Nullable;
 
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
-/** One process of a member, assembled as the server does it. */
-final class PairedMember implements EngineDatabase.Checker, StandbyHost {
+/** One process of a member of either cluster, which also serves the other one as its source. */
+final class PairedMember extends StandbyMember {
     private static final Instant START_OF_RUN = Instant.parse("2027-01-01T00:00:00Z");
 
-    /** Longer than any run, so that a missing wake-up shows. */
-    private static final long IDLE_NANOS_MAX = Duration.ofDays(1).toNanos();
-
     final PairedCluster cluster;
-    final DurableDatabase database;
-    final StandbyMachine machine;
-    private final BackupShadow backup;
     private final List<Runnable> waitingWatches = new ArrayList<>();
-    private @Nullable Parts agents;
-
-    /** What runs beside the member. */
-    private final class Parts {
-        final HostProcess<Result> process;
-        final SimThread followerThread;
-        final SourceFollower follower;
-        final SourceReadBarrier barrier;
-
-        Parts(HostProcess<Result> process) {
-            this.process = process;
-            FollowContext context =
-                    new FollowContext(
-                            PairedMember.this,
-                            machine,
-                            cluster,
-                            process::clockNanos,
-                            () -> START_OF_RUN.plusNanos(cluster.pair.nowNanos()),
-                            cluster.choice::bits,
-                            cluster.pieceBytes);
-            followerThread =
-                    new SimThread(process, cluster.choice, () -> doWork(agents().follower));
-            SimThread barrierThread =
-                    new SimThread(process, cluster.choice, () -> doWork(agents().barrier));
-            follower = new SourceFollower(context, followerThread::wake);
-            barrier = new SourceReadBarrier(context, barrierThread::wake);
-        }
-    }
 
     PairedMember(PairedCluster cluster, DurableDatabase database) {
+        super(database);
         this.cluster = cluster;
-        this.database = database;
-        this.machine = new StandbyMachine(database);
-        this.backup = new BackupShadow(database);
-    }
-
-    private static long doWork(Agent agent) {
-        return agent.doWork() ? 0 : agent.patience(IDLE_NANOS_MAX);
-    }
-
-    private Parts agents() {
-        return Objects.requireNonNull(agents);
-    }
-
-    SourceFollower follower() {
-        return agents().follower;
     }
 
     Member<Result> member() {
-        return agents().process.member();
+        return process().member();
     }
 
     boolean isRunning() {
@@ -101,7 +40,7 @@ final class PairedMember implements EngineDatabase.Checker, StandbyHost {
 
     /** Runs {@code work} in this process, unless that ends first. */
     void execute(Runnable work) {
-        agents().process.after(1, work);
+        process().after(1, work);
     }
 
     void afterNextBatch(Runnable watch) {
@@ -147,7 +86,7 @@ final class PairedMember implements EngineDatabase.Checker, StandbyHost {
                     requireCopy();
                     CompletableFuture<Void> done = new CompletableFuture<>();
                     if (hasSource()) {
-                        agents().barrier.await(failure -> finish(done, failure));
+                        barrier().await(failure -> finish(done, failure));
                     } else {
                         done.complete(null);
                     }
@@ -166,9 +105,13 @@ final class PairedMember implements EngineDatabase.Checker, StandbyHost {
 
     @Override
     public void onStarted(HostProcess<Result> process) {
-        agents = new Parts(process);
         cluster.members.add(this);
-        agents.followerThread.wake();
+        startAgents(
+                process,
+                cluster,
+                () -> START_OF_RUN.plusNanos(cluster.pair.nowNanos()),
+                cluster.choice,
+                cluster.pieceBytes);
     }
 
     @Override
@@ -178,46 +121,16 @@ final class PairedMember implements EngineDatabase.Checker, StandbyHost {
 
     @Override
     public Result apply(long index, Bytes command) {
-        Result result =
-                backup.apply(
-                        cluster.world::report,
-                        index,
-                        command,
-                        () -> machine.apply(index, command, ResultBudget.unlimited()));
+        Result result = applyWithBackup(cluster.world::report, index, command);
         cluster.pair.oracle.onApplied(this, index, command, result);
         return result;
     }
 
     @Override
     public void applied(long index) {
-        if (agents != null) {
-            agents.followerThread.wake();
-            agents.barrier.onApplied();
-            waitingWatches.forEach(this::execute);
-            waitingWatches.clear();
-        }
-    }
-
-    @Override
-    public void onRestoreEnded() {
-        backup.discard();
-        applied(0);
-    }
-
-    @Override
-    public long leaderTerm() {
-        var status = member().status();
-        return status.role() == Standing.LEADER ? status.currentTerm() : 0;
-    }
-
-    @Override
-    public int clusterVersion() {
-        return member().clusterVersion();
-    }
-
-    @Override
-    public long quotaBytes() {
-        return Long.MAX_VALUE;
+        super.applied(index);
+        waitingWatches.forEach(this::execute);
+        waitingWatches.clear();
     }
 
     @Override
@@ -228,10 +141,5 @@ final class PairedMember implements EngineDatabase.Checker, StandbyHost {
     @Override
     public String clientUrls() {
         return cluster.name;
-    }
-
-    @Override
-    public CompletableFuture<Outcome<Result>> propose(Bytes command) {
-        return member().propose(command);
     }
 }

@@ -112,15 +112,7 @@ record FakeRepository(Path root, Path classes) {
 
     static Mutant mutant(MutantEngine engine, String argument, long seed, SourceEdit... edits) {
         return new Mutant(
-                "M1",
-                "another limit",
-                "M1",
-                List.of("I8"),
-                engine,
-                argument,
-                seed,
-                edits.length == 0 ? "nothing to break" : null,
-                List.of(edits));
+                "M1", "another limit", "M1", List.of("I8"), engine, argument, seed, List.of(edits));
     }
 
     static SourceEdit limit(String to) {

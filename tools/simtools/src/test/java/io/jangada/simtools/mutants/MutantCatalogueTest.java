@@ -19,12 +19,10 @@ class MutantCatalogueTest {
     void everyMutantApplies() throws IOException, InvalidMutantException {
         List<Mutant> mutants = MutantCatalogue.read(ROOT);
         for (Mutant mutant : mutants) {
-            assertThat(MutantCatalogue.mutatedSources(ROOT, mutant).isEmpty())
-                    .as(mutant.id())
-                    .isEqualTo(mutant.skipReason() != null);
+            assertThat(MutantCatalogue.mutatedSources(ROOT, mutant)).as(mutant.id()).isNotEmpty();
         }
         assertThat(mutants).extracting(Mutant::id).contains("M1", "M22", "X1", "X9", "bug-14");
-        assertThat(mutants).filteredOn(each -> each.skipReason() == null).hasSizeGreaterThan(35);
+        assertThat(mutants).hasSizeGreaterThan(35);
     }
 
     /** Every rule that a mutant breaks must be in the list of rules, or be a mutant itself. */
@@ -46,7 +44,7 @@ class MutantCatalogueTest {
     void sortsMutantsByPrefixAndNumber(@TempDir Path folder)
             throws IOException, InvalidMutantException {
         Path mutants = Files.createDirectories(folder.resolve(MutantCatalogue.FOLDER));
-        String text = "title: t\nbreaks: b\nkiller: I1\nengine: sim\nwaits: w\n";
+        String text = "title: t\nbreaks: b\nkiller: I1\nengine: sim\n\n@@ A.java\n---\na\n+++\nb\n";
         for (String id : List.of("bug-10", "X2", "M10", "bug-9", "M9")) {
             Files.writeString(mutants.resolve(id + ".txt"), text);
         }

@@ -25,10 +25,8 @@ class MutantCompilerTest {
                 new MutantCompiler(
                         MutantCatalogueTest.ROOT, System.getProperty("java.class.path"))) {
             for (Mutant mutant : MutantCatalogue.read(MutantCatalogueTest.ROOT)) {
-                if (mutant.skipReason() == null) {
-                    compiler.check(mutant);
-                    checked++;
-                }
+                compiler.check(mutant);
+                checked++;
             }
         }
         assertThat(checked).isGreaterThan(35);

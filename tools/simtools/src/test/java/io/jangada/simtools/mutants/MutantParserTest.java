@@ -49,7 +49,6 @@ class MutantParserTest {
                                 MutantEngine.SIM,
                                 "power cut",
                                 17,
-                                null,
                                 List.of(
                                         new SourceEdit(
                                                 "raft/A.java", "one();\n    two();", "two();"),
@@ -58,19 +57,12 @@ class MutantParserTest {
     }
 
     @Test
-    void parsesSkippedMutant() throws InvalidMutantException {
-        Mutant mutant = MutantParser.parse("M4", HEAD + "waits: there is no such thing yet\n");
-        assertThat(mutant.skipReason()).isEqualTo("there is no such thing yet");
-        assertThat(mutant.edits()).isEmpty();
-    }
-
-    @Test
     void rejectsMalformedFiles() {
         String edit = "\n@@ a/A.java\n---\nfind\n+++\nput\n";
-        String editsOrWaits = "it must have either edits or a waits header";
+
         String incomplete = "a replacement needs @@ PATH, ---, a text to find and +++";
-        assertRejected(HEAD, editsOrWaits);
-        assertRejected(HEAD + "waits: for rain\n" + edit, editsOrWaits);
+        assertRejected(HEAD, "it has no edits");
+
         assertRejected(HEAD.replace("title", "tittle") + edit, "unknown header line \"tittle:");
         assertRejected(HEAD.replaceFirst("title.*\n", "") + edit, "the header title is missing");
         assertRejected(HEAD + "title: again\n" + edit, "title is given twice");

@@ -101,21 +101,15 @@ class MutantRunnerTest {
     }
 
     @Test
-    void skipsMutantWithMissingFeatureOrEngine() throws IOException, InterruptedException {
-        MutantResult nothing = run(LIMITS, FakeRepository.mutant("calm")).getFirst();
-        assertThat(nothing.verdict()).isEqualTo(new MutantVerdict.Skipped("nothing to break"));
+    void missingEngineIsNotAKill() throws IOException, InterruptedException {
+
         MutantResult engine =
                 run(
                                 LIMITS,
                                 FakeRepository.mutant(
                                         MutantEngine.EXPLORE, "", 0, FakeRepository.limit("4")))
                         .getFirst();
-        assertThat(engine.verdict())
-                .isEqualTo(
-                        new MutantVerdict.Skipped(
-                                "the engine's class or method is missing: "
-                                        + io.jangada.simtools.explore.ModelCheckerEntryPoint.class
-                                                .getName()));
+        assertThat(engine.verdict()).isInstanceOf(MutantVerdict.Broken.class);
     }
 
     @Test
@@ -182,9 +176,9 @@ class MutantRunnerTest {
                         "M2", "two", "I9", new MutantVerdict.Killed("I1", "I1 seed 30: so", 30, 0));
         MutantResult survived =
                 new MutantResult("X3", "t".repeat(70), "I9", new MutantVerdict.Survived(100, 0));
-        MutantResult waiting =
-                new MutantResult("M4", "four", "I9", new MutantVerdict.Skipped("for rain"));
-        assertThat(MutantTable.lines(List.of(none, killed, other, survived, waiting)))
+        MutantResult broken =
+                new MutantResult("M4", "four", "I9", new MutantVerdict.Broken("no such text"));
+        assertThat(MutantTable.lines(List.of(none, killed, other, survived, broken)))
                 .containsExactly(
                         "mutant  inserted bug"
                                 + " ".repeat(50)
@@ -193,11 +187,11 @@ class MutantRunnerTest {
                         "M1      one" + " ".repeat(59) + "I9, I10   I10                3      0.2",
                         "M2      two" + " ".repeat(59) + "I9        I1 unexpected     30      0.0",
                         "X3      " + "t".repeat(59) + "…  I9        SURVIVED         100      0.0",
-                        "M4      four" + " ".repeat(58) + "I9        skipped",
+                        "M4      four" + " ".repeat(58) + "I9        BROKEN",
                         "",
                         "X3 SURVIVED: " + "t".repeat(70),
-                        "M4 is skipped: for rain",
-                        "2 of 3 killed, 1 survived, 0 broken, 1 skipped; seeds to kill: median 30,"
+                        "M4 is broken: no such text",
+                        "2 of 4 killed, 1 survived, 1 broken; seeds to kill: median 30,"
                                 + " maximum 30");
     }
 

@@ -54,7 +54,7 @@ final class StaleReadDetector extends KeyValueLoad {
         cluster.<Boolean>read(
                 member,
                 machine -> {
-                    long revision = KeyValueLoad.revision(machine);
+                    long revision = KeyValueLoad.store(machine).revision();
                     return reads.add(new ObservedRead(invoked, member, cluster.now(), revision));
                 },
                 ignored -> {});

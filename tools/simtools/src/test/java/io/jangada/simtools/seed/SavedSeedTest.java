@@ -15,7 +15,7 @@ import java.util.List;
 /** Tests the parser of seed files, and that seeds keep their meaning within a generator version. */
 final class SavedSeedTest {
     @Test
-    void parsesFamiliesAndSeeds() throws SavedSeed.UnusableSeedException {
+    void parsesFamiliesAndSeeds() {
         assertThat(
                         SavedSeed.parse(
                                 List.of(
@@ -37,7 +37,7 @@ final class SavedSeedTest {
     })
     void explainsUnusableFile(String line, String why) {
         assertThatThrownBy(() -> SavedSeed.parse(List.of("# first", line)))
-                .isInstanceOf(SavedSeed.UnusableSeedException.class)
+                .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageStartingWith(why);
     }
 

@@ -71,7 +71,7 @@ final class SeedRunnerTest {
 
     /** Every seed that ever failed runs at the length at which it failed. */
     @Test
-    void regressionSeedsPass() throws IOException, SavedSeed.UnusableSeedException {
+    void regressionSeedsPass() throws IOException {
         int tried = 0;
         try (InputStream file = SeedRunnerTest.class.getResourceAsStream("/seeds.txt")) {
             String text = new String(Objects.requireNonNull(file).readAllBytes(), UTF_8);

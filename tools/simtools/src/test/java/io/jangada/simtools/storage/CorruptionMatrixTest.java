@@ -17,7 +17,7 @@ final class CorruptionMatrixTest {
     @Test
     @Tag("slow")
     void clustersRecoverOrNameALostEntry() {
-        check(new CorruptionMatrix(), 4096);
+        check(new CorruptionMatrix(1), 4096);
     }
 
     private static void check(CorruptionMatrix matrix, int combinations) {
@@ -32,7 +32,7 @@ final class CorruptionMatrixTest {
 
     @Test
     void coversAllCombinations() {
-        CorruptionMatrix matrix = new CorruptionMatrix();
+        CorruptionMatrix matrix = new CorruptionMatrix(1);
         assertThat(matrix.parts()).hasSize(3 * 4096);
         int recoverable = 0;
         for (int combination = 0; combination < 4096; combination++) {

@@ -1,5 +1,6 @@
 package io.jangada.simtools.explore.invariant;
 
+import io.jangada.sim.check.Violation;
 import io.jangada.simtools.explore.model.ClusterModelState;
 import io.jangada.simtools.explore.model.HistoryVariables;
 import io.jangada.simtools.explore.model.InitialState;
@@ -28,11 +29,11 @@ public enum StateInvariant {
     Q2;
 
     /** Returns the first violation, or null. */
-    public static @Nullable ModelViolation checkAll(ClusterModelState world) {
+    public static @Nullable Violation checkAll(ClusterModelState world) {
         for (StateInvariant each : values()) {
             String description = each.check(world);
             if (description != null) {
-                return new ModelViolation(each.name(), description);
+                return new Violation(each.name(), description);
             }
         }
         return null;

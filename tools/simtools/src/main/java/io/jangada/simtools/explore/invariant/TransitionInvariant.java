@@ -3,6 +3,7 @@ package io.jangada.simtools.explore.invariant;
 import io.jangada.node.internal.wire.PeerMessage;
 import io.jangada.raft.Message;
 import io.jangada.raft.internal.Output;
+import io.jangada.sim.check.Violation;
 import io.jangada.simtools.explore.model.ClusterModelState;
 import io.jangada.simtools.explore.model.InitialState;
 import io.jangada.simtools.explore.model.ModelFeature;
@@ -29,11 +30,11 @@ public enum TransitionInvariant {
     Q3;
 
     /** Returns the first violation, or null. */
-    public static @Nullable ModelViolation checkAll(ServerTransition turn) {
+    public static @Nullable Violation checkAll(ServerTransition turn) {
         for (TransitionInvariant each : values()) {
             String description = each.check(turn);
             if (description != null) {
-                return new ModelViolation(each.name(), description);
+                return new Violation(each.name(), description);
             }
         }
         return null;

@@ -7,7 +7,6 @@ import io.jangada.sim.check.Violation;
 import io.jangada.sim.internal.script.ScriptStep;
 import io.jangada.sim.internal.script.StepScript;
 import io.jangada.sim.internal.script.ViolationReport;
-import io.jangada.simtools.explore.invariant.ModelViolation;
 import io.jangada.simtools.explore.model.ModelBounds;
 import io.jangada.simtools.explore.model.ModelDisk;
 import io.jangada.simtools.explore.model.ModelFeature;
@@ -83,14 +82,13 @@ final class CounterexampleBuilder {
     }
 
     /** Formats the events of {@link #replay}: as a scenario if scripts have all of its moves. */
-    List<String> format(ModelViolation violation) {
+    List<String> format(Violation violation) {
         if (bounds.feature() != ModelFeature.REPLICATION) {
             return listEvents();
         }
         StepScript script =
                 new StepScript(bounds.servers(), StepScript.DEFAULT_SETTINGS, false, steps);
-        return ViolationReport.lines(
-                script, new Violation(violation.invariant(), violation.description()));
+        return ViolationReport.lines(script, violation);
     }
 
     private List<String> listEvents() {

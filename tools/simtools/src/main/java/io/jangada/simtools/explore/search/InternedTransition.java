@@ -1,6 +1,6 @@
 package io.jangada.simtools.explore.search;
 
-import io.jangada.simtools.explore.invariant.ModelViolation;
+import io.jangada.sim.check.Violation;
 import io.jangada.simtools.explore.model.ServerTransition;
 
 import org.jspecify.annotations.Nullable;
@@ -23,4 +23,4 @@ record InternedTransition(
         boolean idle,
         Set<String> probes,
         @Nullable ServerTransition forHistory,
-        @Nullable ModelViolation violation) {}
+        @Nullable Violation violation) {}

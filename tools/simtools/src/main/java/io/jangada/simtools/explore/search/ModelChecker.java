@@ -1,7 +1,7 @@
 package io.jangada.simtools.explore.search;
 
+import io.jangada.sim.check.Violation;
 import io.jangada.simtools.explore.invariant.CommitRuleInvariant;
-import io.jangada.simtools.explore.invariant.ModelViolation;
 import io.jangada.simtools.explore.invariant.StateInvariant;
 import io.jangada.simtools.explore.model.ClusterModelState;
 import io.jangada.simtools.explore.model.ModelBounds;
@@ -54,7 +54,7 @@ public final class ModelChecker {
     private long parent;
     private boolean moved;
     private int lastOrdinal;
-    private @Nullable ModelViolation violation;
+    private @Nullable Violation violation;
     private Consumer<ClusterModelState> observer = world -> {};
 
     public ModelChecker(ModelBounds bounds, Reductions requested) {
@@ -119,7 +119,7 @@ public final class ModelChecker {
         ServerTransition turn = effect.forHistory();
         if (violation == null && turn != null && turn.advancesCommit()) {
             String description = CommitRuleInvariant.check(turn, world(next));
-            violation = description == null ? null : new ModelViolation("I8", description);
+            violation = description == null ? null : new Violation("I8", description);
         }
         if (violation == null) {
             int[] names = symmetry.normalize(next);
@@ -164,7 +164,7 @@ public final class ModelChecker {
     }
 
     private ModelCheckResult outcome(int depth) {
-        ModelViolation found = violation;
+        Violation found = violation;
         Supplier<List<String>> counterexample = List::of;
         int length = 0;
         if (found != null) {
@@ -184,7 +184,7 @@ public final class ModelChecker {
                 recoveryChecks,
                 found == null && frontier.count() == 0,
                 found == null ? null : found.invariant(),
-                found == null ? "" : found.description(),
+                found == null ? "" : found.sentence(),
                 length,
                 counterexample,
                 missedGoals);

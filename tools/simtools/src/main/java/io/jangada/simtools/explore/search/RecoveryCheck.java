@@ -1,6 +1,6 @@
 package io.jangada.simtools.explore.search;
 
-import io.jangada.simtools.explore.invariant.ModelViolation;
+import io.jangada.sim.check.Violation;
 import io.jangada.simtools.explore.model.ClusterModelState;
 import io.jangada.simtools.explore.model.InitialState;
 import io.jangada.simtools.explore.model.ModelFeature;
@@ -28,7 +28,7 @@ final class RecoveryCheck {
     private final int count;
     private final int[] serverStates;
     private final ArrayDeque<Integer> inFlight = new ArrayDeque<>();
-    private @Nullable ModelViolation failure;
+    private @Nullable Violation failure;
 
     /** One event of the continuation, with the interned state that the server had before it. */
     record Event(int server, int serverState, int event) {}
@@ -49,7 +49,7 @@ final class RecoveryCheck {
     /**
      * Runs the continuation from {@code state} and returns the violation, or null if it recovers.
      */
-    @Nullable ModelViolation check(PackedState state) {
+    @Nullable Violation check(PackedState state) {
         begin(state);
         for (int i = state.messagesStart(); i < state.size; i++) {
             inFlight.add(state.numbers[i]);
@@ -71,7 +71,7 @@ final class RecoveryCheck {
      * Checks QU3: even if every message in flight is lost and no server campaigns, a server stays
      * quiet only with a leader that all servers follow.
      */
-    @Nullable ModelViolation checkQuietServers(PackedState state) {
+    @Nullable Violation checkQuietServers(PackedState state) {
         begin(state);
         reconnect(state);
         for (int round = 0; round < count && hasQuietServer(); round++) {
@@ -81,7 +81,7 @@ final class RecoveryCheck {
                 && hasQuietServer()
                 && !hasRecovered(servers.histories.value(state.history()).committed())) {
             failure =
-                    new ModelViolation(
+                    new Violation(
                             "QU3", "a server stays quiet without a leader that all servers follow");
         }
         return failure;
@@ -179,10 +179,10 @@ final class RecoveryCheck {
     private void step(int server, int event) {
         events.add(new Event(server, serverStates[server], event));
         InternedTransition effect = servers.effect(serverStates[server], event);
-        ModelViolation broken = effect.violation();
+        Violation broken = effect.violation();
         if (broken != null) {
-            String description = broken.description() + ", during the fault-free continuation";
-            failure = new ModelViolation(broken.invariant(), description);
+            String description = broken.sentence() + ", during the fault-free continuation";
+            failure = new Violation(broken.invariant(), description);
             return;
         }
         serverStates[server] = effect.next();
@@ -193,7 +193,7 @@ final class RecoveryCheck {
 
     private void fail(String description) {
         if (failure == null) {
-            failure = new ModelViolation(NAME, description);
+            failure = new Violation(NAME, description);
         }
     }
 

@@ -1,7 +1,7 @@
 package io.jangada.simtools.explore.search;
 
 import io.jangada.raft.Message;
-import io.jangada.simtools.explore.invariant.ModelViolation;
+import io.jangada.sim.check.Violation;
 import io.jangada.simtools.explore.invariant.TransitionInvariant;
 import io.jangada.simtools.explore.model.HistoryVariables;
 import io.jangada.simtools.explore.model.ModelBounds;
@@ -81,7 +81,7 @@ final class ServerTransitions {
         ServerTransition transition = transition(states.value(serverState), event);
         int next = states.intern(transition.after());
         int[] sent = transition.sent().stream().mapToInt(messages::intern).toArray();
-        ModelViolation violation = TransitionInvariant.checkAll(transition);
+        Violation violation = TransitionInvariant.checkAll(transition);
         return new InternedTransition(
                 next,
                 sent,

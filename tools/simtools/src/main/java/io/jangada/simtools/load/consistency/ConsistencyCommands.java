@@ -1,5 +1,7 @@
 package io.jangada.simtools.load.consistency;
 
+import static io.jangada.simtools.load.ClientLoad.encode;
+
 import io.jangada.database.Commands;
 import io.jangada.kv.Command;
 import io.jangada.kv.Compact;
@@ -17,7 +19,6 @@ import io.jangada.kv.auth.AuthCommand;
 import io.jangada.kv.auth.Permission;
 import io.jangada.raft.Bytes;
 import io.jangada.sim.chance.Choice;
-import io.jangada.simtools.load.database.ModelProposal;
 
 import java.nio.ByteBuffer;
 import java.util.Collections;
@@ -94,10 +95,6 @@ final class ConsistencyCommands {
             case LEASE_UPKEEP -> encode(leaseUpkeep());
             case AUTH -> Commands.encode(auth());
         };
-    }
-
-    private static Bytes encode(Command command) {
-        return Commands.encode(command, ModelProposal.QUOTA_BYTES);
     }
 
     private Put put(Key key) {

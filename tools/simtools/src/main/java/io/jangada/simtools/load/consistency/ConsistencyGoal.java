@@ -49,7 +49,7 @@ final class ConsistencyGoal implements HealingGoal {
             if (replica.host().isLeader()) {
                 configuration = replica.host().members();
             }
-            StoreCensus.Group group = census.add(id, replica.contents());
+            StoreCensus.Group group = census.add(id, StoreContents.of(replica.database));
             if (!replica.host().isExcusedFromRebuild()) {
                 groups.put(id, group);
             }

@@ -64,7 +64,7 @@ final class ConsistencyHost implements CheckHost {
     private boolean hashing;
 
     /** Whether this process has built the whole store from the log, without a fault. */
-    private boolean faithful;
+    boolean faithful;
 
     private boolean excusedFromRebuild;
 
@@ -81,7 +81,7 @@ final class ConsistencyHost implements CheckHost {
         this.process = process;
         this.database = database;
         this.verdictCheck = new VerdictCheck(process.id(), load.censuses, reporter);
-        CheckPolicy policy = drawPolicy(choice, load.electionTimeoutNanos());
+        CheckPolicy policy = drawPolicy(choice, load.setup.core().electionTimeoutMin());
         this.checker =
                 new ConsistencyChecker(
                         process.id(), policy, persistent.savedAlarm, process.clockNanos());
@@ -122,10 +122,6 @@ final class ConsistencyHost implements CheckHost {
 
     ConsistencyChecker checker() {
         return checker;
-    }
-
-    void setFaithful(boolean faithful) {
-        this.faithful = faithful;
     }
 
     /** Whether the member was outvoted in a situation in which a rebuild cannot succeed. */
@@ -269,7 +265,7 @@ final class ConsistencyHost implements CheckHost {
         }
         // The majority has diverged. Without writes, the member never compacts the log that it
         // replays.
-        if (load.isIdle() && faithful && persistent.discardedFaithfulStore) {
+        if (load.isStopped() && faithful && persistent.discardedFaithfulStore) {
             return ConsistencyCase.REBUILD_REPEATS_OWN_LOG;
         }
         return null;

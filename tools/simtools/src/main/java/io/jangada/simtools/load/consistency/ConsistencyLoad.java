@@ -3,7 +3,6 @@ package io.jangada.simtools.load.consistency;
 import io.jangada.database.consistency.ConsistencyChecker;
 import io.jangada.kv.Result;
 import io.jangada.node.Outcome;
-import io.jangada.node.StateMachine;
 import io.jangada.raft.ServerId;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.chance.KeyedRandom;
@@ -34,7 +33,7 @@ public final class ConsistencyLoad extends ClientLoad {
     /** The share of the runs in which stores diverge. */
     private static final double DIVERGING_RUNS = 0.8;
 
-    private final Setup setup;
+    final Setup setup;
     private final Choice choice;
     private final boolean diverges;
     private final ConsistencyCommands commands;
@@ -72,11 +71,6 @@ public final class ConsistencyLoad extends ClientLoad {
                 host,
                 database -> new DivergingReplica(this, persistent, database, host.choice()),
                 diverges);
-    }
-
-    @Override
-    public StateMachine<Result> machine() {
-        throw new UnsupportedOperationException("the consistency workload needs a storage engine");
     }
 
     /** The results of a store that has diverged differ. */
@@ -133,11 +127,6 @@ public final class ConsistencyLoad extends ClientLoad {
         }
     }
 
-    @Override
-    public boolean isIdle() {
-        return isStopped();
-    }
-
     /**
      * From now on the checkers' proposals are lost, because the last steps of L1 allow no write.
      */
@@ -147,9 +136,5 @@ public final class ConsistencyLoad extends ClientLoad {
 
     boolean hasEnded() {
         return ended;
-    }
-
-    long electionTimeoutNanos() {
-        return setup.core().electionTimeoutMin();
     }
 }

@@ -19,7 +19,7 @@ import java.util.Objects;
 final class DivergingReplica implements EngineDatabase.Checker {
     private final ConsistencyLoad load;
     private final ConsistencyHost.Persistent persistent;
-    private final DurableDatabase database;
+    final DurableDatabase database;
     private final Choice choice;
     private @Nullable ConsistencyHost host;
     private long appliedIndex;
@@ -44,10 +44,6 @@ final class DivergingReplica implements EngineDatabase.Checker {
         return appliedIndex;
     }
 
-    StoreContents contents() {
-        return StoreContents.of(database);
-    }
-
     @Override
     public void onOpened(long index) {
         openedEmpty = index == 0;
@@ -56,7 +52,7 @@ final class DivergingReplica implements EngineDatabase.Checker {
     @Override
     public void onStarted(HostProcess<Result> process) {
         host = new ConsistencyHost(load, persistent, process, database, choice);
-        host.setFaithful(openedEmpty);
+        host.faithful = openedEmpty;
         load.running.put(process.id(), this);
     }
 
@@ -74,7 +70,7 @@ final class DivergingReplica implements EngineDatabase.Checker {
         } else {
             Bytes command = load.injector.commandFor(host().id(), index, entry);
             if (!ConsistencyCommands.command(entry).equals(command)) {
-                host().setFaithful(false);
+                host().faithful = false;
             }
             if (command != null) {
                 database.applyWithoutResult(index, command);

@@ -11,7 +11,6 @@ import io.jangada.sim.internal.seed.LoadSize;
 import io.jangada.sim.internal.world.HealingGoal;
 import io.jangada.sim.world.Cluster;
 import io.jangada.simtools.load.ClientLoad;
-import io.jangada.simtools.load.DatabaseCase;
 import io.jangada.simtools.load.EngineStorage;
 
 import org.jspecify.annotations.Nullable;
@@ -42,11 +41,6 @@ public final class DatabaseLoad extends ClientLoad implements StoreWorkload<Resu
      */
     public DatabaseLoad(LoadSize size) {
         this.size = size;
-    }
-
-    /** The names under which this workload counts situations in a run's coverage. */
-    public static List<String> cases() {
-        return DatabaseCase.labels();
     }
 
     @Override

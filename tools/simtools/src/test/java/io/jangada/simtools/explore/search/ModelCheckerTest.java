@@ -3,9 +3,9 @@ package io.jangada.simtools.explore.search;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.sim.check.Violation;
 import io.jangada.simtools.explore.ModelCheckerEntryPoint;
 import io.jangada.simtools.explore.ModelSizes;
-import io.jangada.simtools.explore.invariant.ModelViolation;
 import io.jangada.simtools.explore.model.ClusterModelState;
 import io.jangada.simtools.explore.model.ModelBounds;
 import io.jangada.simtools.explore.model.MoveKind;
@@ -144,7 +144,7 @@ final class ModelCheckerTest {
         ModelBounds bounds = ModelBounds.parse("feature=read terms=2");
         var builder = new CounterexampleBuilder(new ServerTransitions(bounds, Reductions.ALL));
         builder.replay(new int[] {1}, 1, List.of());
-        assertThat(String.join("\n", builder.format(new ModelViolation("I18", ""))))
+        assertThat(String.join("\n", builder.format(new Violation("I18", ""))))
                 .containsSubsequence(
                         "1 LEADER term 1",
                         "STEP_DOWN at 1",

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.sim.internal.seed.SceneGenerator;
 import io.jangada.sim.seed.Family;
 import io.jangada.sim.world.World;
+import io.jangada.simtools.load.DatabaseCase;
 import io.jangada.simtools.seed.WorkloadKind;
 
 import org.junit.jupiter.api.Tag;
@@ -52,7 +53,7 @@ final class DatabaseLoadTest {
     @Test
     @Tag("slow")
     void reachesEveryCaseThatItCounts() {
-        List<String> unreached = new ArrayList<>(DatabaseLoad.cases());
+        List<String> unreached = new ArrayList<>(DatabaseCase.labels());
         for (long seed = 1; seed <= 200 && !unreached.isEmpty(); seed++) {
             World.Run run = run(seed % 2 == 0 ? Family.SWARM : Family.OUTDATED, seed);
             assertThat(run.violation()).as("seed %d", seed).isNull();
