@@ -2,8 +2,10 @@ package io.jangada.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.node.ClusterVersion;
+import io.jangada.node.Image;
 import io.jangada.node.session.RequestId;
 import io.jangada.testing.Await;
 
@@ -12,15 +14,50 @@ import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.function.LongPredicate;
 
 /** Backups of running members, and the clusters that are restored from them. */
 @Tag("long")
 final class BackupRestoreTest extends ClusterTestBase {
     private static final Duration SHORT = Duration.ofSeconds(1);
+
+    @Test
+    void backupThatCannotBeReadBackReplacesNoOlderOne() throws IOException {
+        Path folder = Files.createDirectory(root.resolve("backups"));
+        Counter damaging =
+                new Counter() {
+                    @Override
+                    public Image snapshot() {
+                        Image state = Objects.requireNonNull(super.snapshot());
+                        return () -> {
+                            damagePartialFiles(folder);
+                            return state.next();
+                        };
+                    }
+                };
+        RaftNode<Long> node = cluster.start(cluster.withFounders(cluster.builder(1, damaging), 1));
+        cluster.add(1, 5);
+        Path file = Files.writeString(folder.resolve("backup"), "older");
+
+        assertThatThrownBy(() -> node.backup(file)).hasMessageContaining("cannot be read back");
+        assertThat(file).hasContent("older");
+        assertThat(folder.toFile().list()).containsExactly("backup");
+    }
+
+    private static void damagePartialFiles(Path folder) {
+        try (var files = Files.newDirectoryStream(folder, "*.part")) {
+            for (Path partial : files) {
+                Files.write(partial, new byte[4096]);
+            }
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
 
     @Test
     void restoredClusterHasTheStateAndRefusesOldMembersAndSessions() throws IOException {

@@ -92,8 +92,8 @@ record ResourceFlags(Flags flags, List<String> warnings) {
         long restorableGib = Math.ceilDiv(Seed.STATE_BYTES_MAX, 1L << 30);
         if (wanted < 0 || wanted > restorableGib << 30) {
             warnings.add(
-                    ("--quota-backend-bytes %d lets the store grow beyond %d GiB, and snapshot"
-                                    + " restore refuses a backup of more than that")
+                    ("--quota-backend-bytes %d lets the store grow beyond %d GiB, and such"
+                                    + " a store cannot be backed up")
                             .formatted(wanted, restorableGib));
         }
         return wanted < 0 ? ClusterQuota.NONE : wanted;

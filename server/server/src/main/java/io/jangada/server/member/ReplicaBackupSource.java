@@ -140,6 +140,11 @@ final class ReplicaBackupSource implements BackupSource {
     }
 
     @Override
+    public long storeBytes() {
+        return replica.store().bytes();
+    }
+
+    @Override
     public long leaderTerm() {
         Status status = replica.publishedStatus();
         return status.leader() == null ? 0 : status.currentTerm();

@@ -25,6 +25,7 @@ final class BackupMember implements BackupSource {
     boolean isIsolated;
 
     long applied;
+    long storeBytes;
     BackupUploader uploader;
 
     /** What the member finds under the target's name when it starts; null for the shared one. */
@@ -161,6 +162,11 @@ final class BackupMember implements BackupSource {
     @Override
     public boolean isLeader() {
         return equals(cluster.leader);
+    }
+
+    @Override
+    public long storeBytes() {
+        return storeBytes;
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.jangada.backup.archive.timeline.Timeline;
 import io.jangada.backup.archive.upload.BackupAge;
 import io.jangada.backup.archive.upload.BackupStatus;
 import io.jangada.backup.archive.upload.BackupUploader.Schedule;
+import io.jangada.node.Seed;
 import io.jangada.sim.internal.chance.KeyedRandom;
 import io.jangada.sim.internal.cluster.SimRun;
 
@@ -273,6 +274,18 @@ final class BackupOwnershipTest {
 
         assertThat(request).isCompleted();
         assertRestores(original, timeline);
+    }
+
+    @Test
+    void saveFailsWhileTheStoreIsTooLargeForARestore() {
+        original.put("first", "");
+        BackupMember member = original.members.getFirst();
+        member.uploader.setWakes(member.uploader::doWork, member::runJobs);
+
+        member.storeBytes = Seed.STATE_BYTES_MAX + 1;
+        assertThat(member.uploader.save()).isCompletedExceptionally();
+        member.storeBytes--;
+        assertThat(member.uploader.save()).isCompleted();
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.jangada.embedded.internal.member;
 
 import io.jangada.node.Image;
+import io.jangada.node.Seed;
 import io.jangada.raft.Bytes;
 
 import org.jspecify.annotations.Nullable;
@@ -10,7 +11,10 @@ import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
 
-/** Reads the state machine's snapshot through a {@link BlockingCall}, and reports its failures. */
+/**
+ * Reads the state machine's snapshot through a {@link BlockingCall}, and reports its failures. It
+ * fails once the state is too large for a restore.
+ */
 final class BackupImage implements Image {
     /** Small chunks are read together, because each call changes threads twice. */
     private static final int BATCH_BYTES = 64 << 10;
@@ -20,6 +24,7 @@ final class BackupImage implements Image {
     private final Consumer<Throwable> onFailure;
     private final ArrayDeque<Bytes> chunks = new ArrayDeque<>();
     private boolean more = true;
+    private long stateBytes;
 
     BackupImage(Image image, BlockingCall call, Consumer<Throwable> onFailure) {
         this.image = image;
@@ -32,7 +37,13 @@ final class BackupImage implements Image {
         if (chunks.isEmpty() && more) {
             more = call.callMachine("Image.next or SnapshotWriter.writeTo", this::readBatch);
         }
-        return chunks.poll();
+        Bytes chunk = chunks.poll();
+        stateBytes += chunk == null ? 0 : chunk.size();
+        if (stateBytes > Seed.STATE_BYTES_MAX) {
+            String cause = "the state is larger than the 64 GiB that a restore takes";
+            throw new UncheckedIOException(cause, new IOException(cause));
+        }
+        return chunk;
     }
 
     /** Returns false at the end of the snapshot. */

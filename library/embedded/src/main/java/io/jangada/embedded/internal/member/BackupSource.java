@@ -4,8 +4,11 @@ import io.jangada.embedded.BackupInfo;
 import io.jangada.embedded.FailureReason;
 import io.jangada.embedded.RaftException;
 import io.jangada.embedded.internal.Arguments;
+import io.jangada.embedded.internal.backup.BackupReader;
 import io.jangada.embedded.internal.backup.BackupSummary;
 import io.jangada.embedded.internal.backup.BackupWriter;
+import io.jangada.embedded.internal.backup.InvalidBackupException;
+import io.jangada.embedded.internal.backup.NodeBackupDecoder;
 import io.jangada.embedded.internal.backup.NodeBackupHeader;
 import io.jangada.node.Image;
 import io.jangada.node.ImageOutcome;
@@ -40,7 +43,25 @@ public record BackupSource(
 
     public BackupInfo writeTo(Path file, boolean linearizable) throws IOException {
         Arguments.requireNonNull("file", file);
-        return take(linearizable, (header, state) -> BackupWriter.write(header, state, file));
+        return take(linearizable, (header, state) -> writeVerified(header, state, file));
+    }
+
+    /** Reads the backup as a restore would, before it replaces an older one. */
+    private static BackupSummary<NodeBackupHeader> writeVerified(
+            NodeBackupHeader header, Image state, Path file) throws IOException {
+        return BackupWriter.replace(
+                file,
+                (partial, out) -> {
+                    BackupWriter.write(header, state, out);
+                    try (var reader = BackupReader.open(partial, new NodeBackupDecoder())) {
+                        return reader.finish(true);
+                    } catch (InvalidBackupException invalid) {
+                        throw new IOException(
+                                "no backup was taken: it cannot be read back: "
+                                        + invalid.getMessage(),
+                                invalid);
+                    }
+                });
     }
 
     public BackupInfo writeTo(OutputStream out, boolean linearizable) throws IOException {

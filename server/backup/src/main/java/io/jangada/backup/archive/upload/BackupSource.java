@@ -54,6 +54,11 @@ public interface BackupSource {
     /** The store's current history; null while it has none. */
     @Nullable History history();
 
+    /** What the store counts against its quota, which is more than the size of its snapshot. */
+    default long storeBytes() {
+        return 0;
+    }
+
     boolean isLeader();
 
     /** The current Raft term if this member knows its leader, and otherwise 0. */

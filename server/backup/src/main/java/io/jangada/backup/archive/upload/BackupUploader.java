@@ -11,6 +11,7 @@ import io.jangada.backup.archive.upload.BackupFailures.Task;
 import io.jangada.backup.archive.upload.TimelineSelector.Continuation;
 import io.jangada.backup.archive.upload.TimelineWriter.Uploaded;
 import io.jangada.backup.archive.upload.WriterFence.Access;
+import io.jangada.node.Seed;
 import io.jangada.node.internal.runtime.Agent;
 import io.jangada.node.internal.runtime.Clock;
 import io.jangada.transport.internal.text.ExceptionMessages;
@@ -230,6 +231,13 @@ public final class BackupUploader implements Agent, AutoCloseable {
     private void serveRequests(long now) {
         List<SaveRequests.Request> pending = requests.toUpload();
         if (pending.isEmpty()) {
+            return;
+        }
+        if (source.storeBytes() > Seed.STATE_BYTES_MAX) {
+            SaveRequests.fail(
+                    pending,
+                    "the store is larger than the 64 GiB that a restore takes; compact it, or"
+                            + " delete keys");
             return;
         }
         try {

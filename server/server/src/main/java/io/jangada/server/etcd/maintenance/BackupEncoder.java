@@ -1,5 +1,6 @@
 package io.jangada.server.etcd.maintenance;
 
+import io.grpc.Status;
 import io.jangada.backup.BackupFormat;
 import io.jangada.backup.BackupStream;
 import io.jangada.backup.HashingStream;
@@ -9,6 +10,7 @@ import io.jangada.backup.etcdfile.EtcdSnapshotWriter;
 import io.jangada.database.Database;
 import io.jangada.database.ForkRequest;
 import io.jangada.database.StoreImage;
+import io.jangada.node.Seed;
 import io.jangada.raft.Bytes;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.Replica;
@@ -22,8 +24,10 @@ import java.util.function.Supplier;
  *
  * @param reportsNoSpace whether the member reports the NOSPACE alarm. The store's own flag outlasts
  *     a restart with a larger quota, until the next write.
+ * @param stateBytesMax the largest snapshot that a restore takes
  */
-public record BackupEncoder(long clusterId, long memberId, BooleanSupplier reportsNoSpace) {
+public record BackupEncoder(
+        long clusterId, long memberId, BooleanSupplier reportsNoSpace, long stateBytesMax) {
 
     /**
      * A backup that can be read any number of times while its snapshot is open.
@@ -33,7 +37,8 @@ public record BackupEncoder(long clusterId, long memberId, BooleanSupplier repor
     public record EncodedBackup(BackupFormat format, Supplier<BackupStream> streams) {}
 
     public static BackupEncoder of(Replica replica) {
-        return new BackupEncoder(replica.clusterId(), replica.self().value(), replica::isFull);
+        return new BackupEncoder(
+                replica.clusterId(), replica.self().value(), replica::isFull, Seed.STATE_BYTES_MAX);
     }
 
     /**
@@ -41,7 +46,8 @@ public record BackupEncoder(long clusterId, long memberId, BooleanSupplier repor
      *
      * @param index the last log entry that the snapshot covers
      * @param onProgress runs often meanwhile, and may throw to give up
-     * @throws io.grpc.StatusRuntimeException if the chosen format cannot hold the store
+     * @throws io.grpc.StatusRuntimeException if the chosen format cannot hold the store, or a
+     *     restore would refuse it
      */
     public EncodedBackup encode(
             BackupFormat choice, long index, StoreImage snapshot, Runnable onProgress) {
@@ -59,16 +65,32 @@ public record BackupEncoder(long clusterId, long memberId, BooleanSupplier repor
         BboltWriter database =
                 EtcdSnapshotWriter.database(
                         snapshot.contents(), snapshot.auth(), alarm ? memberId : 0, onProgress);
+        if (database.bytes()
+                > stateBytesMax / 2) { // A snapshot is never twice as large as this file.
+            measure(snapshot.reopenForMeasuring(), onProgress);
+        }
         return () -> new HashingStream(database.iterator(), database.bytes());
     }
 
-    private Supplier<BackupStream> jangada(long index, StoreImage snapshot, Runnable onProgress) {
-        StoreImage measured = snapshot.reopenForMeasuring();
+    private long measure(StoreImage measured, Runnable onProgress) {
         long bytes = 0;
         for (Bytes piece = measured.next(); piece != null; piece = measured.next()) {
             bytes += piece.size();
             onProgress.run();
         }
+        if (bytes > stateBytesMax) {
+            throw Status.FAILED_PRECONDITION
+                    .withDescription(
+                            "jangada: no backup was taken: the store has %d bytes, but a restore takes at most %d; compact it, or delete keys"
+                                    .formatted(bytes, stateBytesMax))
+                    .asRuntimeException();
+        }
+        return bytes;
+    }
+
+    private Supplier<BackupStream> jangada(long index, StoreImage snapshot, Runnable onProgress) {
+        StoreImage measured = snapshot.reopenForMeasuring();
+        long bytes = measure(measured, onProgress);
         // The lowest version that reads the store, so that the last release can restore it too.
         int version =
                 snapshot.histories().current() != null

@@ -114,7 +114,7 @@ class BackupSenderTest {
                 new BackupDiskLimit(database::store, freeBytes::get, smallStoreBytes);
         return new BackupSender(
                 snapshots,
-                new BackupEncoder(7, 1, () -> false),
+                new BackupEncoder(7, 1, () -> false, Long.MAX_VALUE),
                 new BackupSender.BackupLimits(
                         () -> backupsMax, stallCheckInterval, 2, batchChunks, disk),
                 LOG);
@@ -396,7 +396,7 @@ class BackupSenderTest {
     @ParameterizedTest
     @EnumSource(names = {"ETCD", "JANGADA"})
     void measuringCanBeGivenUp(BackupFormat format) {
-        BackupEncoder encoder = new BackupEncoder(7, 1, () -> false);
+        BackupEncoder encoder = new BackupEncoder(7, 1, () -> false, Long.MAX_VALUE);
         try (StoreImage snapshot = database.snapshot()) {
             assertThatThrownBy(() ->
                             encoder.encode(
@@ -407,6 +407,22 @@ class BackupSenderTest {
                                         throw new CancellationException();
                                     }))
                     .isInstanceOf(CancellationException.class);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void refusesAStoreThatARestoreWouldRefuse(BackupFormat format) {
+        try (StoreImage snapshot = database.snapshot()) {
+            long bytes = 0;
+            StoreImage measured = snapshot.reopen();
+            for (Bytes piece = measured.next(); piece != null; piece = measured.next()) {
+                bytes += piece.size();
+            }
+            new BackupEncoder(7, 1, () -> false, bytes).encode(format, 1, snapshot, () -> {});
+            BackupEncoder tooSmall = new BackupEncoder(7, 1, () -> false, bytes - 1);
+            assertThatThrownBy(() -> tooSmall.encode(format, 1, snapshot, () -> {}))
+                    .hasMessageContaining("has " + bytes + " bytes, but a restore takes at most");
         }
     }
 
