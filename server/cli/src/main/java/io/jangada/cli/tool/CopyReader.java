@@ -67,7 +67,7 @@ final class CopyReader {
         }
     }
 
-    /** Reads what earlier recoveries have kept in a data directory. */
+    /** Reads what earlier recoveries have kept in a data directory, and names other old files. */
     List<Copy> readKept(Path dataDir) throws StartupException {
         List<Copy> found = new ArrayList<>();
         for (Path kept : KeptDirectory.allIn(dataDir)) {
@@ -79,6 +79,12 @@ final class CopyReader {
             } catch (StartupException failed) {
                 found.add(Copy.unread(name, Kind.DIRECTORY, State.UNREAD, failed.userMessage()));
             }
+        }
+        String detail =
+                "a repair or an upgrade has replaced these files, which may hold data; keep them"
+                        + " until you have checked yours";
+        for (Path files : KeptDirectory.discardedIn(dataDir)) {
+            found.add(Copy.unread(files.toString(), Kind.DIRECTORY, State.DISCARDED, detail));
         }
         return found;
     }

@@ -95,6 +95,22 @@ final class RecoverFindsCopiesTest {
     }
 
     @Test
+    void namesTheFilesThatARepairOrAnUpgradeHasReplaced() throws Exception {
+        CopyReader reader = new CopyReader(new BackupKeyOption(""));
+        assertThat(reader.readKept(data)).isEmpty();
+        Files.createFile(data.resolve("member/cut-1-0-segment-1"));
+        Files.createDirectory(data.resolve("member/cut-rebuild-1"));
+        Files.createDirectory(data.resolve("replaced-1"));
+        Files.createDirectories(folder.resolve("disk/cut-rebuild-1"));
+        Files.createSymbolicLink(data.resolve("store"), folder.resolve("disk"));
+        assertThat(reader.readKept(data))
+                .allMatch(copy -> copy.state() == Copy.State.DISCARDED)
+                .extracting(Copy::name)
+                .containsExactly(
+                        data + "/member/cut-*", data + "/store/cut-*", data + "/replaced-*");
+    }
+
+    @Test
     void noticesAPeerThatStillRuns() throws IOException {
         try (ServerSocket running = listen()) {
             ServerId self = new ServerId(1);

@@ -3,6 +3,7 @@ package io.jangada.server.datadir;
 import io.jangada.api.internal.ByteSize;
 import io.jangada.embedded.internal.host.DataDirectory;
 import io.jangada.node.internal.disk.DurableText;
+import io.jangada.node.internal.disk.FileLayout;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.FileDisk;
 import io.jangada.server.config.StartupException;
@@ -55,6 +56,26 @@ public record KeptDirectory(Path dataDir, Path path) {
         } catch (IOException failed) {
             throw new ServerDirectory(dataDir).unusable(failed);
         }
+    }
+
+    /**
+     * Returns patterns for the files that repairs and the migration of the layout have replaced.
+     */
+    public static List<Path> discardedIn(Path dataDir) {
+        return Stream.of(
+                        dataDir.resolve(DataDirectory.MEMBER).resolve(FileLayout.DISCARDED_PREFIX),
+                        ServerDirectory.storeOf(dataDir).resolve(FileLayout.DISCARDED_PREFIX),
+                        dataDir.resolve(LayoutMigration.REPLACED))
+                .filter(KeptDirectory::isPrefixOfAFile)
+                .map(prefix -> Path.of(prefix + "*"))
+                .toList();
+    }
+
+    private static boolean isPrefixOfAFile(Path prefix) {
+        String[] names = prefix.resolveSibling(".").toFile().list();
+        return names != null
+                && Stream.of(names)
+                        .anyMatch(name -> name.startsWith(String.valueOf(prefix.getFileName())));
     }
 
     /** A member starts from the directory around a kept one, which would stay as it is. */

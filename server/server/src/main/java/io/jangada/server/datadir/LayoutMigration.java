@@ -35,7 +35,7 @@ final class LayoutMigration {
 
     private static final String INCARNATION = "incarnation";
     private static final String RESTORED = "restored-for-engine";
-    private static final String REPLACED = "replaced-";
+    static final String REPLACED = "replaced-";
     private static final String REPLACING = "replaced.tmp";
     private static final Path LINK_TARGET = Path.of(DataDirectory.MEMBER, ServerDirectory.STORE);
 

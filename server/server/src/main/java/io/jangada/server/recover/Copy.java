@@ -53,6 +53,8 @@ public record Copy(
         UNUSABLE("unusable"),
         /** It exists or has existed, and may hold more than every other copy. */
         UNREAD("cannot be read"),
+        /** Files that a repair or a start has replaced. No member can start from them. */
+        DISCARDED("not read"),
         EMPTY("empty");
 
         private final String text;

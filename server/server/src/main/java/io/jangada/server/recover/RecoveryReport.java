@@ -157,7 +157,9 @@ public final class RecoveryReport {
         boolean forks = way.changesData() || way == Way.FINISH;
         List<String> losses = new ArrayList<>();
         for (Copy copy : copies) {
-            if (forks && copy.state() == Copy.State.UNREAD) {
+            if (forks
+                    && (copy.state() == Copy.State.UNREAD
+                            || copy.state() == Copy.State.DISCARDED)) {
                 losses.add("whatever only " + copy.name() + " has");
             }
             // The members of a cluster that goes on agree on their log by themselves.

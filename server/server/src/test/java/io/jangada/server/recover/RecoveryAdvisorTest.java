@@ -295,6 +295,16 @@ final class RecoveryAdvisorTest {
     }
 
     @Test
+    void namesDiscardedFilesAmongTheLossesAndStillAdvises() {
+        List<Copy> copies =
+                List.of(
+                        directory("a", 2, 9),
+                        Copy.unread("a/replaced-*", Kind.DIRECTORY, State.DISCARDED, ""));
+        assertThat(RecoveryReport.describe(RecoveryAdvisor.advise(copies, null), copies))
+                .contains("Advice: force a", "  loses     whatever only a/replaced-* has");
+    }
+
+    @Test
     void ignoresWhatAnEarlierRecoveryGaveUpUnlessItWasWrittenLater() {
         Histories forked = FIRST.with(new History(2, 1, 2, 5, 1000, Cause.RESTORED, 70));
         Copy survivor = of(2, forked, directory("a", 2, 1002));
