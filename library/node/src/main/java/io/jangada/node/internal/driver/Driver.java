@@ -184,7 +184,13 @@ public final class Driver<R> implements Agent, ProtocolRunner {
                         lastTickNanos);
         this.repairs =
                 new RepairCoordinator(
-                        member, this, versions, snapshots, commits, proposals::proposeEmptyEntry);
+                        member,
+                        this,
+                        versions,
+                        snapshots,
+                        commits,
+                        proposals::proposeEmptyEntry,
+                        membership::checkSnapshotReader);
         Position machine = member.applier().stored();
         this.committedLog =
                 new CommittedLogGuard(

@@ -26,6 +26,7 @@ import io.jangada.raft.internal.check.Check;
 import org.jspecify.annotations.Nullable;
 
 import java.lang.System.Logger.Level;
+import java.util.function.Predicate;
 
 /**
  * Carries out what the protocol decides about a damaged log and a lost or damaged state. Owned by
@@ -42,6 +43,7 @@ public final class RepairCoordinator {
     private final EntryCopier copier;
     private final SnapshotRequester requester;
     private final StateRepairer state;
+    private final Predicate<ServerId> readsSnapshots;
 
     /** The manifest of a lost snapshot, until the core has been given it or another snapshot. */
     private @Nullable Manifest lostSnapshot;
@@ -59,7 +61,9 @@ public final class RepairCoordinator {
             VersionTracker versions,
             SnapshotCoordinator snapshots,
             CommitDispatcher<?> dispatcher,
-            Runnable proposeEmptyEntry) {
+            Runnable proposeEmptyEntry,
+            Predicate<ServerId> readsSnapshots) {
+        this.readsSnapshots = readsSnapshots;
         this.member = member;
         this.runner = runner;
         this.wal = member.wal();
@@ -129,6 +133,7 @@ public final class RepairCoordinator {
         return snapshots.installer().isStateLost()
                         || runner.protocol().isPrefixLost()
                         || state.isDamaged()
+                        || !readsSnapshots.test(to)
                 ? new RepairMessage.SnapshotResponse(null, false)
                 : snapshots.offerForRepair(to, minIndex, now);
     }

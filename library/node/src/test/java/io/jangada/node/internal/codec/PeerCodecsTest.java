@@ -14,10 +14,14 @@ import io.jangada.node.Timers;
 import io.jangada.node.TypedStateMachine;
 import io.jangada.node.VersionSupport;
 import io.jangada.node.internal.advice.ServerWording;
+import io.jangada.node.internal.wire.PeerMessage;
+import io.jangada.node.internal.wire.RepairMessage.SnapshotResponse;
+import io.jangada.node.support.HeapDisk;
 import io.jangada.node.support.VirtualCluster;
 import io.jangada.node.support.VirtualCluster.VirtualMember;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
+import io.jangada.raft.Snapshot;
 import io.jangada.raft.Standing;
 
 import org.junit.jupiter.api.Test;
@@ -26,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -315,6 +320,31 @@ final class PeerCodecsTest {
         restart(3, New::new);
         cluster.until(() -> member(3).member.status().snapshotIndex() > 0);
         assertAllRun();
+    }
+
+    @Test
+    void rolledBackMemberGetsNoSnapshotOfNewCommandsForARepair() {
+        found(5, New::new, New::new);
+        lead(1);
+        for (int i = 0; i < 30; i++) {
+            apply(1, -1);
+        }
+        List<Snapshot> offers = new ArrayList<>();
+        cluster.intercept =
+                message ->
+                        message instanceof PeerMessage.Repair(_, SnapshotResponse(var offer, _))
+                                && offer != null
+                                && offers.add(offer);
+        cluster.run(500 * MS);
+        HeapDisk disk = member(3).disk;
+        disk.list().stream()
+                .filter(file -> file.startsWith("snapshot-"))
+                .forEach(file -> disk.bytes(file)[3] ^= 1);
+        restart(3, Old::new);
+        cluster.run(3000 * MS);
+        assertThat(offers).isEmpty();
+        restart(3, New::new);
+        cluster.until(() -> !offers.isEmpty());
     }
 
     @Test
