@@ -45,8 +45,10 @@ public final class BackupReport {
             text.add("sha256", info.sha256());
         }
         if (problem != null) {
-            text.add("DAMAGED", problem);
+            text.add(info == null ? "DAMAGED" : "NOT LOADED", problem);
         }
-        return text.finish(isSound());
+        return problem != null && info != null
+                ? text.finish("the file is intact, so keep it, and correct the state machine")
+                : text.finish(isSound());
     }
 }

@@ -69,6 +69,14 @@ final class RestoreRefusalTest {
     }
 
     @Test
+    void restoredMemberSaysThatItsFirstElectionNeedsEveryMember() throws IOException {
+        cluster.founder(1, 3).directory(directory).restore(file);
+        RaftNode<Long> first = cluster.start(cluster.founder(1, 3).directory(directory));
+
+        assertThat(first.status().readiness().reason()).contains("needs every member");
+    }
+
+    @Test
     void refusesTruncatedForeignAndMissingFiles() throws IOException {
         byte[] intact = Files.readAllBytes(file);
         Files.write(file, Arrays.copyOf(intact, intact.length - 1));
@@ -98,7 +106,9 @@ final class RestoreRefusalTest {
         writeBackup(file, "test", Bytes.utf8("x"));
         assertRefused(cluster.founder(1, 1), "Counter cannot load the state");
         assertThat(OfflineTools.verifyBackup(file).isSound()).isTrue();
-        assertThat(OfflineTools.verifyBackup(file, new Counter()).isSound()).isFalse();
+        BackupReport report = OfflineTools.verifyBackup(file, new Counter());
+        assertThat(report.isSound()).isFalse();
+        assertThat(report.toString()).contains("the file is intact").doesNotContain("DAMAGED");
     }
 
     @Test

@@ -54,7 +54,9 @@ enum Problem {
             "%s threw an exception.",
             "This would stop every member, and again after each restart. Report an invalid command"
                     + " in its result."),
-    MACHINE_THROWS("%s threw an exception.", "This would stop the member."),
+    MACHINE_THROWS(
+            "%s threw an exception.",
+            "A member would stop, or would keep repeating a snapshot that has failed."),
     BROKEN_CONTRACT("%s breaks its contract.", ""),
     CODEC_ROUND_TRIP(
             "The result codec of %s does not return the result that it encoded.",

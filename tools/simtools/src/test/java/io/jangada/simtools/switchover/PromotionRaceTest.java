@@ -51,6 +51,7 @@ final class PromotionRaceTest {
         assertThat(state(east).isReadOnly()).isFalse();
     }
 
+    /** Cancels later and later, until the promotion wins. */
     @Test
     void keepsFollowingAfterACancellationDuringTheLastCheck() {
         writeSteadily(0);
@@ -58,15 +59,20 @@ final class PromotionRaceTest {
             pair.runFor(500 * MILLISECOND_NANOS);
             CompletableFuture<Void> promoted =
                     leader(west).follower().promote(PromotionMode.PLANNED);
+            pair.oracle.onPromotionRequested(leader(west), PromotionMode.PLANNED, promoted);
             await(() -> state(east).fence().isRaised());
             pair.runFor(millis * MILLISECOND_NANOS);
             CompletableFuture<Void> cancelled = leader(west).follower().cancelPromotion();
             await(() -> promoted.isDone() && cancelled.isDone());
+            if (!promoted.isCompletedExceptionally()) {
+                assertThat(millis).as("the delay at which the promotion wins").isGreaterThan(40);
+                assertThat(cancelled).isCompletedExceptionally();
+                return;
+            }
             assertThat(cancelled).isCompleted();
+            long revision = pair.oracle.of(east).contents.revision();
+            await(() -> pair.oracle.of(west).contents.revision() > revision);
         }
-        long revision = pair.oracle.of(east).contents.revision();
-
-        await(() -> pair.oracle.of(west).contents.revision() > revision);
     }
 
     @Test

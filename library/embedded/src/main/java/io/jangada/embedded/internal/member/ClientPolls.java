@@ -62,8 +62,8 @@ public final class ClientPolls {
         if (after.clusterId() != idAt(after.index())) {
             throw RaftExceptions.of(
                     FailureReason.EVENTS_LOST,
-                    "the position belongs to cluster id %x, not %x: the cluster was restored or forced, or is another one"
-                            .formatted(after.clusterId(), idAt(after.index())));
+                    "the position is from another log: the cluster was restored or forced, or is"
+                            + " another one");
         }
         return buffer.read(after, node.restoredIndex(), node.lastApplied(), this::idAt);
     }

@@ -213,7 +213,8 @@ public record MembershipRequests(
                                                         + " started with join and listens at "
                                                         + new Membership(committed)
                                                                 .addresses()
-                                                                .get(id.value()));
+                                                                .get(id.value())
+                                                        + ", and whether its log shows a refusal");
             }
             return RaftExceptions.of(FailureReason.TIMED_OUT, message, true);
         }

@@ -25,7 +25,11 @@ public final class ReportText {
     }
 
     public String finish(boolean sound) {
-        return text + (sound ? "  sound" : "  damaged");
+        return finish(sound ? "sound" : "damaged");
+    }
+
+    public String finish(String verdict) {
+        return text + "  " + verdict;
     }
 
     private static String oneLine(Object value) {

@@ -12,6 +12,7 @@ import io.jangada.node.internal.advice.Advice;
 import io.jangada.node.internal.advice.Wording;
 import io.jangada.node.internal.boot.BootGuard;
 import io.jangada.node.internal.handshake.Handshake;
+import io.jangada.node.internal.lineage.ForkTerms;
 import io.jangada.node.internal.progress.Stall;
 import io.jangada.node.internal.protocol.admission.Divergence;
 import io.jangada.raft.Status;
@@ -143,6 +144,11 @@ public record ReadinessRules(
     }
 
     private String describeWait(Status status) {
+        if (status.leader() == null && ForkTerms.isStartIndex(status.lastLogIndex())) {
+            return "no leader is known, and the first election after a restore needs every member;"
+                    + " if one is lost or was restored a second time, restore all that you have"
+                    + " again";
+        }
         String wait =
                 status.leader() == null && !guard.refusedPeers().isEmpty()
                         ? "no leader is known, and the data directories of the members %s are refused; %s"

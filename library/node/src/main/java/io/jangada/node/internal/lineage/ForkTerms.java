@@ -45,6 +45,11 @@ public final class ForkTerms {
         return term < TERM_MIN ? 0 : term * INDEXES_PER_TERM;
     }
 
+    /** Whether a log that ends at {@code index} has no entry since its fork. */
+    public static boolean isStartIndex(long index) {
+        return index > 0 && index == startIndex(index / INDEXES_PER_TERM);
+    }
+
     /** The position of the first snapshot of a member that is restored in {@code term}. */
     public static LogPosition seed(long term) {
         return new LogPosition(startIndex(term), SEED_TERM);
