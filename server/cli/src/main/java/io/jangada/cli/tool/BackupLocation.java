@@ -124,7 +124,9 @@ final class BackupLocation implements AutoCloseable {
                 action.run(timeline, result);
             }
         } catch (IOException | UncheckedIOException | EngineException failed) {
-            throw new StartupException(ExceptionMessages.describe(failed));
+            var refusal = new StartupException(ExceptionMessages.describe(failed));
+            refusal.initCause(failed);
+            throw refusal;
         } finally {
             scratch.delete(ENGINE);
         }

@@ -2,6 +2,7 @@ package io.jangada.cli.tool;
 
 import io.jangada.backup.BackupFile;
 import io.jangada.backup.RestoreSource;
+import io.jangada.backup.archive.restore.IncompleteException;
 import io.jangada.backup.archive.restore.RestorePoint;
 import io.jangada.backup.archive.timeline.Timeline;
 import io.jangada.backup.etcdfile.EtcdSnapshotFile.HashCheck;
@@ -37,6 +38,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -309,34 +311,12 @@ final class CopyReader {
         try (BackupLocation location = new BackupLocation(name, keys.read());
                 ScratchDirectory scratch = ScratchDirectory.in(temporary)) {
             for (Timeline timeline : location.timelines()) {
-                String place = timeline.toString();
                 try {
-                    BackupLocation.replay(
-                            timeline,
-                            new RestorePoint.Latest(),
-                            scratch,
-                            (_, store) -> {
-                                var contents =
-                                        new Copy.Contents(
-                                                timeline.clusterId(),
-                                                store.snapshot().histories(),
-                                                store.moment().revision(),
-                                                store.snapshot().auth().revision(),
-                                                null,
-                                                store.moment().timeMillis());
-                                found.add(
-                                        new Copy(
-                                                place,
-                                                Kind.CONTINUOUS_BACKUP,
-                                                State.SOUND,
-                                                "up to " + store.moment().time(),
-                                                contents,
-                                                null));
-                            });
+                    found.add(readTimeline(timeline, scratch));
                 } catch (StartupException unusable) {
                     found.add(
                             Copy.unread(
-                                    place,
+                                    timeline.toString(),
                                     Kind.CONTINUOUS_BACKUP,
                                     mayRestore(timeline) ? State.UNREAD : State.UNUSABLE,
                                     unusable.userMessage()));
@@ -348,7 +328,50 @@ final class CopyReader {
         return found;
     }
 
-    /** A timeline whose newest moment is damaged may still restore one that no other copy has. */
+    /** A timeline whose last files are damaged or missing counts with its last good moment. */
+    private static Copy readTimeline(Timeline timeline, ScratchDirectory scratch)
+            throws StartupException {
+        try {
+            Copy.Contents newest = replay(timeline, new RestorePoint.Latest(), scratch);
+            String detail = "up to " + Instant.ofEpochMilli(newest.lastWriteMillis());
+            return new Copy(
+                    timeline.toString(), Kind.CONTINUOUS_BACKUP, State.SOUND, detail, newest, null);
+        } catch (StartupException failed) {
+            if (!(failed.getCause() instanceof IncompleteException incomplete)) {
+                throw failed;
+            }
+            var lastGood = new RestorePoint.AtRevision(incomplete.lastGoodRevision());
+            return new Copy(
+                    timeline.toString(),
+                    Kind.CONTINUOUS_BACKUP,
+                    State.DAMAGED,
+                    failed.userMessage(),
+                    replay(timeline, lastGood, scratch),
+                    null);
+        }
+    }
+
+    private static Copy.Contents replay(
+            Timeline timeline, RestorePoint point, ScratchDirectory scratch)
+            throws StartupException {
+        List<Copy.Contents> contents = new ArrayList<>();
+        BackupLocation.replay(
+                timeline,
+                point,
+                scratch,
+                (_, store) ->
+                        contents.add(
+                                new Copy.Contents(
+                                        timeline.clusterId(),
+                                        store.snapshot().histories(),
+                                        store.moment().revision(),
+                                        store.snapshot().auth().revision(),
+                                        null,
+                                        store.moment().timeMillis())));
+        return contents.getFirst();
+    }
+
+    /** A timeline that cannot be read now may still restore a moment that no other copy has. */
     private static boolean mayRestore(Timeline timeline) {
         try {
             return !timeline.fullBackups().isEmpty();

@@ -206,6 +206,9 @@ final class RestoreTarget {
                                                         cluster.peerUrls().get(member))),
                                 "--initial-cluster=" + cluster,
                                 "--initial-cluster-token=" + cluster.token()));
+        if (backup.isIncompleteBackup()) {
+            words.add("--to-revision=" + backup.revision());
+        }
         words.addAll(flags);
         return words;
     }

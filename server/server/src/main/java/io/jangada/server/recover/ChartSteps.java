@@ -84,6 +84,9 @@ public record ChartSteps(String namespace, String name) {
                     "       from: '"
                             + RecoveryReport.printable(backup.name()).replace("'", "''")
                             + "'");
+            if (backup.isIncompleteBackup()) {
+                lines.add("       toRevision: " + backup.revision());
+            }
             if (keepsRevisions) {
                 lines.add("       extraArgs: [--keep-revisions]");
             }

@@ -46,7 +46,7 @@ public record Copy(
         NO_STATUS("does not tell its status"),
         IN_USE("in use by a running member"),
         SOUND("sound"),
-        /** Its contents are those that a repair would keep. */
+        /** Its contents are those that a repair would keep, or a backup's last good moment. */
         DAMAGED("damaged"),
         /** Its store may differ from the other members' stores. */
         DISPUTED("has the alarm CORRUPT"),
@@ -184,7 +184,12 @@ public record Copy(
         return kind == Kind.BACKUP_FILE || kind == Kind.CONTINUOUS_BACKUP;
     }
 
-    long revision() {
+    /** Whether this is a continuous backup that restores only up to {@link #revision}. */
+    public boolean isIncompleteBackup() {
+        return kind == Kind.CONTINUOUS_BACKUP && state == State.DAMAGED;
+    }
+
+    public long revision() {
         return requireContents().revision();
     }
 

@@ -38,6 +38,23 @@ final class Lineage {
     }
 
     /**
+     * Whether both are timelines that one history of one cluster has written. It leaves a timeline
+     * only after a rollback or a clone, so the same revision may be another change in each.
+     */
+    static boolean areBranches(Copy one, Copy other) {
+        return one.kind() == Copy.Kind.CONTINUOUS_BACKUP
+                && other.kind() == Copy.Kind.CONTINUOUS_BACKUP
+                && one.clusterId() == other.clusterId()
+                && one.histories().relationTo(other.histories()) == Histories.Relation.SAME
+                && !timelineOf(one).equals(timelineOf(other));
+    }
+
+    /** A timeline keeps its folder's name when its target is copied. */
+    private static String timelineOf(Copy backup) {
+        return backup.name().replaceFirst("^.*/(?=[^/])", "");
+    }
+
+    /**
      * Whether {@code copy} conflicts with a member only because an earlier recovery gave it up, or
      * because it is another cluster's timeline in a shared target. A copy that was written after
      * that recovery still conflicts.

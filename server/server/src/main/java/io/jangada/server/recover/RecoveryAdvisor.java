@@ -87,7 +87,8 @@ public final class RecoveryAdvisor {
             return obstacle;
         }
         return chosen.contents() == null
-                ? undecided("%s is %s.".formatted(chosen.name(), chosen.state().text()))
+                ? undecided(
+                        "The state of %s is: %s.".formatted(chosen.name(), chosen.state().text()))
                 : continueFrom(chosen, "--use names it.");
     }
 
@@ -97,6 +98,7 @@ public final class RecoveryAdvisor {
                 .or(this::findConflict)
                 .or(this::findLeader)
                 .or(this::findUnknownStatus)
+                .or(this::findBranches)
                 .or(this::findMajority)
                 .or(this::findRunning)
                 .or(this::findUnread)
@@ -177,6 +179,28 @@ public final class RecoveryAdvisor {
             }
         }
         return Optional.empty();
+    }
+
+    /** A later fork has already decided between the branches of an earlier history. */
+    private Optional<Advice> findBranches() {
+        List<Copy> latest =
+                readable.stream()
+                        .filter(copy ->
+                                readable.stream()
+                                        .noneMatch(other -> Lineage.isAncestor(copy, other)))
+                        .toList();
+        return latest.stream()
+                .flatMap(one ->
+                        latest.stream()
+                                .filter(other -> Lineage.areBranches(one, other))
+                                .map(other ->
+                                        conflict(
+                                                one,
+                                                other,
+                                                "have branched without a fork, as after a rollback"
+                                                    + " or a clone, so each may have writes that"
+                                                    + " the other lacks")))
+                .findFirst();
     }
 
     private static Advice conflict(Copy one, Copy other, String what) {

@@ -162,6 +162,15 @@ public final class RecoveryReport {
                             || copy.state() == Copy.State.DISCARDED)) {
                 losses.add("whatever only " + copy.name() + " has");
             }
+            if (forks && copy.isIncompleteBackup()) {
+                losses.add("whatever the damaged or missing files of " + copy.name() + " had");
+            }
+            if (way == Way.WAIT
+                    && (copy.state() == Copy.State.UNREAD || copy.isIncompleteBackup())) {
+                losses.add(
+                        "if the disks were rolled back, whatever only %s has, which could not be compared"
+                                .formatted(copy.name()));
+            }
             // The members of a cluster that goes on agree on their log by themselves.
             if (copy.contents() == null || (!forks && copy.clusterId() == source.clusterId())) {
                 continue;

@@ -324,6 +324,46 @@ final class RecoveryAdvisorTest {
         assertAdvice(Way.UNDECIDED, null, survivor, timeline(1, founded(7), 50, 80));
     }
 
+    @Test
+    void leavesTheChoiceBetweenTheBranchesOfARollbackToTheOperator() {
+        Copy rolledBack = directory("a", 2, 4);
+        Copy before = named("target/first", State.SOUND, 6);
+        assertAdvice(
+                Way.UNDECIDED, null, rolledBack, before, named("target/second", State.SOUND, 4));
+        assertAdvice(
+                Way.RESTORE, before, rolledBack, before, named("mirror/first", State.SOUND, 5));
+    }
+
+    @Test
+    void restoresTheLastGoodMomentOfADamagedTimelineIfThatIsTheNewest() {
+        Copy damaged = named("target/first", State.DAMAGED, 11);
+        assertAdvice(Way.RESTORE, damaged, directory("a", 2, 10), damaged);
+        assertThat(ChartSteps.restore(damaged, false)).contains("       toRevision: 11");
+
+        List<Copy> both = List.of(directory("a", 2, 12), damaged);
+        assertThat(RecoveryReport.describe(RecoveryAdvisor.advise(both, null), both))
+                .contains(
+                        "Advice: force a",
+                        "  loses     whatever the damaged or missing files of target/first had");
+    }
+
+    @Test
+    void promisesNoLosslessStartBesideAnUnreadBackup() {
+        List<Copy> copies =
+                List.of(
+                        directory("a", 2, 9),
+                        directory("b", 2, 9),
+                        Copy.unread("target", Kind.CONTINUOUS_BACKUP, State.UNREAD, "no key"));
+        assertThat(RecoveryReport.describe(RecoveryAdvisor.advise(copies, null), copies))
+                .anyMatch(line -> line.contains("whatever only target has"))
+                .doesNotContain("  loses     nothing");
+    }
+
+    private static Copy named(String name, State state, long revision) {
+        var contents = new Copy.Contents(1, FIRST, revision, 1, null, 80);
+        return new Copy(name, Kind.CONTINUOUS_BACKUP, state, "", contents, null);
+    }
+
     private static Copy timeline(long clusterId, Histories histories, long revision, long millis) {
         var contents = new Copy.Contents(clusterId, histories, revision, 1, null, millis);
         return new Copy("timeline", Kind.CONTINUOUS_BACKUP, State.SOUND, "", contents, null);

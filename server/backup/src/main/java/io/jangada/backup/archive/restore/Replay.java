@@ -197,7 +197,7 @@ public final class Replay {
         if (defect == null || position >= defectEnd) {
             requireEnd(fulls, file);
         } else if (!point.isReachedBy(reached)) {
-            throw stopsShort(defect);
+            throw new IncompleteException(stopsShort(defect), reached.revision());
         }
     }
 
@@ -315,7 +315,7 @@ public final class Replay {
                     "the changes between revision %d and %s are missing"
                             .formatted(reached.revision(), timeline.locate(later));
             if (!isReached) {
-                throw stopsShort(gap);
+                throw new IncompleteException(stopsShort(gap), reached.revision());
             }
             warnings.accept(
                     gap + "; they may include changes of users, roles or leases at this revision");
