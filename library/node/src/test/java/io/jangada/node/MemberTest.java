@@ -3,6 +3,7 @@ package io.jangada.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.node.internal.driver.Driver;
+import io.jangada.node.internal.wal.Lane;
 import io.jangada.node.internal.wire.EntryCodec;
 import io.jangada.node.internal.wire.ProposalId;
 import io.jangada.node.storage.Payload;
@@ -201,6 +202,9 @@ class MemberTest {
         again.writing = false;
         again.reading = false;
         world.partitioned.clear();
+        world.run(500 * VirtualCluster.MILLISECOND);
+        // Serves only the read with which the member compares its log with the leader's.
+        while (again.member.disk(Lane.FETCH).doWork()) {}
         long committed = next.member.status().commitIndex();
         world.until(() -> again.member.status().commitIndex() == committed);
         again.reading = true;

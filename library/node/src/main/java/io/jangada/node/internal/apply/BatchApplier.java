@@ -102,7 +102,7 @@ final class BatchApplier<R> {
                 concernsDriver |= !(content instanceof EntryContent.Proposed);
                 entries.apply(index, content);
                 long term = batch.terms().applyAsLong(index);
-                own.onEntryApplied(index, term);
+                own.onEntryApplied(index, term, payload);
                 adapter.onEntryApplied(index, term);
                 marker = digests.expectedMarker(content);
                 full = marker != null || adapter.isBatchFull();

@@ -3,13 +3,13 @@ package io.jangada.node.internal.apply;
 import io.jangada.node.ClusterVersion;
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.VersionSupport;
-import io.jangada.node.boot.LogPosition;
 import io.jangada.node.internal.buffer.ByteQueue;
 import io.jangada.node.internal.codec.CodecRecord;
 import io.jangada.node.internal.session.SessionTable;
 import io.jangada.node.internal.timer.table.TimerTable;
 import io.jangada.node.internal.wire.NodeCommand;
 import io.jangada.node.internal.wire.ProposalId;
+import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Members;
 
@@ -162,9 +162,15 @@ public final class NodeState {
         }
     }
 
-    void onEntryApplied(long index, long term) {
-        if (clusterVersion >= TermHistory.CLUSTER_VERSION && !terms.endsWith(term)) {
-            terms = terms().with(new LogPosition(index, term));
+    @SuppressWarnings("ReferenceEquality") // Comparing the contents would walk all terms.
+    void onEntryApplied(long index, long term, Payload payload) {
+        TermHistory known = terms;
+        TermHistory next =
+                clusterVersion < TermHistory.CLUSTER_VERSION
+                        ? known
+                        : known.after(index, term, payload);
+        if (next != known) { // A volatile write for each entry would cost a fence.
+            terms = next;
         }
     }
 

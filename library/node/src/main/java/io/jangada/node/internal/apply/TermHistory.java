@@ -1,6 +1,7 @@
 package io.jangada.node.internal.apply;
 
-import io.jangada.node.boot.LogPosition;
+import io.jangada.node.internal.wire.EntryCodec;
+import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
 
 import java.nio.ByteBuffer;
@@ -10,42 +11,59 @@ import java.util.List;
 /**
  * The terms of the applied entries, also of those that were compacted. Immutable.
  *
- * @param starts the first known entry of each of the last {@value #TERMS_MAX} terms, oldest first
+ * @param starts those of the last {@value #TERMS_MAX} terms, oldest first
  */
-public record TermHistory(List<LogPosition> starts) {
+public record TermHistory(List<Start> starts) {
     /** The cluster version from which members keep it. */
     public static final int CLUSTER_VERSION = 5;
 
     static final int TERMS_MAX = 4096;
     static final TermHistory NONE = new TermHistory(List.of());
 
-    private static final int START_BYTES = 2 * Long.BYTES;
+    private static final int START_BYTES = 4 * Long.BYTES;
+
+    /**
+     * The first known entry of a term, and its first proposal, which tells two elections in that
+     * term apart.
+     *
+     * @param fingerprint the proposal's {@link EntryCodec#fingerprint}; 0 if the term has none
+     */
+    public record Start(long index, long term, long proposalIndex, long fingerprint) {
+        public static final Start UNKNOWN = new Start(0, 0, 0, 0);
+    }
 
     public TermHistory {
         starts = List.copyOf(starts.subList(Math.max(0, starts.size() - TERMS_MAX), starts.size()));
     }
 
-    boolean endsWith(long term) {
-        return !starts.isEmpty() && starts.getLast().term() == term;
-    }
-
-    TermHistory with(LogPosition start) {
-        List<LogPosition> next = new ArrayList<>(starts);
-        next.add(start);
+    /** Returns the history that includes the next applied entry. */
+    TermHistory after(long index, long term, Payload payload) {
+        Start last = starts.isEmpty() ? Start.UNKNOWN : starts.getLast();
+        if (last.term() == term
+                && (last.fingerprint() != 0 || EntryCodec.fingerprint(payload) == 0)) {
+            return this;
+        }
+        List<Start> next = new ArrayList<>(starts);
+        long first = last.term() == term ? next.removeLast().index() : index;
+        long fingerprint = EntryCodec.fingerprint(payload);
+        next.add(new Start(first, term, fingerprint == 0 ? 0 : index, fingerprint));
         return new TermHistory(next);
     }
 
-    /** Returns the start of the term of an applied entry, or term 0 if the entry is too old. */
-    public LogPosition startOfTermAt(long index) {
+    /** Returns the start of the term of an applied entry, which is unknown if that is too old. */
+    public Start startOfTermAt(long index) {
         return starts.reversed().stream()
                 .filter(start -> start.index() <= index)
                 .findFirst()
-                .orElse(LogPosition.START);
+                .orElse(Start.UNKNOWN);
     }
 
     Bytes encode() {
         ByteBuffer to = ByteBuffer.allocate(starts.size() * START_BYTES);
-        starts.forEach(start -> to.putLong(start.index()).putLong(start.term()));
+        for (Start start : starts) {
+            to.putLong(start.index()).putLong(start.term());
+            to.putLong(start.proposalIndex()).putLong(start.fingerprint());
+        }
         return Bytes.owned(to.array());
     }
 
@@ -57,9 +75,9 @@ public record TermHistory(List<LogPosition> starts) {
             throw new IllegalArgumentException(
                     "a history of terms cannot have " + bytes.size() + " bytes");
         }
-        List<LogPosition> starts = new ArrayList<>();
+        List<Start> starts = new ArrayList<>();
         for (ByteBuffer from = bytes.buffer(); from.hasRemaining(); ) {
-            starts.add(new LogPosition(from.getLong(), from.getLong()));
+            starts.add(new Start(from.getLong(), from.getLong(), from.getLong(), from.getLong()));
         }
         return new TermHistory(starts);
     }

@@ -2,7 +2,9 @@ package io.jangada.node.internal.driver;
 
 import io.jangada.node.boot.LogPosition;
 import io.jangada.node.internal.protocol.admission.Divergence;
+import io.jangada.node.internal.wire.EntryCodec;
 import io.jangada.node.internal.wire.RepairMessage;
+import io.jangada.node.storage.Payload;
 import io.jangada.raft.Entries;
 import io.jangada.raft.Message;
 import io.jangada.raft.ServerId;
@@ -12,6 +14,7 @@ import io.jangada.raft.internal.Raft;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
@@ -28,8 +31,24 @@ final class CommittedLogGuard {
         boolean send(ServerId peer, long index);
     }
 
-    /** Do the snapshots that end in this term include this committed entry? */
-    private record Question(long snapshotTerm, LogPosition committed) {}
+    /** This member's committed proposals. */
+    interface Proposals {
+        enum Comparison {
+            SAME,
+            DIFFERENT,
+            UNKNOWN,
+            PENDING
+        }
+
+        /** {@code retry} runs, on any thread, when a read for a pending comparison has ended. */
+        Comparison compare(LogPosition entry, long fingerprint, Runnable retry);
+    }
+
+    /** Does the log that ends in this term include this committed entry? */
+    private record Question(long lastTerm, LogPosition committed) {}
+
+    /** A peer has the proposal with this {@link EntryCodec#fingerprint} in that entry. */
+    private record PeerProposal(LogPosition entry, long fingerprint) {}
 
     private final Raft raft;
     private final LogPosition hint;
@@ -37,10 +56,15 @@ final class CommittedLogGuard {
     private final LogPosition committedAtStart;
     private final LongSupplier firstSuspectIndex;
     private final TermRequests termRequests;
+    private final Proposals proposals;
     private final Consumer<Divergence> onDivergence;
 
     private @Nullable ServerId askedPeer;
     private @Nullable Question asked;
+    private Runnable retryAsked = () -> {};
+
+    /** No entries and no snapshot pass while this awaits its comparison. */
+    private @Nullable PeerProposal pending;
 
     /** The last question whose answer has shown no conflict. */
     private @Nullable Question settled;
@@ -56,12 +80,14 @@ final class CommittedLogGuard {
             LogPosition machine,
             LongSupplier firstSuspectIndex,
             TermRequests termRequests,
+            Proposals proposals,
             Consumer<Divergence> onDivergence) {
         this.raft = raft;
         this.hint = hint;
         this.machine = machine;
         this.firstSuspectIndex = firstSuspectIndex;
         this.termRequests = termRequests;
+        this.proposals = proposals;
         this.onDivergence = onDivergence;
         this.committedAtStart = findCommitted();
     }
@@ -79,18 +105,24 @@ final class CommittedLogGuard {
 
     /**
      * Returns whether the core may see {@code message}, and reports a divergence that it proves.
+     *
+     * @param retry delivers the message again, once a message that had to wait can be judged
      */
-    boolean admit(ServerId from, Message message) {
+    boolean admit(ServerId from, Message message, List<Payload> payloads, Runnable retry) {
         // The core rejects a deposed leader.
         return switch (message) {
-            case Message.AppendEntries append -> isDeposed(append) || admitEntries(append);
+            case Message.AppendEntries append ->
+                    isDeposed(append)
+                            || (admitEntries(append)
+                                    && admitProposals(from, append, payloads, retry));
             case Message.InstallSnapshot offer ->
-                    isDeposed(offer) || admitSnapshot(from, offer.snapshot());
+                    isDeposed(offer)
+                            || admitSnapshot(from, offer.snapshot(), /* isRepair= */ false, retry);
             default -> true;
         };
     }
 
-    /** Like {@link #admit(ServerId, Message)}, for the repair of a damaged state or log. */
+    /** The same for the repair of a damaged state or log. */
     boolean admit(ServerId from, RepairMessage message) {
         if (message instanceof RepairMessage.TermResponse response) {
             onTermResponse(from, response);
@@ -98,7 +130,7 @@ final class CommittedLogGuard {
         }
         return !(message instanceof RepairMessage.SnapshotResponse(Snapshot offer, _))
                 || offer == null
-                || admitSnapshot(from, offer);
+                || admitSnapshot(from, offer, /* isRepair= */ true, () -> {});
     }
 
     private boolean isDeposed(Message message) {
@@ -125,8 +157,62 @@ final class CommittedLogGuard {
         return conflict == NO_CONFLICT;
     }
 
-    /** An offer has only its last term, so the sender may first have to name an earlier one. */
-    private boolean admitSnapshot(ServerId from, Snapshot offer) {
+    /**
+     * Equal terms prove equal entries only if each term had one election. A second leader of a term
+     * sends all its entries, so they can be compared. A leader of a later term sends none that the
+     * member seems to have, so the member asks it, unless it is up to date as after a failover.
+     */
+    private boolean admitProposals(
+            ServerId from, Message.AppendEntries append, List<Payload> payloads, Runnable retry) {
+        Status status = raft.status();
+        if (!comparePending(retry)) {
+            return false;
+        }
+        Entries entries = append.entries();
+        long committed = findCommittedIndex(status);
+        for (long index = entries.first(); index <= Math.min(entries.last(), committed); index++) {
+            long fingerprint =
+                    EntryCodec.fingerprint(payloads.get((int) (index - entries.first())));
+            if (fingerprint != 0) {
+                pending =
+                        new PeerProposal(new LogPosition(index, entries.term(index)), fingerprint);
+                if (!comparePending(retry)) {
+                    return false;
+                }
+                if (index >= status.firstLogIndex()) {
+                    break; // One read is enough.
+                }
+            }
+        }
+        if (append.leaderCommit() <= status.lastLogIndex()
+                || (settled != null && settled.lastTerm() == append.term())) {
+            return true;
+        }
+        Question question = new Question(append.term(), findCommitted());
+        return append.term() <= question.committed().term() || !ask(from, question, retry);
+    }
+
+    /** Returns false if the pending proposal differs from this member's, or still may. */
+    private boolean comparePending(Runnable retry) {
+        PeerProposal proposal = pending;
+        if (proposal == null) {
+            return true;
+        }
+        Proposals.Comparison result =
+                proposals.compare(proposal.entry(), proposal.fingerprint(), retry);
+        if (result == Proposals.Comparison.DIFFERENT) {
+            onDivergence.accept(new Divergence(proposal.entry().index(), findCommitted()));
+        } else if (result != Proposals.Comparison.PENDING) {
+            pending = null;
+        }
+        return pending == null;
+    }
+
+    /**
+     * An offer has only its last term, so the sender first has to describe a committed one. A
+     * member under repair may go on committing, so it leaves its own term to the leader's entries.
+     */
+    private boolean admitSnapshot(ServerId from, Snapshot offer, boolean isRepair, Runnable retry) {
         LogPosition committed = findCommitted();
         long index = offer.lastIncludedIndex();
         long term = offer.lastIncludedTerm();
@@ -135,13 +221,25 @@ final class CommittedLogGuard {
             onDivergence.accept(new Divergence(conflict, committed));
             return false;
         }
-        Question question = new Question(term, committed);
-        if (committed.index() == 0 || term <= committed.term() || question.equals(settled)) {
+        if (isRepair && term <= committed.term()) {
             return true;
         }
-        askedPeer = from;
+        Question question =
+                new Question(
+                        term, index < committed.index() ? new LogPosition(index, term) : committed);
+        return comparePending(retry) && (question.equals(settled) || !ask(from, question, retry));
+    }
+
+    /** Returns whether an answer is to come. If it is lost, the sender repeats its message. */
+    private boolean ask(ServerId peer, Question question, Runnable retry) {
+        long index = question.committed().index();
+        if (index == 0 || !termRequests.send(peer, index)) {
+            return false;
+        }
+        askedPeer = peer;
         asked = question;
-        return !termRequests.send(from, committed.index()); // The sender repeats its offer.
+        retryAsked = retry;
+        return true;
     }
 
     private void onTermResponse(ServerId from, RepairMessage.TermResponse response) {
@@ -154,19 +252,32 @@ final class CommittedLogGuard {
         LogPosition committed = question.committed();
         if (response.entryTerm() == 0 || response.entryTerm() == committed.term()) {
             settled = question;
+            if (response.fingerprint() != 0 && response.proposalIndex() <= committed.index()) {
+                pending =
+                        new PeerProposal(
+                                new LogPosition(response.proposalIndex(), committed.term()),
+                                response.fingerprint());
+            }
+            asked = null;
+            retryAsked.run();
+            retryAsked = () -> {};
         } else {
             long first =
                     response.entryTerm() > committed.term() ? response.first() : committed.index();
-            onDivergence.accept(new Divergence(first, committed));
+            onDivergence.accept(new Divergence(first, findCommitted()));
         }
     }
 
     /** The last entry of the log that is known to be committed. */
     private LogPosition findCommitted() {
         Status status = raft.status();
-        long held = Math.max(heldUpTo(hint, status), heldUpTo(machine, status));
-        long index = Math.max(status.commitIndex(), held);
+        long index = findCommittedIndex(status);
         return index < status.firstLogIndex() - 1 ? LogPosition.START : positionAt(index);
+    }
+
+    private long findCommittedIndex(Status status) {
+        long held = Math.max(heldUpTo(hint, status), heldUpTo(machine, status));
+        return Math.max(status.commitIndex(), held);
     }
 
     private LogPosition positionAt(long index) {

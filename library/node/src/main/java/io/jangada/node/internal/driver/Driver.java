@@ -199,6 +199,7 @@ public final class Driver<R> implements Agent, ProtocolRunner {
                         new LogPosition(machine.index(), machine.term()),
                         wal.suspects()::first,
                         repairs::askForTerm,
+                        new OwnProposals(member, raft, repairs::isLoading),
                         this::onDiverged);
         this.requestQueues = new ArrayList<>(applyRequests);
         requestQueues.add(snapshots.saver().requests().queue());
@@ -479,7 +480,7 @@ public final class Driver<R> implements Agent, ProtocolRunner {
             return;
         }
         switch (message) {
-            case PeerMessage.Core core -> receiveCore(from, core);
+            case PeerMessage.Core core -> receiveCore(from, core, received.frame());
             case PeerMessage.Heartbeat beat -> {
                 monitor.onControlMessage(from);
                 step(new ProtocolInput.Received(from, beat));
@@ -510,7 +511,7 @@ public final class Driver<R> implements Agent, ProtocolRunner {
     }
 
     /** The core never sees payloads, so they are checked before it takes their message. */
-    private void receiveCore(ServerId from, PeerMessage.Core core) {
+    private void receiveCore(ServerId from, PeerMessage.Core core, Frame frame) {
         boolean storable = true;
         switch (core.message()) {
             case Message.AppendEntries append -> {
@@ -528,7 +529,8 @@ public final class Driver<R> implements Agent, ProtocolRunner {
             }
             default -> {}
         }
-        if (storable && committedLog.admit(from, core.message())) {
+        Runnable retry = () -> member.inbox().receive(from, List.of(frame));
+        if (storable && committedLog.admit(from, core.message(), core.payloads(), retry)) {
             step(new ProtocolInput.Received(from, core));
         }
     }

@@ -1,7 +1,6 @@
 package io.jangada.node.internal.repair;
 
 import io.jangada.node.VersionSupport;
-import io.jangada.node.boot.LogPosition;
 import io.jangada.node.internal.advice.Wording;
 import io.jangada.node.internal.apply.CommitDispatcher;
 import io.jangada.node.internal.apply.PatchMailbox;
@@ -123,17 +122,38 @@ public final class RepairCoordinator {
     }
 
     private void sendTerm(ServerId to, long index) {
-        if (index <= member.applier().lastApplied()) {
-            LogPosition start = member.applier().state().terms().startOfTermAt(index);
-            peers.send(to, new RepairMessage.TermResponse(index, start.term(), start.index()));
+        if (!isLoading(index)) {
+            TermHistory.Start start =
+                    index <= member.applier().lastApplied()
+                            ? member.applier().state().terms().startOfTermAt(index)
+                            : TermHistory.Start.UNKNOWN;
+            peers.send(
+                    to,
+                    new RepairMessage.TermResponse(
+                            index,
+                            start.term(),
+                            start.index(),
+                            start.proposalIndex(),
+                            start.fingerprint()));
         }
     }
 
+    /** Whether the member is about to restore its own snapshot, which includes {@code index}. */
+    public boolean isLoading(long index) {
+        return index > member.applier().lastApplied()
+                && index <= runner.protocol().core().status().snapshotIndex()
+                && hasUsableState()
+                && !awaitsSnapshot();
+    }
+
+    private boolean hasUsableState() {
+        return !snapshots.installer().isStateLost()
+                && !runner.protocol().isPrefixLost()
+                && !state.isDamaged();
+    }
+
     private RepairMessage offer(ServerId to, long minIndex, long now) {
-        return snapshots.installer().isStateLost()
-                        || runner.protocol().isPrefixLost()
-                        || state.isDamaged()
-                        || !readsSnapshots.test(to)
+        return !hasUsableState() || !readsSnapshots.test(to)
                 ? new RepairMessage.SnapshotResponse(null, false)
                 : snapshots.offerForRepair(to, minIndex, now);
     }

@@ -133,6 +133,17 @@ public final class EntryCodec {
                 && payload.bytes().longAt(Long.BYTES) == boot;
     }
 
+    /**
+     * Returns a number for the proposal in {@code payload} that no other proposal has, or 0 if it
+     * holds none. Boots are random, so a member that was rolled back repeats no number.
+     */
+    public static long fingerprint(Payload payload) {
+        Bytes bytes = payload.bytes();
+        return isForwardable(payload) && bytes.longAt(0) != NO_MEMBER
+                ? (bytes.longAt(Long.BYTES) + 2 * bytes.longAt(2 * Long.BYTES)) | 1
+                : 0;
+    }
+
     /** Decodes a payload from the log. The result shares its bytes. */
     public static EntryContent decode(Payload payload) {
         return switch (payload.kind()) {

@@ -66,8 +66,13 @@ final class RepairCodec {
             case PatchResponse(Bytes patch) ->
                     start(PATCH_RESPONSE, patch.size()).put(patch.buffer());
             case TermRequest(long index) -> start(TERM_REQUEST, 8).putLong(index);
-            case TermResponse(long index, long entryTerm, long first) ->
-                    start(TERM_RESPONSE, 24).putLong(index).putLong(entryTerm).putLong(first);
+            case TermResponse(long index, long term, long first, long proposal, long fingerprint) ->
+                    start(TERM_RESPONSE, 40)
+                            .putLong(index)
+                            .putLong(term)
+                            .putLong(first)
+                            .putLong(proposal)
+                            .putLong(fingerprint);
             case TurnRequest() -> start(TURN_REQUEST, 0);
             case TurnResponse(boolean granted) ->
                     start(TURN_RESPONSE, 1).put((byte) (granted ? 1 : 0));
@@ -121,7 +126,12 @@ final class RepairCodec {
                         case PATCH_RESPONSE -> new PatchResponse(takeRest(from));
                         case TERM_REQUEST -> new TermRequest(from.getLong());
                         case TERM_RESPONSE ->
-                                new TermResponse(from.getLong(), from.getLong(), from.getLong());
+                                new TermResponse(
+                                        from.getLong(),
+                                        from.getLong(),
+                                        from.getLong(),
+                                        from.getLong(),
+                                        from.getLong());
                         default -> null;
                     };
             return from.hasRemaining() ? null : message;

@@ -57,8 +57,12 @@ public sealed interface RepairMessage {
     /**
      * @param entryTerm 0 if the sender no longer knows it
      * @param first an index from which on the entries up to {@code index} have that term
+     * @param proposalIndex that of the term's first proposal, which may lie after {@code index}
+     * @param fingerprint that proposal's {@link EntryCodec#fingerprint}; 0 if there is none
      */
-    record TermResponse(long index, long entryTerm, long first) implements RepairMessage {}
+    record TermResponse(
+            long index, long entryTerm, long first, long proposalIndex, long fingerprint)
+            implements RepairMessage {}
 
     /** What a member has of an entry. The codes are part of the wire format. */
     enum Availability {

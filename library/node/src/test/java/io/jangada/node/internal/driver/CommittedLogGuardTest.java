@@ -3,9 +3,11 @@ package io.jangada.node.internal.driver;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.node.boot.LogPosition;
+import io.jangada.node.internal.driver.CommittedLogGuard.Proposals.Comparison;
 import io.jangada.node.internal.protocol.admission.Divergence;
 import io.jangada.node.internal.wire.RepairMessage.SnapshotResponse;
 import io.jangada.node.internal.wire.RepairMessage.TermResponse;
+import io.jangada.node.storage.Payload;
 import io.jangada.raft.Entries;
 import io.jangada.raft.Members;
 import io.jangada.raft.Message;
@@ -37,6 +39,12 @@ class CommittedLogGuardTest {
     private final List<Divergence> found = new ArrayList<>();
     private final List<Long> askedIndexes = new ArrayList<>();
     private boolean peerKeepsTerms;
+    private Comparison own = Comparison.SAME;
+    private int retries;
+
+    private boolean admit(CommittedLogGuard guard, Message message) {
+        return guard.admit(LEADER, message, List.of(Payload.NO_OP), () -> retries++);
+    }
 
     private CommittedLogGuard guard(LogPosition hint, LogPosition machine) {
         Entries log = Entries.of(1, new long[] {1, 1, 3, 3, 3}, Sizes.of(1, 1, 1, 1, 1));
@@ -56,6 +64,7 @@ class CommittedLogGuardTest {
                 machine,
                 () -> Long.MAX_VALUE,
                 (_, index) -> peerKeepsTerms && askedIndexes.add(index),
+                (_, _, _) -> own,
                 found::add);
     }
 
@@ -76,7 +85,7 @@ class CommittedLogGuardTest {
     void admitsWhatCannotOverwriteACommittedEntry() {
         CommittedLogGuard guard = guard(FOURTH, NONE);
         assertThat(List.of(append(4, 4, 3, 5), append(2, 2, 1, 2), offer(4, 3), offer(9, 4)))
-                .allMatch(message -> guard.admit(LEADER, message));
+                .allMatch(message -> admit(guard, message));
         assertThat(guard.admitReadIndex(4)).isTrue();
         assertThat(found).isEmpty();
     }
@@ -85,7 +94,7 @@ class CommittedLogGuardTest {
     void findsAConflictInEntriesPreviousTermsAndOffers() {
         CommittedLogGuard guard = guard(FOURTH, NONE);
         assertThat(List.of(append(4, 2, 1, 0), append(4, 4, 4, 0), offer(3, 4), offer(9, 2)))
-                .noneMatch(message -> guard.admit(LEADER, message));
+                .noneMatch(message -> admit(guard, message));
         assertThat(found).extracting(Divergence::firstIndex).containsExactly(3L, 4L, 3L, 4L);
         assertThat(found).extracting(Divergence::committed).containsOnly(FOURTH);
     }
@@ -95,16 +104,34 @@ class CommittedLogGuardTest {
     void snapshotOfALaterTermWaitsForTheSendersTermOfTheCommittedEntry(long entryTerm) {
         peerKeepsTerms = true;
         CommittedLogGuard guard = guard(FOURTH, NONE);
-        assertThat(guard.admit(LEADER, offer(9, 3))).isTrue();
-        assertThat(guard.admit(LEADER, offer(9, 4))).isFalse();
+
+        assertThat(admit(guard, offer(9, 4))).isFalse();
         assertThat(askedIndexes).containsExactly(4L);
 
-        guard.admit(new ServerId(3), new TermResponse(4, entryTerm, 3));
-        guard.admit(LEADER, new TermResponse(2, entryTerm, 1));
-        assertThat(guard.admit(LEADER, offer(9, 4))).isFalse();
+        guard.admit(new ServerId(3), new TermResponse(4, entryTerm, 3, 0, 0));
+        guard.admit(LEADER, new TermResponse(2, entryTerm, 1, 0, 0));
+        assertThat(admit(guard, offer(9, 4))).isFalse();
 
-        guard.admit(LEADER, new TermResponse(4, entryTerm, 3));
-        assertThat(guard.admit(LEADER, offer(20, 4))).isTrue();
+        guard.admit(LEADER, new TermResponse(4, entryTerm, 3, 0, 0));
+        assertThat(admit(guard, offer(20, 4))).isTrue();
+        assertThat(found).isEmpty();
+    }
+
+    @Test
+    void onlyAMemberThatLacksCommittedEntriesAsksANewLeaderAndOnlyOnce() {
+        peerKeepsTerms = true;
+        CommittedLogGuard guard = guard(FOURTH, NONE);
+        assertThat(admit(guard, append(3, 9, 3, 9))).as("the same term").isTrue();
+        assertThat(admit(guard, append(4, 5, 3, 5))).as("a failover").isTrue();
+        assertThat(admit(guard, append(4, 9, 4, 9))).isFalse();
+
+        own = Comparison.PENDING;
+        guard.admit(LEADER, new TermResponse(4, 3, 3, 4, 77));
+        assertThat(retries).isOne();
+        assertThat(admit(guard, append(4, 5, 3, 5))).isFalse();
+        own = Comparison.SAME;
+        assertThat(admit(guard, append(4, 9, 4, 9))).isTrue();
+        assertThat(askedIndexes).containsExactly(4L);
         assertThat(found).isEmpty();
     }
 
@@ -117,26 +144,24 @@ class CommittedLogGuardTest {
                 .isFalse();
         assertThat(guard.admit(LEADER, new SnapshotResponse(new Snapshot(9, 4, MEMBERS), true)))
                 .isFalse();
-        guard.admit(LEADER, new TermResponse(4, 4, 3));
+        guard.admit(LEADER, new TermResponse(4, 4, 3, 0, 0));
         assertThat(found).containsExactly(new Divergence(4, FOURTH), new Divergence(3, FOURTH));
     }
 
     @Test
     void machineAloneProvesNoLossUntilTheLeaderHasCommittedTheConflict() {
         CommittedLogGuard guard = guard(NONE, FOURTH);
-        assertThat(guard.admit(LEADER, append(4, 2, 1, 2))).isFalse();
+        assertThat(admit(guard, append(4, 2, 1, 2))).isFalse();
         assertThat(found).isEmpty();
-        assertThat(guard.admit(LEADER, append(4, 2, 1, 3))).isFalse();
+        assertThat(admit(guard, append(4, 2, 1, 3))).isFalse();
         assertThat(found).containsExactly(new Divergence(3, FOURTH));
     }
 
     @Test
     void positionCountsOnlyAsFarAsTheLogLeadsToIt() {
-        assertThat(
-                        guard(new LogPosition(4, 2), new LogPosition(9, 4))
-                                .admit(LEADER, append(4, 2, 1, 9)))
+        assertThat(admit(guard(new LogPosition(4, 2), new LogPosition(9, 4)), append(4, 2, 1, 9)))
                 .isTrue();
-        assertThat(guard(NONE, new LogPosition(9, 3)).admit(LEADER, append(4, 4, 3, 9))).isFalse();
+        assertThat(admit(guard(NONE, new LogPosition(9, 3)), append(4, 4, 3, 9))).isFalse();
         assertThat(found).containsExactly(new Divergence(5, new LogPosition(5, 3)));
     }
 }

@@ -19,12 +19,15 @@ import io.jangada.raft.Message;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /** A rolled-back member and a lagging one elect a leader, and the holder of the writes returns. */
 class LostCommittedEntriesTest {
@@ -57,6 +60,10 @@ class LostCommittedEntriesTest {
     /** Makes the members that are connected change their leader, and compact their logs. */
     private void compactInALaterTerm() {
         world.await(world.leader().member.transferLeadership(null));
+        compact();
+    }
+
+    private void compact() {
         add(world.leader(), 3 * WRITES);
         for (VirtualMember one : world.all()) {
             if (!one.equals(holder)) {
@@ -91,6 +98,10 @@ class LostCommittedEntriesTest {
 
     /** Leaves the holder cut off, and the others with a leader that lacks its writes. */
     private void loseWrites(Knowledge knowledge) throws IOException {
+        loseWrites(knowledge, /* repeatsTerm= */ false);
+    }
+
+    private void loseWrites(Knowledge knowledge, boolean repeatsTerm) throws IOException {
         if (knowledge == Knowledge.MACHINE) {
             world = atLatestVersion(VirtualCluster.durable(1, 3, DurableClusterTestBase.OFTEN));
             holder = world.leader();
@@ -100,7 +111,11 @@ class LostCommittedEntriesTest {
         world.run(500 * MILLISECOND);
         HeapDisk image = copy(rolledBack.disk);
         world.partitioned.add(others.getLast().id);
+        if (repeatsTerm) {
+            world.await(holder.member.transferLeadership(rolledBack.id));
+        }
         add(holder, WRITES);
+        long term = holder.member.status().currentTerm();
         lastCommitted = holder.member.status().commitIndex();
         if (knowledge == Knowledge.HINT) {
             until(holder, () -> holder.disk.list().contains(CommitHint.FILE));
@@ -116,6 +131,7 @@ class LostCommittedEntriesTest {
             holder = world.restart(holder);
         }
         add(world.leader(), 1);
+        assertThat(world.leader().member.status().currentTerm() == term).isEqualTo(repeatsTerm);
     }
 
     private void reconnect() {
@@ -155,6 +171,41 @@ class LostCommittedEntriesTest {
     void snapshotBeyondTheLostEntriesDoesNotReplaceThem(Knowledge knowledge) throws IOException {
         loseWrites(knowledge);
         compactInALaterTerm();
+        reconnect();
+        assertKeepsItsCopy();
+    }
+
+    /** What the second leader of a term has done by the time that the holder returns. */
+    enum Sequel {
+        FEWER_WRITES,
+        MORE_WRITES,
+        COMPACTION,
+        LATER_TERM,
+        COMPACTION_IN_A_LATER_TERM
+    }
+
+    static Stream<Arguments> knowledgeAndSequel() {
+        return Stream.of(Knowledge.values())
+                .flatMap(
+                        known -> Stream.of(Sequel.values()).map(next -> Arguments.of(known, next)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("knowledgeAndSequel")
+    void secondElectionInOneTermIsNoticed(Knowledge knowledge, Sequel sequel) throws IOException {
+        loseWrites(knowledge, /* repeatsTerm= */ true);
+        if (sequel != Sequel.FEWER_WRITES) {
+            add(world.leader(), sequel == Sequel.LATER_TERM ? WRITES - 1 : WRITES + 1);
+        }
+        switch (sequel) {
+            case FEWER_WRITES, MORE_WRITES -> {}
+            case COMPACTION -> compact();
+            case LATER_TERM -> {
+                world.await(world.leader().member.transferLeadership(null));
+                add(world.leader(), 1);
+            }
+            case COMPACTION_IN_A_LATER_TERM -> compactInALaterTerm();
+        }
         reconnect();
         assertKeepsItsCopy();
     }

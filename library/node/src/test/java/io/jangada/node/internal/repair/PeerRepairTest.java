@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.node.ChangeOutcome;
 import io.jangada.node.Outcome;
 import io.jangada.node.SnapshotPolicy;
+import io.jangada.node.internal.wire.PeerMessage;
+import io.jangada.node.internal.wire.RepairMessage;
 import io.jangada.node.storage.ScrubPolicy;
 import io.jangada.node.support.DurableClusterTestBase;
 import io.jangada.node.support.VirtualCluster;
@@ -174,10 +176,8 @@ final class PeerRepairTest extends DurableClusterTestBase {
     @Test
     void leaderThatCannotReadAnAppliedEntrySendsASnapshot() {
         startCluster(new VirtualCluster(1, 3));
-        world.lost =
-                message ->
-                        message instanceof Message.SnapshotChunk chunk
-                                && chunk.lastIncludedIndex() == 0; // No copy arrives.
+        world.intercept = // No copy arrives.
+                message -> message instanceof PeerMessage.Repair(_, RepairMessage.EntryResponse _);
         VirtualMember behind = world.follower();
         world.partitioned.add(behind.id);
         write(A, B);
