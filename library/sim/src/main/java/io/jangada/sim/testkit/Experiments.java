@@ -77,10 +77,11 @@ final class Experiments {
         cuts.forEach(count -> checkpoints.add(indexAfter(count)));
         baseline = replay(size, checkpoints::contains);
         // A state machine may have a snapshot only now and then.
-        baseline.states.reversed().entrySet().stream()
-                .filter(state -> state.getValue().snapshot() != null)
-                .findFirst()
-                .ifPresent(state -> cuts.add(countUpTo(state.getKey())));
+        if (baseline.states.values().stream().anyMatch(state -> state.snapshot() == null)) {
+            baseline.states.entrySet().stream()
+                    .filter(state -> state.getValue().snapshot() != null)
+                    .forEach(state -> cuts.add(countUpTo(state.getKey())));
+        }
     }
 
     private int countUpTo(long index) {

@@ -10,7 +10,6 @@ import io.jangada.cli.text.CommandException;
 import io.jangada.client.BackupFormat;
 import io.jangada.client.CallException;
 import io.jangada.client.Client;
-import io.jangada.embedded.internal.backup.Sha256;
 
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +25,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.Arrays;
 
@@ -157,7 +157,7 @@ public record SnapshotCommands(Client client, GlobalFlags settings, CommandConso
             if (bytes % BLOCK_BYTES != CHECKSUM_BYTES) {
                 throw new CommandException("sha256 checksum not found [bytes: " + bytes + "]");
             }
-            MessageDigest digest = Sha256.newDigest();
+            MessageDigest digest = sha256();
             byte[] piece = new byte[BUFFER_BYTES];
             for (long left = bytes - CHECKSUM_BYTES; left > 0; left -= BUFFER_BYTES) {
                 digest.update(
@@ -172,6 +172,14 @@ public record SnapshotCommands(Client client, GlobalFlags settings, CommandConso
                 throw new CommandException(
                         "the downloaded snapshot does not match its sha256 checksum; try again");
             }
+        }
+    }
+
+    private static MessageDigest sha256() {
+        try {
+            return MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException impossible) {
+            throw new IllegalStateException(impossible);
         }
     }
 

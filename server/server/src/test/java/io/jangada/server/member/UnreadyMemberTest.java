@@ -118,7 +118,7 @@ final class UnreadyMemberTest {
                                     "hasleader",
                                     "false"))
                     .startsWith(BEHIND)
-                    .contains("which entries are committed", "--force-new-cluster");
+                    .contains("which entries are committed", "jangada recover");
         }
     }
 

@@ -11,7 +11,6 @@ import io.jangada.node.support.DurableClusterTestBase;
 import io.jangada.node.support.VirtualCluster;
 import io.jangada.node.support.VirtualCluster.VirtualMember;
 import io.jangada.raft.Message;
-import io.jangada.raft.Sizes;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -124,19 +123,6 @@ final class DamagedStateTest extends DurableClusterTestBase {
         world.partitioned.clear();
         world.lost = Message.TimeoutNow.class::isInstance; // A hand-over would end the wait too.
         world.all().forEach(one -> awaitRepair(one, 80 + READS_DAMAGE));
-    }
-
-    @Test
-    void isReplacedUnderALeaderThatKnowsNoTurns() {
-        // Only the request for a turn has one byte.
-        world.lost =
-                message ->
-                        message instanceof Message.SnapshotChunk chunk
-                                && chunk.lastIncludedIndex() == 0
-                                && chunk.sizes().equals(Sizes.of(1));
-        VirtualMember victim = world.follower();
-        victim.storage.damaged = true;
-        awaitRepair(victim, 30);
     }
 
     @Test

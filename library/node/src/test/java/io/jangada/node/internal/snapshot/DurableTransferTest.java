@@ -154,7 +154,7 @@ class DurableTransferTest extends DurableClusterTestBase {
         stallAfterFirstChunk(follower);
         world.partitioned.add(follower.id);
         add(60);
-        assertThat(leader.member.status().firstLogIndex()).isLessThanOrEqualTo(52);
+        assertThat(leader.member.status().firstLogIndex()).isLessThanOrEqualTo(53);
 
         world.until(() -> leader.counter.openSnapshots == 0);
         add(20);
@@ -210,7 +210,7 @@ class DurableTransferTest extends DurableClusterTestBase {
         follower.storage.wipe();
 
         VirtualMember again = reconnect(world.restart(follower));
-        assertThat(again.member.status().lastLogIndex()).isEqualTo(201);
+        assertThat(again.member.status().lastLogIndex()).isEqualTo(202);
         awaitSum(again, 200);
         assertThat(again.machine.restoredVersion).isPositive();
         world.until(() -> files(again, "snapshot-").isEmpty());

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** Finds the versions of a {@link StoredPairs} by their place in the list. */
+/** Finds the versions of a list of stored pairs by their place in the list. */
 public interface VersionIndex {
 
     int size();

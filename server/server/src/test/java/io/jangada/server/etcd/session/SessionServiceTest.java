@@ -334,11 +334,11 @@ final class SessionServiceTest {
         assertThat(member.replica().store().leases()).hasSize(1);
     }
 
-    /** The store has discarded the results that the checkpoint held, and the log has none. */
+    /** The store keeps the results of all entries that the log has. */
     @Test
-    void retryIsSentElsewhereIfItsOutcomeWasLostWithACorruptCheckpoint() throws Exception {
+    void retryGetsItsResponseAfterACorruptCheckpoint() throws Exception {
         start("--snapshot-count=10");
-        var _ = kv(nextRequest()).put(put("a", "1"));
+        var first = kv(nextRequest()).put(put("a", "1"));
         long applied = member.replica().status().commitIndex();
         for (int checkpoints = 0; checkpoints < 2; checkpoints++) {
             while (member.replica().status().snapshotIndex() <= applied) {
@@ -357,11 +357,8 @@ final class SessionServiceTest {
 
         launch();
         var retry = kv(attempt(channel, session, 1)).withDeadlineAfter(30, TimeUnit.SECONDS);
-        assertThat(Rejection.of(() -> retry.put(put("a", "1"))))
-                .isEqualTo(
-                        Rejection.ofAttempt(
-                                "UNAVAILABLE: jangada: the request has run, but this member has"
-                                        + " lost its outcome"));
+        assertThat(retry.put(put("a", "1")).getHeader().getRevision())
+                .isEqualTo(first.getHeader().getRevision());
         assertThat(version(channel, "a")).isEqualTo(1);
     }
 
