@@ -81,6 +81,7 @@ final class ReleaseSimulationTest {
     void keptVolumesOutliveAReinstallationWithOneReplica(boolean restores, boolean isCutOff) {
         operator.scale(3);
         release.settle();
+        release.runSeconds(10);
         List<String> original = List.copyOf(release.acknowledged);
         assertThat(original).isNotEmpty();
 

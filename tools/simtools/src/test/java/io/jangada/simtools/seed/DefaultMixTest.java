@@ -63,8 +63,8 @@ final class DefaultMixTest {
     @Test
     void oldReleaseKeepsTheClusterVersionFromRising() {
         assertThat(run("calm variant=old-release").counts())
-                .containsKey(SHORTCUT)
-                .doesNotContainKey(SessionCase.TABLES_COMPARED.label());
+                .containsKeys(SHORTCUT, SessionCase.TABLES_COMPARED.label())
+                .doesNotContainKey("cluster version raised");
     }
 
     @Test
