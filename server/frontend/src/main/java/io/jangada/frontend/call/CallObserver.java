@@ -3,7 +3,7 @@ package io.jangada.frontend.call;
 import com.google.protobuf.MessageLite;
 
 import io.grpc.Status;
-import io.jangada.frontend.encoding.MessageLayout;
+import io.jangada.frontend.encoding.MessagePart;
 import io.jangada.frontend.streaming.MessageBatch;
 import io.jangada.frontend.streaming.StreamedMessage;
 import io.jangada.kv.Result;
@@ -21,7 +21,7 @@ public interface CallObserver {
     default void onResult(Result.Answer result) {}
 
     /**
-     * The service has sent a protobuf message, a {@link MessageLayout}, a {@link MessageBatch} or a
+     * The service has sent a protobuf message, a {@link MessagePart}, a {@link MessageBatch} or a
      * {@link StreamedMessage}.
      */
     default void onResponse(Object response) {}
@@ -45,8 +45,8 @@ public interface CallObserver {
         if (message instanceof MessageLite whole) {
             return whole.getSerializedSize();
         }
-        if (message instanceof MessageLayout layout) {
-            return (int) layout.bytes();
+        if (message instanceof MessagePart part) {
+            return (int) part.bytes();
         }
         return message instanceof MessageBatch batch
                 ? batch.bytes()

@@ -4,19 +4,27 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
+import io.jangada.frontend.http.Dismissal;
+import io.jangada.frontend.http.ExchangeListener;
 import io.jangada.frontend.http.HttpExchange;
+import io.jangada.frontend.memory.CallMemory;
 import io.jangada.frontend.streaming.StreamedMessage;
 import io.jangada.node.internal.timing.Phase;
 
 import org.jspecify.annotations.Nullable;
 
+import java.net.InetAddress;
 import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReferenceFieldUpdater;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
+
+import javax.net.ssl.SSLSession;
 
 /**
  * One gRPC or JSON call, from its headers to its status. Its method's checks see it first, and then
@@ -24,12 +32,16 @@ import java.util.function.Supplier;
  * the event loop, and what they throw becomes the status. Owned by the event loop, unless a method
  * says otherwise.
  */
-public abstract class ServiceCall extends ExchangeCallContext implements ResponseStream<Object> {
+public abstract class ServiceCall extends CallContext
+        implements ResponseStream<Object>, ExchangeListener {
     /** Never changed. */
     protected static final Metadata NO_TRAILERS = new Metadata();
 
     private static final Status NO_REQUEST =
             Status.INTERNAL.withDescription("Half-closed without a request");
+
+    private static final long YOUNG_NANOS_MAX =
+            TimeUnit.MILLISECONDS.toNanos(HttpExchange.YOUNG_MILLIS_MAX);
 
     private static final AtomicReferenceFieldUpdater<ServiceCall, State> STATE =
             AtomicReferenceFieldUpdater.newUpdater(ServiceCall.class, State.class, "state");
@@ -40,7 +52,12 @@ public abstract class ServiceCall extends ExchangeCallContext implements Respons
         CANCELLED
     }
 
+    protected final HttpExchange exchange;
     private final ServiceMethod method;
+    private final CallMemory memory;
+
+    /** Known before the exchange drops its headers. A race only repeats the guess. */
+    private @Nullable ClientKind clientKind;
 
     /** Null if the method takes a single request. */
     private @Nullable RequestStream stream;
@@ -62,24 +79,96 @@ public abstract class ServiceCall extends ExchangeCallContext implements Respons
     private boolean started;
     private @Nullable Runnable onReady;
     private @Nullable Runnable onCancel;
-    private @Nullable Future<?> deadlineTimer;
+    private boolean hasDeadline;
     private long deadlineNanos;
+    private @Nullable Future<?> deadlineTimer;
 
     /** Null unless the call can outlast its login. */
     private volatile @Nullable Supplier<@Nullable Status> revocation;
 
     protected ServiceCall(HttpExchange exchange, ServiceMethod method) {
-        super(exchange);
+        this.exchange = exchange;
         this.method = method;
+        this.memory = exchange.memory();
     }
 
     public final ServiceMethod method() {
         return method;
     }
 
+    @Override
+    public final ScheduledExecutorService eventLoop() {
+        return exchange.eventLoop();
+    }
+
+    @Override
+    public final Executor blockingExecutor() {
+        return task -> exchange.blockingExecutor().execute(handOff(task));
+    }
+
+    @Override
+    public final CallMemory memory() {
+        return memory;
+    }
+
+    @Override
+    public final InetAddress clientAddress() {
+        return exchange.clientAddress();
+    }
+
+    @Override
+    public final @Nullable SSLSession sslSession() {
+        return exchange.sslSession();
+    }
+
+    @Override
+    public final String transport() {
+        return isJson() ? exchange.jsonTransport() : super.transport();
+    }
+
+    @Override
+    public final ClientKind clientKind() {
+        ClientKind kind = clientKind;
+        if (kind == null) {
+            kind = isJson() ? ClientKind.ofJson(exchange) : ClientKind.of(exchange);
+            clientKind = kind;
+        }
+        return kind;
+    }
+
+    @Override
+    public final void dismissClient() {
+        if (clientKind().isBalancedByGrpc()) {
+            exchange.runInOrder(() -> exchange.dismissClient(Dismissal.AT_ONCE));
+        }
+    }
+
+    @Override
+    public final void refuseWithoutResponse() {
+        exchange.runInOrder(exchange::refuse);
+    }
+
+    @Override
+    public final boolean hasAwaitedConnection() {
+        return exchange.hasAwaitedConnection();
+    }
+
+    @Override
+    public final boolean hasEnded() {
+        return exchange.hasEnded();
+    }
+
+    @Override
+    public final void whenEnded(Runnable action) {
+        exchange.whenEnded(action);
+    }
+
     // The transport's side.
 
-    /** Allows the transport to deliver further requests, but none before this has returned. */
+    /**
+     * Allows the transport to deliver further requests, but none before this has returned. Event
+     * loop only.
+     */
     public abstract void readRequests(int messages);
 
     /** Sends one response of a stream. Called on any thread. */
@@ -94,7 +183,7 @@ public abstract class ServiceCall extends ExchangeCallContext implements Respons
     /** Passes the call to its checks. */
     protected final void begin() {
         stream = method.hasSingleRequest() ? null : new RequestStream(this);
-        exchange.whenEnded(this::onEnded);
+        exchange.setCall(this);
         if (!method.hasSingleResponse()) {
             exchange.allowPauses();
         }
@@ -144,13 +233,23 @@ public abstract class ServiceCall extends ExchangeCallContext implements Respons
         }
     }
 
-    private void onEnded() {
+    @Override
+    public final void onAged() {
+        if (hasDeadline && deadlineTimer == null) {
+            scheduleDeadline();
+        }
+    }
+
+    @Override
+    public final void onEnded() {
         boolean _ = tryClose(State.CANCELLED, Status.CANCELLED);
         if (deadlineTimer != null) {
             deadlineTimer.cancel(false);
         }
         release();
-        notifyCancellation();
+        if (state == State.CANCELLED) {
+            notifyCancellation();
+        }
     }
 
     // The checks' side.
@@ -178,16 +277,23 @@ public abstract class ServiceCall extends ExchangeCallContext implements Respons
         if (nanos != GrpcTimeout.NONE) {
             memory().setTimeout(nanos);
             deadlineNanos = System.nanoTime() + nanos;
-            deadlineTimer =
-                    eventLoop()
-                            .schedule(
-                                    () -> abort(GrpcTimeout.EXCEEDED), nanos, TimeUnit.NANOSECONDS);
+            hasDeadline = true;
+            if (!exchange.isYoung() || nanos <= YOUNG_NANOS_MAX) {
+                scheduleDeadline();
+            }
         }
+    }
+
+    private void scheduleDeadline() {
+        long nanos = deadlineNanos - System.nanoTime();
+        deadlineTimer =
+                eventLoop()
+                        .schedule(() -> abort(GrpcTimeout.EXCEEDED), nanos, TimeUnit.NANOSECONDS);
     }
 
     @Override
     public final OptionalLong deadlineNanos() {
-        return deadlineTimer == null ? OptionalLong.empty() : OptionalLong.of(deadlineNanos);
+        return hasDeadline ? OptionalLong.of(deadlineNanos) : OptionalLong.empty();
     }
 
     /** {@linkplain #run Runs} {@code check} when the client has sent its first request, or none. */
@@ -332,9 +438,6 @@ public abstract class ServiceCall extends ExchangeCallContext implements Respons
     }
 
     private void notifyCancellation() {
-        if (state != State.CANCELLED) {
-            return;
-        }
         Runnable handler = onCancel;
         onCancel = null;
         if (handler != null) {
@@ -355,7 +458,7 @@ public abstract class ServiceCall extends ExchangeCallContext implements Respons
             StreamedMessage.drop(message);
             return;
         }
-        if (deadlineTimer != null && message instanceof StreamedMessage streamed) {
+        if (hasDeadline && message instanceof StreamedMessage streamed) {
             streamed.setDeadline(
                     deadlineNanos, GrpcTimeout.EXCEEDED); // It is sent after the close.
         }

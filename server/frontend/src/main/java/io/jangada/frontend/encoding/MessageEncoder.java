@@ -76,10 +76,6 @@ public final class MessageEncoder {
                 ByteBuffer.allocate(GRPC_PREFIX_BYTES)
                         .putInt(1, Math.toIntExact(layout.bytes()))
                         .array();
-        return protobuf(prefix, layout);
-    }
-
-    private static MessageEncoder protobuf(byte[] prefix, MessageLayout layout) {
         return new MessageEncoder(
                 new ProtobufFieldWriter(),
                 prefix,
@@ -99,24 +95,40 @@ public final class MessageEncoder {
     }
 
     /** Returns the whole message in protobuf's encoding. */
-    public static byte[] toProtobuf(MessageLayout layout) {
-        return protobuf(NO_BYTES, layout).toArray(layout.bytes());
+    public static byte[] toProtobuf(MessagePart message) {
+        byte[] bytes = new byte[Math.toIntExact(message.bytes())];
+        writeProtobuf(message, ByteBuffer.wrap(bytes));
+        return bytes;
+    }
+
+    /**
+     * Writes the whole message in protobuf's encoding.
+     *
+     * @throws IllegalStateException if it does not exactly fill {@code target}
+     */
+    public static void writeProtobuf(MessagePart message, ByteBuffer target) {
+        FieldWriter whole = new ProtobufFieldWriter();
+        whole.out.open(target, 0);
+        message.writeTo(whole);
+        if (target.hasRemaining() || whole.out.excessBytes() > 0) {
+            throw wrongSize(/* shorter= */ target.hasRemaining(), message.bytes());
+        }
     }
 
     /** Returns the whole message as JSON, in UTF-8. It loads each element twice. */
-    public static byte[] toJson(MessageLayout layout) {
+    public static byte[] toJson(MessagePart message) {
         FieldWriter counter = new JsonFieldWriter();
-        for (MessagePart part : layout.parts) {
-            part.writeTo(counter);
-        }
+        message.writeTo(counter);
         counter.endFields();
-        return json("", layout, "").toArray("{}".length() + counter.out.excessBytes());
+        byte[] bytes = new byte[Math.toIntExact("{}".length() + counter.out.excessBytes())];
+        boolean _ = json("", new MessageLayout().add(message), "").fill(ByteBuffer.wrap(bytes));
+        return bytes;
     }
 
-    private byte[] toArray(long length) {
-        byte[] bytes = new byte[Math.toIntExact(length)];
-        boolean _ = fill(ByteBuffer.wrap(bytes));
-        return bytes;
+    private static IllegalStateException wrongSize(boolean shorter, long announcedBytes) {
+        return new IllegalStateException(
+                "the message is %s than the %d bytes that were announced"
+                        .formatted(shorter ? "shorter" : "longer", announcedBytes));
     }
 
     /**
@@ -135,11 +147,7 @@ public final class MessageEncoder {
         // The client would misread a message of another size, so it must not get its end.
         if (expectedBytes != UNKNOWN_LENGTH
                 && (complete ? writtenBytes != expectedBytes : writtenBytes >= expectedBytes)) {
-            throw new IllegalStateException(
-                    "the message is %s than the %d bytes that were announced"
-                            .formatted(
-                                    writtenBytes < expectedBytes ? "shorter" : "longer",
-                                    expectedBytes));
+            throw wrongSize(/* shorter= */ writtenBytes < expectedBytes, expectedBytes);
         }
         return complete;
     }

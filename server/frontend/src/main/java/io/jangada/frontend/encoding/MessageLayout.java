@@ -8,11 +8,10 @@ import java.util.function.IntFunction;
 
 /**
  * Describes a protobuf message as a sequence of parts, in the order of their field numbers. Its
- * size is known before any element of a repeated field is loaded. A service may send a short one in
- * the place of the protobuf object, if no element has to be read from disk. Built by one thread,
- * and read-only afterwards.
+ * size is known before any element of a repeated field is loaded. Built by one thread, and
+ * read-only afterwards.
  */
-public final class MessageLayout {
+public final class MessageLayout implements MessagePart {
     /** Parts that are loaded one by one. */
     record Elements(int count, IntFunction<? extends MessagePart> load, long bytes)
             implements MessagePart {
@@ -132,8 +131,16 @@ public final class MessageLayout {
     }
 
     /** Returns the size in protobuf's encoding, which may exceed what protobuf can parse. */
+    @Override
     public long bytes() {
         return bytes;
+    }
+
+    @Override
+    public void writeTo(FieldWriter out) {
+        for (int i = 0; i < parts.size(); i++) {
+            parts.get(i).writeTo(out);
+        }
     }
 
     /** Returns about the size of the largest element. */

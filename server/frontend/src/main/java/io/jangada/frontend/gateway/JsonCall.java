@@ -9,7 +9,7 @@ import io.jangada.frontend.call.ServiceCall;
 import io.jangada.frontend.call.ServiceMethod;
 import io.jangada.frontend.encoding.JsonFieldWriter;
 import io.jangada.frontend.encoding.MessageEncoder;
-import io.jangada.frontend.encoding.MessageLayout;
+import io.jangada.frontend.encoding.MessagePart;
 import io.jangada.frontend.http.HttpExchange;
 import io.jangada.frontend.streaming.MessageBatch;
 import io.jangada.frontend.streaming.StreamedMessage;
@@ -22,7 +22,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * A gRPC call whose messages are JSON. A unary response is the whole body. Each response of a
- * stream is one line. A response is a protobuf message, a {@link MessageLayout}, a {@link
+ * stream is one line. A response is a protobuf message, a {@link MessagePart}, a {@link
  * MessageBatch} or a {@link StreamedMessage}.
  */
 final class JsonCall extends ServiceCall {
@@ -113,8 +113,8 @@ final class JsonCall extends ServiceCall {
     private static @Nullable JsonText print(String before, Object message, String after) {
         try {
             JsonText text = new JsonText().append(before);
-            if (message instanceof MessageLayout layout) {
-                text.appendUtf8(MessageEncoder.toJson(layout));
+            if (message instanceof MessagePart part) {
+                text.appendUtf8(MessageEncoder.toJson(part));
             } else {
                 JsonFieldWriter.PRINTER.appendTo((Message) message, text);
             }

@@ -3,6 +3,7 @@ package io.jangada.frontend.grpc;
 import io.grpc.Decompressor;
 import io.grpc.Metadata;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.jangada.frontend.admission.AdmissionController;
 import io.jangada.frontend.admission.RequestErrors;
 import io.jangada.frontend.admission.ResponseErrors;
@@ -13,16 +14,20 @@ import io.jangada.frontend.call.ServiceCall;
 import io.jangada.frontend.call.ServiceMethod;
 import io.jangada.frontend.http.Dismissal;
 import io.jangada.frontend.http.Http2Exchange;
+import io.jangada.frontend.http.RequestBody;
 import io.jangada.frontend.memory.CallMemory;
 import io.jangada.frontend.memory.MemoryAccount;
 import io.jangada.frontend.streaming.MessageBatch;
 import io.jangada.frontend.streaming.StreamedMessage;
+import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http2.Http2Headers;
 
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call over gRPC, which {@link GrpcRequestReader} reads and {@link GrpcResponseWriter} writes.
+ * A call over gRPC. It parses a short request straight from its frame, and writes a short response
+ * straight into the socket's buffer. For all else it creates a {@link GrpcRequestReader} or a
+ * {@link GrpcResponseWriter}.
  */
 final class GrpcCall extends ServiceCall implements CallMemory.Compactable {
     /** A stream is ready while less than this waits for the socket. */
@@ -48,14 +53,18 @@ final class GrpcCall extends ServiceCall implements CallMemory.Compactable {
     private static final String BACKUP = "etcdserverpb.Maintenance/Snapshot";
 
     private final AdmissionController.Permit permit;
-    private final GrpcRequestReader reader;
-    private final GrpcResponseWriter writer;
+    private final RequestParser parser;
+    private final @Nullable Decompressor decompressor;
 
     /** Of a stream's responses. Guarded by this. */
     private long unsentBytes;
 
     // Owned by the event loop.
-    private boolean starting;
+    private @Nullable GrpcRequestReader reader;
+    private @Nullable GrpcResponseWriter writer;
+
+    /** The requests that were asked for before there was a reader. */
+    private int earlyDemand;
 
     GrpcCall(
             Http2Exchange exchange,
@@ -65,16 +74,49 @@ final class GrpcCall extends ServiceCall implements CallMemory.Compactable {
             @Nullable Decompressor decompressor) {
         super(exchange, method);
         this.permit = permit;
-        this.reader = new GrpcRequestReader(this, exchange, parser, decompressor);
-        this.writer = new GrpcResponseWriter(exchange);
+        this.parser = parser;
+        this.decompressor = decompressor;
     }
 
     void start() {
-        exchange.body().read(reader);
         exchange.memory().setCompactable(this);
-        starting = true;
         begin();
-        starting = false;
+    }
+
+    @Override
+    public boolean tryReadWholeBody(ByteBuf data) {
+        if (earlyDemand == 0 || !method().hasSingleRequest()) {
+            return false;
+        }
+        Object request;
+        try {
+            request = parser.tryParseShort(data);
+        } catch (StatusRuntimeException invalid) {
+            abort(invalid.getStatus());
+            return true;
+        }
+        if (request != null) {
+            onRequestSize(data.readableBytes() - MessageDeframer.PREFIX_BYTES);
+            onRequest(request);
+            onHalfClose();
+        }
+        return request != null;
+    }
+
+    @Override
+    public void onBodyOpened(RequestBody body) {
+        if (!isClosed()) {
+            reader = new GrpcRequestReader(this, body, parser, decompressor);
+            reader.addDemand(earlyDemand);
+            body.read(reader);
+        }
+    }
+
+    private GrpcResponseWriter writer() {
+        if (writer == null) {
+            writer = new GrpcResponseWriter(exchange);
+        }
+        return writer;
     }
 
     @Override
@@ -102,26 +144,26 @@ final class GrpcCall extends ServiceCall implements CallMemory.Compactable {
     @Override
     protected void release() {
         permit.release();
-        reader.close();
+        if (reader != null) {
+            reader.close();
+        }
     }
 
     @Override
     public void readRequests(int messages) {
-        if (starting) {
-            reader.addDemand(messages); // Nothing has arrived yet.
-            return;
+        GrpcRequestReader open = reader;
+        if (open == null) {
+            earlyDemand += messages; // Nothing has arrived yet.
+        } else if (open.isDelivering()) {
+            open.addDemand(messages); // The reader goes on when this request has been handled.
+        } else {
+            // In a task of its own, so that no request is delivered while another is being handled.
+            eventLoop()
+                    .execute(() -> {
+                        open.addDemand(messages);
+                        open.resume();
+                    });
         }
-
-        if (exchange.eventLoop().inEventLoop() && reader.isDelivering()) {
-            reader.addDemand(messages); // The reader goes on when this request has been handled.
-            return;
-        }
-        // In a task of its own, so that no request is delivered while another is being handled.
-        exchange.eventLoop()
-                .execute(() -> {
-                    reader.addDemand(messages);
-                    reader.resume();
-                });
     }
 
     @Override
@@ -131,11 +173,13 @@ final class GrpcCall extends ServiceCall implements CallMemory.Compactable {
         exchange.runInOrder(() -> {
             // A call counts only until its response starts, so that a slow reader does not block
             // other clients.
-            if (!writer.hasStarted()) {
+            if (!writer().hasStarted()) {
                 permit.release();
-                reader.releaseSingleRequest();
+                if (reader != null) {
+                    reader.releaseSingleRequest();
+                }
             }
-            writer.writeMessage(message, () -> onSent(bytes));
+            writer().writeMessage(message, () -> onSent(bytes));
         });
     }
 
@@ -164,16 +208,32 @@ final class GrpcCall extends ServiceCall implements CallMemory.Compactable {
                 && !(response instanceof StreamedMessage)
                 && !memory().tryKeepResponse(CallObserver.bytesOf(response))) {
             finish(null, ResponseErrors.NO_MEMORY, NO_TRAILERS);
-            return;
+        } else if (exchange.canRunAtOnce()) {
+            writeEnd(response, status, trailers);
+        } else {
+            exchange.runInOrder(() -> writeEnd(response, status, trailers));
         }
-        exchange.runInOrder(() -> {
-            release();
-            if (response != null) {
-                writer.writeLastMessage(response);
-            } else {
-                writeStatus(status, trailers);
-            }
-        });
+    }
+
+    private void writeEnd(@Nullable Object response, Status status, Metadata trailers) {
+        release();
+        if (response == null) {
+            writeStatus(status, trailers);
+        } else if (response instanceof StreamedMessage || !tryWriteShort(response)) {
+            writer().writeMessage(response, null);
+            writer().close(status, trailers);
+        }
+    }
+
+    private boolean tryWriteShort(Object response) {
+        int bytes = MessageDeframer.PREFIX_BYTES + CallObserver.bytesOf(response);
+        try {
+            return ((Http2Exchange) exchange)
+                    .tryWriteShortResponse(GrpcFormat.INSTANCE, response, bytes);
+        } catch (RuntimeException | OutOfMemoryError fault) {
+            writer().close(logFailure(fault), NO_TRAILERS);
+            return true;
+        }
     }
 
     /** Sends a refusal in the form that makes the client try another member. */
@@ -187,12 +247,12 @@ final class GrpcCall extends ServiceCall implements CallMemory.Compactable {
         boolean behind = text != null && text.startsWith(RequestErrors.BEHIND_TEXT);
         ClientKind client = behind ? clientKind() : ClientKind.OTHER;
         if (!client.isBalancedByGrpc()) {
-            writer.close(status, trailers);
-        } else if (client == ClientKind.JETCD && !writer.hasStarted()) {
+            writer().close(status, trailers);
+        } else if (client == ClientKind.JETCD && !writer().hasStarted()) {
             exchange.refuse();
         } else {
             exchange.dismissClient(dismissalOf(client));
-            writer.close(method().hasSingleResponse() ? NOT_SENT : status, trailers);
+            writer().close(method().hasSingleResponse() ? NOT_SENT : status, trailers);
         }
     }
 
@@ -201,7 +261,7 @@ final class GrpcCall extends ServiceCall implements CallMemory.Compactable {
      * any call once if the server refuses its stream.
      */
     private boolean isRepeatedOnlyByGrpc() {
-        return !writer.hasStarted()
+        return !writer().hasStarted()
                 && method().hasSingleRequest()
                 && !method().hasSingleResponse()
                 && !method().name().equals(BACKUP)

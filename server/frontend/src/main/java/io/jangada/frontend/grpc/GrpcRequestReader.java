@@ -7,7 +7,6 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.jangada.frontend.admission.RequestCost;
 import io.jangada.frontend.admission.RequestErrors;
-import io.jangada.frontend.http.HttpExchange;
 import io.jangada.frontend.http.RequestBody;
 import io.jangada.frontend.memory.CallMemory;
 import io.jangada.frontend.memory.MemoryKind;
@@ -18,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 import java.util.Objects;
 
 /**
- * Reads the requests of one call, and delivers each when the service asks for it. A request waits
- * for memory twice: at its prefix for its length, and when it is complete for its parsed form. A
- * stream is read no further meanwhile. Owned by the call's event loop.
+ * Reads a stream of requests, or a long or late one, and delivers each when the service asks for
+ * it. A request waits for memory twice: at its prefix for its length, and when it is complete for
+ * its parsed form. A stream is read no further meanwhile. Owned by the call's event loop.
  */
 final class GrpcRequestReader implements RequestBody.Listener, CallMemory.WaitListener {
     private enum State {
@@ -52,12 +51,12 @@ final class GrpcRequestReader implements RequestBody.Listener, CallMemory.WaitLi
 
     GrpcRequestReader(
             GrpcCall call,
-            HttpExchange exchange,
+            RequestBody body,
             RequestParser parser,
             @Nullable Decompressor decompressor) {
         this.call = call;
-        this.body = exchange.body();
-        this.memory = exchange.memory();
+        this.body = body;
+        this.memory = call.memory();
         this.deframer = new MessageDeframer(parser.messageBytesMax);
         this.parser = parser;
         this.decompressor = decompressor;

@@ -1,14 +1,10 @@
 package io.jangada.frontend.grpc;
 
-import com.google.protobuf.CodedOutputStream;
-import com.google.protobuf.MessageLite;
-
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.jangada.frontend.call.CallContext;
-import io.jangada.frontend.encoding.MessageEncoder;
-import io.jangada.frontend.encoding.MessageLayout;
-import io.jangada.frontend.http.Http2Exchange;
+import io.jangada.frontend.call.CallObserver;
+import io.jangada.frontend.encoding.MessagePart;
 import io.jangada.frontend.http.HttpExchange;
 import io.jangada.frontend.memory.CallMemory;
 import io.jangada.frontend.streaming.MessageBatch;
@@ -20,46 +16,29 @@ import io.netty.util.concurrent.Future;
 
 import org.jspecify.annotations.Nullable;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Writes the response of one call: headers, messages and trailers. A message is a protobuf object,
- * a {@link MessageLayout}, a {@link MessageBatch} or a {@link StreamedMessage}, and is never
- * compressed. Owned by the call's event loop.
+ * Writes a long response, a stream or an error: headers, messages and trailers. A message is a
+ * protobuf object, a {@link MessagePart}, a {@link MessageBatch} or a {@link StreamedMessage}, and
+ * is never compressed. Owned by the call's event loop.
  */
 final class GrpcResponseWriter {
-    private final Http2Exchange exchange;
+    private final HttpExchange exchange;
     private boolean headersSent;
     private boolean finished;
 
     /** What follows the streamed message that is being written; null if there is none. */
     private @Nullable Queue<Runnable> afterStreamed;
 
-    GrpcResponseWriter(Http2Exchange exchange) {
+    GrpcResponseWriter(HttpExchange exchange) {
         this.exchange = exchange;
     }
 
     boolean hasStarted() {
         return headersSent || finished;
-    }
-
-    /** Writes the only message of a response, and its status. */
-    void writeLastMessage(Object message) {
-        if (message instanceof StreamedMessage streamed) {
-            writeMessage(streamed, null);
-            close(Status.OK, new Metadata());
-            return;
-        }
-        try {
-            exchange.writeWhole(GrpcHeaders.RESPONSE, encode(message), GrpcHeaders.OK);
-            finished = true;
-        } catch (RuntimeException | OutOfMemoryError fault) {
-            close(CallContext.logFailure(fault), new Metadata());
-        }
     }
 
     /**
@@ -99,45 +78,26 @@ final class GrpcResponseWriter {
         }
     }
 
+    /**
+     * A long part is sent from its own buffer. A protobuf object waits on the heap, and takes
+     * direct memory only as the socket takes it.
+     */
     private ByteBuf encode(Object message) {
-        if (message instanceof MessageLayout layout) {
-            return frame(layout);
+        if (message instanceof MessageBatch batch) {
+            return batch.encode(exchange.allocator());
         }
-        return message instanceof MessageBatch batch
-                ? batch.encode(exchange.allocator())
-                : Unpooled.wrappedBuffer(frame((MessageLite) message));
-    }
-
-    /** A short message is copied into a batch of frames, and a long one is sent from its buffer. */
-    private ByteBuf frame(MessageLayout layout) {
-        int bytes = MessageEncoder.GRPC_PREFIX_BYTES + (int) layout.bytes();
+        int bytes = MessageDeframer.PREFIX_BYTES + CallObserver.bytesOf(message);
         ByteBuf framed =
-                bytes <= CallMemory.INCLUDED_BYTES
-                        ? Unpooled.wrappedBuffer(new byte[bytes])
-                        : exchange.allocator().directBuffer(bytes);
+                message instanceof MessagePart && bytes > CallMemory.INCLUDED_BYTES
+                        ? exchange.allocator().directBuffer(bytes)
+                        : Unpooled.wrappedBuffer(new byte[bytes]);
         try {
-            boolean _ = MessageEncoder.grpc(layout).fill(framed.nioBuffer(0, bytes));
+            GrpcFormat.INSTANCE.encode(message, framed.nioBuffer(0, bytes));
         } catch (RuntimeException | OutOfMemoryError fault) {
             framed.release();
             throw fault;
         }
         return framed.writerIndex(bytes);
-    }
-
-    /** A protobuf object waits on the heap, and takes direct memory only as the socket takes it. */
-    private static byte[] frame(MessageLite message) {
-        int bytes = message.getSerializedSize();
-        byte[] framed = new byte[MessageDeframer.PREFIX_BYTES + bytes];
-        try {
-            CodedOutputStream out = CodedOutputStream.newInstance(framed);
-            out.writeRawByte((byte) 0);
-            out.writeFixed32NoTag(Integer.reverseBytes(bytes)); // big-endian
-            message.writeTo(out);
-        } catch (IOException impossible) {
-            throw new UncheckedIOException(
-                    "the response is longer than its computed size", impossible);
-        }
-        return framed;
     }
 
     /** A message that fails half-way ends the call with trailers in its middle. */

@@ -7,6 +7,7 @@ import com.google.protobuf.DiscardUnknownFieldsParser;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
+import com.google.protobuf.UnsafeByteOperations;
 
 import io.grpc.Decompressor;
 import io.grpc.Status;
@@ -16,7 +17,9 @@ import io.jangada.api.etcdserverpb.StatusRequest;
 import io.jangada.api.etcdserverpb.TxnRequest;
 import io.jangada.frontend.admission.RequestCost;
 import io.jangada.frontend.admission.RequestErrors;
+import io.jangada.frontend.memory.CallMemory;
 import io.jangada.kv.RequestValidator;
+import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
 
@@ -63,6 +66,31 @@ final class RequestParser {
                 hasElements
                         ? prototype.getParserForType()
                         : DiscardUnknownFieldsParser.wrap(prototype.getParserForType());
+    }
+
+    /**
+     * Parses a body that is one uncompressed message, and so small that its call's own memory
+     * covers it. Returns null for any other body. It does not move the index of {@code body}.
+     */
+    @Nullable Message tryParseShort(ByteBuf body) {
+        int start = body.readerIndex();
+        int length = body.readableBytes() - MessageDeframer.PREFIX_BYTES;
+        if (length < 0
+                || length > messageBytesMax
+                || RequestCost.of(length, 0) > CallMemory.INCLUDED_BYTES
+                || body.getByte(start) != 0
+                || body.getInt(start + 1) != length) {
+            return null;
+        }
+        byte[] array = new byte[length];
+        body.getBytes(start + MessageDeframer.PREFIX_BYTES, array);
+        ByteString bytes = UnsafeByteOperations.unsafeWrap(array);
+        if (hasElements
+                && RequestCost.of(length, countElements(bytes.newCodedInput(), Integer.MAX_VALUE))
+                        > CallMemory.INCLUDED_BYTES) {
+            return null;
+        }
+        return parse(bytes.newCodedInput());
     }
 
     /** Measures {@code message} without allocating its parsed form. */

@@ -1,6 +1,9 @@
 package io.jangada.frontend.http;
 
 import io.jangada.frontend.http.codec.ConnectionLimits;
+import io.jangada.frontend.http.codec.Http2FrameScanner;
+import io.netty.handler.codec.http2.Http2Connection;
+import io.netty.handler.codec.http2.Http2FrameTypes;
 
 import java.util.concurrent.TimeUnit;
 
@@ -9,26 +12,43 @@ import java.util.concurrent.TimeUnit;
  * cancel every finished stream, and ping whenever data arrives. So calls and responses pay for such
  * frames, and only the rest is limited. Owned by the connection's event loop.
  */
-final class FloodGuard {
+final class FloodGuard implements Http2FrameScanner.Listener {
     /** A priority, an empty frame, a window update and a reset. */
     private static final int FRAMES_PER_CALL = 4;
 
     /** Each frame of a response may cause a ping or, after a cancellation, a reset. */
     private static final int FRAMES_PER_WRITE = 8;
 
+    private final ClientConnection client;
+    private final Http2Connection.Endpoint<?> remote;
+    private final ReadGate readGate;
     private long paidFrames;
     private long countedWrites;
     private long idleFrames;
     private long abortedCalls;
     private long windowStartNanos;
 
-    FloodGuard(long nowNanos) {
-        windowStartNanos = nowNanos;
+    FloodGuard(ClientConnection client, Http2Connection.Endpoint<?> remote, ReadGate readGate) {
+        this.client = client;
+        this.remote = remote;
+        this.readGate = readGate;
+        this.windowStartNanos = client.channel.eventLoop().ticker().nanoTime();
     }
 
-    void onCall() {
-        paidFrames += FRAMES_PER_CALL;
-        abortedCalls--;
+    /** Netty has not seen the frames of this read yet. */
+    @Override
+    public void onFrameHeader(byte type, int streamId, int payloadBytes) {
+        boolean isNew = streamId > remote.lastStreamCreated();
+        if (type == Http2FrameTypes.HEADERS && isNew) {
+            paidFrames += FRAMES_PER_CALL;
+            abortedCalls--;
+        } else if (type == Http2FrameTypes.DATA && payloadBytes > 0) {
+            paidFrames++;
+        } else if (type == Http2FrameTypes.RST_STREAM && isNew && !readGate.followsPause()) {
+            onCallAborted();
+        } else if (type != Http2FrameTypes.WINDOW_UPDATE || !client.entry.hasCalls()) {
+            paidFrames--; // It carries no part of a request.
+        }
     }
 
     /** Counts a call that was malformed, or cancelled before a response could have been sent. */
@@ -36,29 +56,16 @@ final class FloodGuard {
         abortedCalls += 2;
     }
 
-    void onRequestData() {
-        paidFrames++;
-    }
-
-    /** Counts a frame that carries no part of a request. */
-    void onControlFrame() {
-        paidFrames--;
-    }
-
-    /**
-     * Judges the frames so far, and returns false if they are a flood.
-     *
-     * @param writes the number of writes on the connection since its start
-     */
-    boolean admit(long writes, long nowNanos) {
+    /** Judges the frames so far, and returns false if they are a flood. */
+    boolean admit(long nowNanos) {
         if (nowNanos - windowStartNanos
                 >= TimeUnit.SECONDS.toNanos(ConnectionLimits.FLOOD_WINDOW_SECONDS)) {
             windowStartNanos = nowNanos;
             idleFrames = 0;
             abortedCalls = 0;
         }
-        paidFrames += (writes - countedWrites) * FRAMES_PER_WRITE;
-        countedWrites = writes;
+        paidFrames += (client.writes() - countedWrites) * FRAMES_PER_WRITE;
+        countedWrites = client.writes();
         if (paidFrames < 0) {
             idleFrames -= paidFrames;
             paidFrames = 0;

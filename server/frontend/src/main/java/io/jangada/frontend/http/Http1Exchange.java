@@ -44,6 +44,9 @@ final class Http1Exchange extends HttpExchange {
         this.request = request;
         this.http1 = http1;
         this.keepsConnection = HttpUtil.isKeepAlive(request);
+        // An exchange over HTTP/1 is never young, so both directions are watched from the start.
+        var _ = body();
+        var _ = output();
     }
 
     private static Http2Headers convertHeaders(HttpRequest request) {
@@ -86,8 +89,8 @@ final class Http1Exchange extends HttpExchange {
     /** Ends the connection, because the start of its next request is unknown. */
     void rejectMalformed(Throwable cause) {
         keepsConnection = false;
-        body.discard();
-        body.receiveEnd();
+        body().discard();
+        body().receiveEnd();
         if (responding) {
             reset();
             return;
@@ -127,7 +130,7 @@ final class Http1Exchange extends HttpExchange {
             }
         }
         if (!HttpUtil.isContentLengthSet(response) && !isHead()) {
-            // In HTTP/1.0, only the end of the connection can mark the end of the body.
+            // In HTTP/1.0, only the end of the connection can mark the end of the body().
             boolean chunked = request.protocolVersion().isKeepAliveDefault();
             HttpUtil.setTransferEncodingChunked(response, chunked);
             keepsConnection &= chunked;
@@ -182,7 +185,7 @@ final class Http1Exchange extends HttpExchange {
             respond(HttpResponseStatus.BAD_REQUEST, TEXT, "the WebSocket version must be 13\n");
             return;
         }
-        body.skip(() -> upgrade(subprotocol, frameBytesMax, onOpen));
+        body().skip(() -> upgrade(subprotocol, frameBytesMax, onOpen));
     }
 
     private void upgrade(String subprotocol, int frameBytesMax, Consumer<WebSocket> onOpen) {

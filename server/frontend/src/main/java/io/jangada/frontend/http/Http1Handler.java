@@ -50,7 +50,7 @@ final class Http1Handler extends ChannelInboundHandlerAdapter implements Connect
     }
 
     private boolean acceptsInput() {
-        return !closed && (current == null || !current.body.isComplete());
+        return !closed && (current == null || !current.body().isComplete());
     }
 
     /** A request's body has a transfer of its own. */
@@ -95,7 +95,7 @@ final class Http1Handler extends ChannelInboundHandlerAdapter implements Connect
         if (!closed && (current == null || !current.isUpgraded())) {
             boolean blocked =
                     acceptsInput()
-                            ? current != null && current.body.hasBacklog()
+                            ? current != null && current.body().hasBacklog()
                             : decoder.undecodedBytes() > ConnectionLimits.PIPELINED_BYTES_MAX;
             connection.channel.config().setAutoRead(!blocked);
         }
@@ -104,7 +104,7 @@ final class Http1Handler extends ChannelInboundHandlerAdapter implements Connect
     /** Retires the current exchange if it is done, and returns whether it was. */
     private boolean finishExchange() {
         Http1Exchange exchange = current;
-        if (exchange == null || !exchange.body.isComplete() || !exchange.hasEnded()) {
+        if (exchange == null || !exchange.body().isComplete() || !exchange.hasEnded()) {
             return false;
         }
         current = null;
@@ -161,9 +161,9 @@ final class Http1Handler extends ChannelInboundHandlerAdapter implements Connect
         if (part.decoderResult().isFailure()) {
             exchange.rejectMalformed(part.decoderResult().cause());
         } else if (part instanceof HttpContent content) {
-            int _ = exchange.body.receive(content.content());
+            int _ = exchange.body().receive(content.content());
             if (content instanceof LastHttpContent) {
-                exchange.body.receiveEnd();
+                exchange.body().receiveEnd();
             }
         }
     }

@@ -1,23 +1,32 @@
 package io.jangada.frontend.http;
 
+import io.jangada.frontend.http.codec.ResponseFormat;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelPromise;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Stream;
-import io.netty.handler.codec.http2.ReadOnlyHttp2Headers;
 import io.netty.util.concurrent.Future;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.concurrent.TimeUnit;
 
 /** An exchange on one HTTP/2 stream. It ends when the stream closes. */
-public final class Http2Exchange extends HttpExchange {
+public final class Http2Exchange extends HttpExchange implements ChannelFutureListener {
     private final Http2Handler http2;
     private final ChannelHandlerContext context;
     private final Http2Stream stream;
+    private boolean young = true;
+    private boolean requestEnded;
+
+    /** Null unless {@link #tryWriteShortResponse} has written the response. */
+    private @Nullable ChannelFuture shortResponse;
+
+    private int shortResponseBytes;
 
     Http2Exchange(
             ClientConnection connection,
@@ -42,6 +51,52 @@ public final class Http2Exchange extends HttpExchange {
     }
 
     @Override
+    public boolean isYoung() {
+        return young;
+    }
+
+    /** Starts the timers that a short call does without. */
+    void age() {
+        young = false;
+        if (!requestEnded) {
+            var _ = body();
+        }
+        if (shortResponse != null) {
+            output().track(shortResponse, 0);
+        }
+        if (call != null) {
+            call.onAged();
+        }
+    }
+
+    /** Passes on the payload of a frame, and returns how many of its bytes have to wait. */
+    int receive(ByteBuf data, boolean last) {
+        if (last && body == null && tryReadWholeBody(data)) {
+            requestEnded = true;
+            return 0;
+        }
+        int waiting = body().receive(data);
+        if (last) {
+            receiveEnd();
+        }
+        return waiting;
+    }
+
+    private boolean tryReadWholeBody(ByteBuf data) {
+        try {
+            return isResponseClosed() || (call != null && call.tryReadWholeBody(data));
+        } catch (RuntimeException | OutOfMemoryError fault) {
+            fail(fault);
+            return true;
+        }
+    }
+
+    void receiveEnd() {
+        requestEnded = true;
+        body().receiveEnd();
+    }
+
+    @Override
     Future<?> sendHeaders(Http2Headers response, boolean last) {
         // Netty resets a stream by itself after a protocol error.
         return stream.isResetSent()
@@ -54,35 +109,40 @@ public final class Http2Exchange extends HttpExchange {
     @Override
     Future<?> sendData(ByteBuf data, boolean last) {
         noteWait(data.readableBytes());
-        return output.slicer.writeSliced(
-                data, output, (slice, end) -> sendSlice(slice, end && last));
+        return connection
+                .slicer()
+                .writeSliced(data, output(), (slice, end) -> sendSlice(slice, end && last));
     }
 
     /**
-     * Writes a whole response that ends with trailers, as gRPC's do, and releases {@code body}.
-     *
-     * @param body not empty
+     * Writes a whole response straight into the socket's next buffer. Returns false, and does
+     * nothing, if it takes several frames or would have to wait.
      */
-    public void writeWhole(
-            ReadOnlyHttp2Headers headers, ByteBuf body, ReadOnlyHttp2Headers trailers) {
-        if (isResponseClosed() || stream.isResetSent()) {
-            body.release();
-            return;
+    public boolean tryWriteShortResponse(ResponseFormat format, Object message, int bodyBytes) {
+        if (isResponseClosed() || stream.isResetSent() || !http2.canSendAtOnce(stream, bodyBytes)) {
+            return false;
         }
-        noteWait(body.readableBytes());
-        ChannelFuture _ =
-                http2.encoder()
-                        .frameWriter()
-                        .writeHeaders(
-                                context, stream.id(), headers, 0, false, context.voidPromise());
-        stream.headersSent(/* isInformational= */ false);
-        ChannelPromise written = context.newPromise();
+        ChannelFuture written = http2.writeResponse(stream, format, message, bodyBytes);
+        shortResponse = written;
+        shortResponseBytes = bodyBytes;
+        closeResponse();
+        if (!young) {
+            output().track(written, 0);
+        }
+        ChannelFuture _ = written.addListener(this);
+        return true;
+    }
 
-        http2.encoder()
-                .flowController()
-                .addFlowControlled(
-                        stream, new LastMessage(http2, stream, output, body, trailers, written));
-        afterWrite(written, true);
+    /** The socket has taken the short response, or never will. */
+    @Override
+    public void operationComplete(ChannelFuture written) {
+        if (written.isSuccess()) {
+            connection.slicer().addSentBytes(shortResponseBytes);
+        }
+        http2.closeStreamLocal(stream, written);
+        if (!requestEnded) {
+            stopRequest(written);
+        }
     }
 
     private void noteWait(int bytes) {
@@ -93,7 +153,7 @@ public final class Http2Exchange extends HttpExchange {
     }
 
     private boolean waitsForConnection() {
-        return output.slicer.hasProgress(context.executor().ticker().nanoTime())
+        return connection.slicer().hasProgress(context.executor().ticker().nanoTime())
                 && http2.encoder().flowController().windowSize(stream) > 0;
     }
 
@@ -102,16 +162,17 @@ public final class Http2Exchange extends HttpExchange {
                 .writeData(context, stream.id(), slice, 0, last, context.newPromise());
     }
 
-    /** Tells a client that is still sending to stop, as in RFC 9113, section 8.1. */
     @Override
     void onLastWrite(Future<?> written) {
-        if (!body.isComplete()) {
-            Future<?> _ =
-                    written.addListener(_ -> {
-                        if (written.isSuccess() && !body.isComplete() && !hasEnded()) {
-                            reset(Http2Error.NO_ERROR);
-                        }
-                    });
+        if (!requestEnded) {
+            Future<?> _ = written.addListener(this::stopRequest);
+        }
+    }
+
+    /** Tells a client that is still sending to stop, as in RFC 9113, section 8.1. */
+    private void stopRequest(Future<?> response) {
+        if (response.isSuccess() && !requestEnded && !hasEnded()) {
+            reset(Http2Error.NO_ERROR);
         }
     }
 
@@ -124,10 +185,10 @@ public final class Http2Exchange extends HttpExchange {
 
     /** The stream keeps its memory until the socket has taken the reset. */
     private void closeUnlessSocketIsRead() {
-        long sentBefore = output.slicer.sentBytes();
+        long sentBefore = connection.slicer().sentBytes();
         Runnable check =
                 () -> {
-                    if (output.slicer.sentBytes() == sentBefore) {
+                    if (connection.slicer().sentBytes() == sentBefore) {
                         connection.closeNow();
                     } else {
                         closeUnlessSocketIsRead();
@@ -166,7 +227,7 @@ public final class Http2Exchange extends HttpExchange {
 
     @Override
     void widenWindow(int bytes) {
-        if (bytes < Http2Handler.STREAM_WINDOW_BYTES || body.isComplete() || hasEnded()) {
+        if (bytes < Http2Handler.STREAM_WINDOW_BYTES || requestEnded || hasEnded()) {
             return;
         }
         try {

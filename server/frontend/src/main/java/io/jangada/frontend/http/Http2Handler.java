@@ -5,6 +5,7 @@ import io.jangada.frontend.http.codec.FrameBatcher;
 import io.jangada.frontend.http.codec.Http2Codec;
 import io.jangada.frontend.http.codec.Http2FrameScanner;
 import io.jangada.frontend.http.codec.MeteredHeadersDecoder;
+import io.jangada.frontend.http.codec.ResponseFormat;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
@@ -16,8 +17,8 @@ import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2EventAdapter;
 import io.netty.handler.codec.http2.Http2Exception;
-import io.netty.handler.codec.http2.Http2FrameTypes;
 import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2RemoteFlowController;
 import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.handler.timeout.IdleStateEvent;
@@ -51,12 +52,12 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
 
     final ReadGate readGate;
 
-    final FrameBatcher batcher;
+    private final FrameBatcher batcher;
     private final MeteredHeadersDecoder headersDecoder;
     private final ClientConnection client;
     private final Http2Connection.PropertyKey exchangeKey;
     private final ConnectionSteering steering;
-    private final Http2FrameScanner frames = new Http2FrameScanner(this::countFrame);
+    private final Http2FrameScanner frames;
     private final FloodGuard floodGuard;
     private final PingAcknowledger pings;
 
@@ -65,6 +66,8 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
 
     private long settingsAckNanos = System.nanoTime() - JUST_READY_NANOS;
     private boolean dismissalScheduled;
+    private long receivedBytes;
+    private boolean agingScheduled;
 
     private Http2Handler(
             Http2Codec codec,
@@ -78,7 +81,8 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
         this.client = client;
         this.readGate = new ReadGate(client.meter);
         this.pings = new PingAcknowledger(codec.encoder(), client);
-        this.floodGuard = new FloodGuard(client.channel.eventLoop().ticker().nanoTime());
+        this.floodGuard = new FloodGuard(client, connection().remote(), readGate);
+        this.frames = new Http2FrameScanner(floodGuard);
         gracefulShutdownTimeoutMillis(Http2CodecUtil.DEFAULT_GRACEFUL_SHUTDOWN_TIMEOUT_MILLIS);
         this.exchangeKey = connection().newKey();
         StreamListener listener = new StreamListener();
@@ -91,11 +95,10 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
         Http2Handler http2 = create(client, settings);
         long idleMillis = settings.keepaliveInterval().toMillis();
         return idleMillis == 0
-                ? List.of(http2.batcher, http2.readGate, http2)
+                ? List.of(http2.batcher, http2)
                 : List.of(
                         new IdleStateHandler(idleMillis, 0, 0, TimeUnit.MILLISECONDS),
                         http2.batcher,
-                        http2.readGate,
                         http2);
     }
 
@@ -142,9 +145,9 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) throws Exception {
         ByteBuf data = (ByteBuf) message;
+        receivedBytes += data.readableBytes();
         frames.scan(data);
-        if (data.isReadable()
-                && !floodGuard.admit(client.writes(), context.executor().ticker().nanoTime())) {
+        if (data.isReadable() && !floodGuard.admit(context.executor().ticker().nanoTime())) {
             data.release();
             client.reportRejection("too many control frames or aborted calls");
             sendLastGoAway(context, Http2Error.ENHANCE_YOUR_CALM);
@@ -159,23 +162,73 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
     }
 
     @Override
+    public void channelReadComplete(ChannelHandlerContext context) throws Exception {
+        readGate.afterRead(context.channel(), receivedBytes);
+        super.channelReadComplete(context);
+    }
+
+    @Override
     public void flush(ChannelHandlerContext context) {
         pings.beforeFlush(context);
         super.flush(context);
     }
 
-    /** Netty has not seen the frames of this read yet. */
-    private void countFrame(byte type, int streamId, int payloadBytes) {
-        boolean isNew = streamId > connection().remote().lastStreamCreated();
-        if (type == Http2FrameTypes.HEADERS && isNew) {
-            floodGuard.onCall();
-        } else if (type == Http2FrameTypes.DATA && payloadBytes > 0) {
-            floodGuard.onRequestData();
-        } else if (type == Http2FrameTypes.RST_STREAM && isNew && !readGate.followsPause()) {
-            floodGuard.onCallAborted();
-        } else if (type != Http2FrameTypes.WINDOW_UPDATE || !client.entry.hasCalls()) {
-            floodGuard.onControlFrame();
+    /** Returns whether the socket and both windows have room for a response of one frame. */
+    boolean canSendAtOnce(Http2Stream stream, int bodyBytes) {
+        Http2RemoteFlowController flow = encoder().flowController();
+        return batcher.canWriteResponse(bodyBytes)
+                && client.channel.isWritable()
+                && flow.windowSize(stream) >= bodyBytes
+                && flow.windowSize(connection().connectionStream()) >= bodyBytes;
+    }
+
+    /** Writes a response that {@link #canSendAtOnce}, past the queues of Netty's flow control. */
+    ChannelFuture writeResponse(
+            Http2Stream stream, ResponseFormat format, Object message, int bodyBytes) {
+        ChannelFuture written = batcher.writeResponse(stream.id(), format, message, bodyBytes);
+        stream.headersSent(/* isInformational= */ false);
+        try {
+            // The stream's own window ends with this response.
+            encoder()
+                    .flowController()
+                    .incrementWindowSize(connection().connectionStream(), -bodyBytes);
+        } catch (Http2Exception impossible) {
+            throw new IllegalStateException("a smaller window has overflowed", impossible);
         }
+        client.scheduleFlush();
+        return written;
+    }
+
+    /** One timer serves all young exchanges, nearly all of which end before they would need one. */
+    private void scheduleAging() {
+        agingScheduled = true;
+        int newestId = connection().remote().lastStreamCreated();
+        client.runAfter(HttpExchange.YOUNG_MILLIS_MAX / 2, () -> ageUpTo(newestId));
+    }
+
+    private void ageUpTo(int newestId) {
+        agingScheduled = false;
+        try {
+            // Netty visits the streams in the order of their IDs.
+            Http2Stream younger =
+                    connection().forEachActiveStream(stream -> tryAge(stream, newestId));
+            if (younger != null) {
+                scheduleAging();
+            }
+        } catch (Http2Exception impossible) {
+            throw new IllegalStateException("the visitor of the streams has failed", impossible);
+        }
+    }
+
+    private boolean tryAge(Http2Stream stream, int newestId) {
+        if (stream.id() > newestId) {
+            return false;
+        }
+        if (stream.getProperty(exchangeKey) instanceof Http2Exchange exchange
+                && exchange.isYoung()) {
+            exchange.age();
+        }
+        return true;
     }
 
     /** A refused call has no memory in which to wait for a flow-control window. */
@@ -345,6 +398,9 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
                 exchange = new Http2Exchange(client, headers, Http2Handler.this, context, stream);
                 stream.setProperty(exchangeKey, exchange);
                 long refusedBefore = client.refusedBytes();
+                if (!agingScheduled) {
+                    scheduleAging();
+                }
                 exchange.start();
                 if (client.refusedBytes() > refusedBefore
                         && encoder().flowController().hasFlowControlled(stream)) {
@@ -352,7 +408,7 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
                 }
             }
             if (endOfStream) {
-                exchange.body.receiveEnd();
+                exchange.receiveEnd();
             }
         }
 
@@ -366,10 +422,7 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
             int consumed = data.readableBytes() + padding;
             if (connection().stream(id).getProperty(exchangeKey)
                     instanceof Http2Exchange exchange) {
-                consumed -= exchange.body.receive(data);
-                if (endOfStream) {
-                    exchange.body.receiveEnd();
-                }
+                consumed -= exchange.receive(data, endOfStream);
             }
             return consumed;
         }

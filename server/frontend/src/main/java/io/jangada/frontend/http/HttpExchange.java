@@ -29,19 +29,27 @@ import javax.net.ssl.SSLSession;
 /**
  * One request and its response, over HTTP/1.1 or HTTP/2. Headers have the form of HTTP/2 in both.
  * Owned by the connection's event loop, unless a method says otherwise.
+ *
+ * <p>A {@link RequestBody} and a {@link ResponseOutput} watch a client that is slow to send or to
+ * read. A short call needs neither, so they are created on demand.
  */
 public abstract sealed class HttpExchange permits Http1Exchange, Http2Exchange {
     public static final String TEXT = "text/plain; charset=utf-8";
     public static final String JSON = "application/json";
+
+    /** See {@link #isYoung}. */
+    public static final long YOUNG_MILLIS_MAX = 200;
 
     private static final int HEADER_ENTRY_BYTES = 96;
 
     private record EndAction(Runnable action, @Nullable EndAction earlier) {}
 
     final ClientConnection connection;
-    final RequestBody body;
-    final ResponseOutput output;
+    private final EventLoop eventLoop;
     private final CallMemory memory;
+    @Nullable RequestBody body;
+    private @Nullable ResponseOutput output;
+    @Nullable ExchangeListener call;
 
     private Http2Headers headers;
     private final String target;
@@ -55,10 +63,9 @@ public abstract sealed class HttpExchange permits Http1Exchange, Http2Exchange {
     /** Whether the response was finished or abandoned, so that nothing more is written. */
     private boolean responseClosed;
 
-    private boolean hasCall;
-
     HttpExchange(ClientConnection connection, Http2Headers headers) {
         this.connection = connection;
+        this.eventLoop = connection.channel.eventLoop();
         this.headers = headers;
         this.target = String.valueOf(headers.path());
         this.head = AsciiString.contentEquals("HEAD", headers.method());
@@ -68,8 +75,6 @@ public abstract sealed class HttpExchange permits Http1Exchange, Http2Exchange {
                         connection.channel.eventLoop(),
                         heapBytesOf(headers),
                         () -> VitalRoutes.contains(target()));
-        this.body = new RequestBody(this);
-        this.output = new ResponseOutput(this);
     }
 
     /** A header is kept as it has arrived, and a call may keep a copy. */
@@ -120,7 +125,29 @@ public abstract sealed class HttpExchange permits Http1Exchange, Http2Exchange {
 
     /** Returns the request's body, which is discarded unless the handler reads it at once. */
     public final RequestBody body() {
+        if (body == null) {
+            body = new RequestBody(this);
+            if (call != null && !responseClosed) {
+                call.onBodyOpened(body);
+            }
+            body.updateTransfer();
+        }
         return body;
+    }
+
+    final ResponseOutput output() {
+        if (output == null) {
+            output = new ResponseOutput(this);
+        }
+        return output;
+    }
+
+    /**
+     * Returns whether the exchange began so recently that it has no timers yet. That ends within
+     * {@link #YOUNG_MILLIS_MAX}, with {@link ExchangeListener#onAged}.
+     */
+    public boolean isYoung() {
+        return false;
     }
 
     public abstract boolean isHttp2();
@@ -142,8 +169,11 @@ public abstract sealed class HttpExchange permits Http1Exchange, Http2Exchange {
      * Notes that a service's call answers the request, so that the {@link RefusalListener} is not
      * called for it.
      */
-    public final void markCall() {
-        hasCall = true;
+    public final void setCall(ExchangeListener listener) {
+        call = listener;
+        if (ended) {
+            listener.onEnded();
+        }
     }
 
     /** See {@link RefusalListener#onRejected}. */
@@ -163,7 +193,7 @@ public abstract sealed class HttpExchange permits Http1Exchange, Http2Exchange {
     }
 
     public final EventLoop eventLoop() {
-        return connection.channel.eventLoop();
+        return eventLoop;
     }
 
     public final Executor blockingExecutor() {
@@ -195,7 +225,7 @@ public abstract sealed class HttpExchange permits Http1Exchange, Http2Exchange {
      * that is possible. Thread-safe.
      */
     public final void runInOrder(Runnable task) {
-        if (queuedTasks == 0 && eventLoop().inEventLoop()) {
+        if (canRunAtOnce()) {
             task.run();
             return;
         }
@@ -205,6 +235,11 @@ public abstract sealed class HttpExchange permits Http1Exchange, Http2Exchange {
                     addQueuedTasks(-1);
                     runGuarded(task);
                 });
+    }
+
+    /** Returns whether {@link #runInOrder} would run a task at once. Thread-safe. */
+    public final boolean canRunAtOnce() {
+        return queuedTasks == 0 && eventLoop.inEventLoop();
     }
 
     private synchronized void addQueuedTasks(int tasks) {
@@ -225,7 +260,7 @@ public abstract sealed class HttpExchange permits Http1Exchange, Http2Exchange {
 
     /** Marks the response as a stream, whose client may pause; see {@link ResponseOutput}. */
     public final void allowPauses() {
-        output.allowPauses();
+        output().allowPauses();
     }
 
     /** Adds a header to whichever response follows. */
@@ -264,14 +299,14 @@ public abstract sealed class HttpExchange permits Http1Exchange, Http2Exchange {
         if (responseClosed) {
             return;
         }
-        if (!hasCall) {
+        if (call == null) {
             connection.refusals.onResponse(this, response);
         }
         Http2Headers extra = extraResponseHeaders;
         extraResponseHeaders = null;
         Future<?> written = sendHeaders(extra == null ? response : extra.add(response), last);
         if (last) {
-            output.track(written, response.size() > 1 ? heapBytesOf(response) : 0);
+            output().track(written, response.size() > 1 ? heapBytesOf(response) : 0);
         }
         afterWrite(written, last);
     }
@@ -290,7 +325,7 @@ public abstract sealed class HttpExchange permits Http1Exchange, Http2Exchange {
         }
         int bytes = data.readableBytes();
         Future<?> written = sendData(data, last);
-        output.track(written, bytes);
+        output().track(written, bytes);
         afterWrite(written, last);
         return written;
     }
@@ -313,11 +348,17 @@ public abstract sealed class HttpExchange permits Http1Exchange, Http2Exchange {
         return responseClosed;
     }
 
-    final void afterWrite(Future<?> written, boolean last) {
+    final void closeResponse() {
+        responseClosed = true;
+        if (body != null) {
+            body.discard();
+        }
+    }
+
+    private void afterWrite(Future<?> written, boolean last) {
         connection.scheduleFlush();
         if (last) {
-            responseClosed = true;
-            body.discard();
+            closeResponse();
             onLastWrite(written);
         }
     }
@@ -336,8 +377,7 @@ public abstract sealed class HttpExchange permits Http1Exchange, Http2Exchange {
     /** Drops what is unsent of the response. HTTP/1.1 can do so only by closing the connection. */
     public final void reset() {
         if (!hasEnded()) {
-            responseClosed = true;
-            body.discard();
+            closeResponse();
             sendReset();
         }
     }
@@ -345,8 +385,7 @@ public abstract sealed class HttpExchange permits Http1Exchange, Http2Exchange {
     /** Like {@link #dismissClient} and {@link #reset}, and promises that nothing was done. */
     public final void refuse() {
         if (!hasEnded()) {
-            responseClosed = true;
-            body.discard();
+            closeResponse();
             sendRefusal();
         }
     }
@@ -391,7 +430,6 @@ public abstract sealed class HttpExchange permits Http1Exchange, Http2Exchange {
     void widenWindow(int bytes) {}
 
     final void start() {
-        body.updateTransfer();
         try {
             if (memory.tryAdmit()) {
                 connection.handle(this);
@@ -405,20 +443,27 @@ public abstract sealed class HttpExchange permits Http1Exchange, Http2Exchange {
     }
 
     final void end() {
-        responseClosed = true;
-        body.discard();
-        for (EndAction next = markEnded(); next != null; next = next.earlier) {
+        closeResponse();
+        EndAction last;
+        synchronized (this) {
+            last = lastEndAction;
+            lastEndAction = null;
+            ended = true;
+        }
+        for (EndAction next = last; next != null; next = next.earlier) {
             runGuarded(next.action);
         }
-        body.updateTransfer();
+        try {
+            if (call != null) {
+                call.onEnded();
+            }
+        } catch (RuntimeException | OutOfMemoryError fault) {
+            log(fault);
+        }
+        if (body != null) {
+            body.updateTransfer();
+        }
         memory.close();
-    }
-
-    private synchronized @Nullable EndAction markEnded() {
-        EndAction last = lastEndAction;
-        lastEndAction = null;
-        ended = true;
-        return last;
     }
 
     private void runGuarded(Runnable task) {

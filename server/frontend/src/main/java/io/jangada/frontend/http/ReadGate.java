@@ -1,9 +1,6 @@
 package io.jangada.frontend.http;
 
-import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
 
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -15,7 +12,7 @@ import java.util.concurrent.TimeUnit;
  * <p>Most of the cost of shedding a request is the wake-up and the system calls. The requests that
  * arrive during a pause share them, which leaves the CPU to those that were admitted.
  */
-final class ReadGate extends ChannelInboundHandlerAdapter {
+final class ReadGate {
     static final long PAUSE_MILLIS = 50;
 
     /**
@@ -25,7 +22,7 @@ final class ReadGate extends ChannelInboundHandlerAdapter {
     static final int PAUSE_BYTES_MAX = 128 << 10;
 
     private final ConnectionMeter meter;
-    private long bytesRead;
+    private long receivedBytesAtShedding;
     private boolean shed;
     private boolean followsPause;
 
@@ -43,23 +40,18 @@ final class ReadGate extends ChannelInboundHandlerAdapter {
         return followsPause;
     }
 
-    @Override
-    public void channelRead(ChannelHandlerContext context, Object message) {
-        bytesRead += ((ByteBuf) message).readableBytes();
-        context.fireChannelRead(message);
-    }
-
-    @Override
-    public void channelReadComplete(ChannelHandlerContext context) {
-        followsPause = shed && bytesRead < PAUSE_BYTES_MAX;
+    /**
+     * @param receivedBytes all that the client has sent so far
+     */
+    void afterRead(Channel channel, long receivedBytes) {
+        followsPause = shed && receivedBytes - receivedBytesAtShedding < PAUSE_BYTES_MAX;
         if (followsPause) {
-            pause(context.channel());
+            pause(channel);
         }
         if (shed) {
             shed = false;
-            bytesRead = 0;
+            receivedBytesAtShedding = receivedBytes;
         }
-        context.fireChannelReadComplete();
     }
 
     private void pause(Channel channel) {

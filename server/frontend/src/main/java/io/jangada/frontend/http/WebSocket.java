@@ -53,7 +53,7 @@ public final class WebSocket implements RequestSource {
     private WebSocket(HttpExchange exchange, int frameBytesMax) {
         this.connection = exchange.connection;
         this.channel = connection.channel;
-        this.output = exchange.output;
+        this.output = exchange.output();
         this.frames = new WebSocketFrameReader(frameBytesMax, new FrameListener());
         this.input = new RequestBody(exchange);
         input.read(new InputListener());

@@ -94,18 +94,19 @@ final class WriteSlicer extends ChannelOutboundHandlerAdapter {
     }
 
     /** Reports the bytes of a slice when the socket has taken it. */
-    void count(Future<?> written, int bytes, ResponseOutput owner) {
+    private void count(Future<?> written, int bytes, ResponseOutput owner) {
         Future<?> _ =
                 written.addListener(result -> {
                     if (result.isSuccess()) {
-                        onSent(bytes, owner);
+                        sentBytes += bytes;
+                        owner.advance(bytes);
                     }
                 });
     }
 
-    void onSent(int bytes, ResponseOutput owner) {
+    /** Counts a write that needed no slices. */
+    void addSentBytes(int bytes) {
         sentBytes += bytes;
-        owner.advance(bytes);
     }
 
     @Override

@@ -20,6 +20,8 @@ import io.jangada.testing.frontend.TestHttpServer;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -98,6 +100,22 @@ final class ServiceCallTest {
         for (int call = 0; call < 2; call++) {
             assertThat(KVGrpc.newBlockingStub(channel).range(RANGE)).isEqualTo(response);
         }
+    }
+
+    /** The client knows nothing of this timeout, so only the server can end the call. */
+    @ParameterizedTest
+    @ValueSource(strings = {"1m", "300m"})
+    void unansweredCallEndsAtItsDeadline(String timeout) {
+        ManagedChannel channel =
+                serve(
+                        ServiceMethod.of(KVGrpc.getRangeMethod(), (_, _) -> {}),
+                        call -> {
+                            call.headers().set(RequestHeaders.TIMEOUT, timeout);
+                            call.startDeadline();
+                            call.serve();
+                        });
+        assertThatThrownBy(() -> KVGrpc.newBlockingStub(channel).range(RANGE))
+                .hasMessage("DEADLINE_EXCEEDED: context deadline exceeded");
     }
 
     @Test

@@ -10,10 +10,14 @@ import io.jangada.api.etcdserverpb.PutRequest;
 import io.jangada.api.etcdserverpb.RangeRequest;
 import io.jangada.api.etcdserverpb.StatusRequest;
 import io.jangada.api.etcdserverpb.TxnRequest;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.List;
 
@@ -61,6 +65,39 @@ class RequestParserTest {
 
         assertThatThrownBy(() -> parser.parse(nested, null))
                 .hasMessage("INTERNAL: Invalid protobuf byte sequence");
+    }
+
+    @Test
+    void parsesOneShortMessageFromItsFrame() {
+        var parser = new RequestParser(PutRequest.getDefaultInstance(), 3);
+        assertThat(parser.tryParseShort(frame("00000000030a016b")))
+                .isEqualTo(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build());
+    }
+
+    /** No whole prefix, compressed, incomplete, followed by more, and above the limit. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "00000000",
+                "01000000030a016b",
+                "00000000030a01",
+                "00000000020a0000",
+                "00000000040a026b6b"
+            })
+    void leavesOtherBodiesToTheReader(String hex) {
+        var parser = new RequestParser(PutRequest.getDefaultInstance(), 3);
+        assertThat(parser.tryParseShort(frame(hex))).isNull();
+    }
+
+    @Test
+    void leavesAShortMessageWithManyElementsToTheReader() {
+        var parser = new RequestParser(TxnRequest.getDefaultInstance(), 1 << 20);
+        assertThat(parser.tryParseShort(frame("00000000020a00"))).isNotNull();
+        assertThat(parser.tryParseShort(frame("00000000c8" + "0a00".repeat(100)))).isNull();
+    }
+
+    private static ByteBuf frame(String hex) {
+        return Unpooled.wrappedBuffer(ByteBufUtil.decodeHexDump(hex));
     }
 
     private static long keptFields(RequestParser parser) {

@@ -15,8 +15,6 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2FrameTypes;
-import io.netty.handler.codec.http2.ReadOnlyHttp2Headers;
-import io.netty.util.AsciiString;
 import io.netty.util.concurrent.Future;
 
 import org.junit.jupiter.api.Test;
@@ -180,16 +178,15 @@ final class StalledResponseTest {
     @ParameterizedTest
     @EnumSource
     void wholeResponseReleasesItsBuffer(Ending ending) {
-        var exchange = (Http2Exchange) request(PREFACE + GET_ON_STREAM_1);
+        HttpExchange exchange = request(PREFACE + GET_ON_STREAM_1);
         ByteBuf body = Unpooled.directBuffer(LENGTH).writeZero(LENGTH);
         String reset = RESET_WITH_INTERNAL_ERROR;
         if (ending == Ending.RESET_BEFORE_THE_RESPONSE) {
             client.writeInbound(Unpooled.copiedBuffer(reset, ISO_8859_1));
         }
-        exchange.writeWhole(
-                ReadOnlyHttp2Headers.serverHeaders(false, AsciiString.of("200")),
-                body,
-                ReadOnlyHttp2Headers.trailers(false));
+        exchange.writeHeaders(new DefaultHttp2Headers().status("200"), false);
+        Future<?> _ = exchange.writeData(body, false);
+        exchange.writeHeaders(new DefaultHttp2Headers(), true);
         readFor(1, 1000);
 
         switch (ending) {

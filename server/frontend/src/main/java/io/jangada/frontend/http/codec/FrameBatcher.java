@@ -1,25 +1,26 @@
 package io.jangada.frontend.http.codec;
 
+import static io.netty.handler.codec.http2.Http2CodecUtil.FRAME_HEADER_LENGTH;
+import static io.netty.handler.codec.http2.Http2Flags.END_HEADERS;
+import static io.netty.handler.codec.http2.Http2Flags.END_STREAM;
+import static io.netty.handler.codec.http2.Http2FrameTypes.DATA;
+import static io.netty.handler.codec.http2.Http2FrameTypes.HEADERS;
+
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
+import io.netty.channel.DefaultChannelPromise;
 import io.netty.handler.codec.http2.DefaultHttp2FrameWriter;
 import io.netty.handler.codec.http2.Http2CodecUtil;
-import io.netty.handler.codec.http2.Http2Exception;
-import io.netty.handler.codec.http2.Http2Flags;
-import io.netty.handler.codec.http2.Http2FrameTypes;
 import io.netty.handler.codec.http2.Http2FrameWriter;
-import io.netty.handler.codec.http2.Http2Headers;
-import io.netty.handler.codec.http2.Http2HeadersEncoder;
-import io.netty.handler.codec.http2.ReadOnlyHttp2Headers;
+import io.netty.util.concurrent.PromiseNotifier;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
 
 /**
@@ -28,7 +29,7 @@ import java.util.Objects;
  * that no other write overtakes a batch. Owned by the connection's event loop.
  */
 public final class FrameBatcher extends ChannelOutboundHandlerAdapter {
-    /** A longer payload is not copied. */
+    /** A longer payload that is encoded already is not copied. */
     static final int PAYLOAD_BYTES_MAX = 2 << 10;
 
     /** A batch of this size is passed on before the flush, so that flow control counts it. */
@@ -39,7 +40,7 @@ public final class FrameBatcher extends ChannelOutboundHandlerAdapter {
     /** An unsent frame's promise and listeners, and its share of the call that they refer to. */
     static final int FRAME_HEAP_BYTES = 512;
 
-    private final Http2HeadersEncoder hpack = new CachingHeadersEncoder();
+    private final ResponseHeadersEncoder hpack = new ResponseHeadersEncoder();
     private final Http2FrameWriter writer = new Writer();
 
     /** Null while this handler is not in a pipeline. */
@@ -51,7 +52,27 @@ public final class FrameBatcher extends ChannelOutboundHandlerAdapter {
     /** The encoder may have written before this handler was added. */
     private boolean needsFlush = true;
 
-    private record Batch(ByteBuf frames, List<ChannelPromise> promises) {}
+    /** Frames in one buffer. As a promise, it completes when the socket has taken them. */
+    private final class Batch extends DefaultChannelPromise implements ChannelFutureListener {
+        final ByteBuf frames;
+        int frameCount;
+
+        Batch(ChannelHandlerContext context) {
+            super(context.channel());
+            frames = context.alloc().directBuffer(INITIAL_BYTES);
+        }
+
+        ByteBuf writeFrameHeader(int payloadBytes, byte type, int flags, int streamId) {
+            return frames.writeInt(payloadBytes << Byte.SIZE | type)
+                    .writeByte(flags)
+                    .writeInt(streamId);
+        }
+
+        @Override
+        public void operationComplete(ChannelFuture sent) {
+            unsentFrames -= frameCount;
+        }
+    }
 
     Http2FrameWriter writer() {
         return writer;
@@ -96,74 +117,58 @@ public final class FrameBatcher extends ChannelOutboundHandlerAdapter {
         if (full != null) {
             batch = null;
             needsFlush = true;
-            ChannelFuture _ =
-                    context.write(full.frames)
-                            .addListener(result -> complete(full.promises, result.cause()));
+            ChannelFuture _ = context.write(full.frames, full);
         }
     }
 
-    private void complete(List<ChannelPromise> promises, @Nullable Throwable failure) {
-        unsentFrames -= promises.size();
-        for (int i = 0; i < promises.size(); i++) {
-            ChannelPromise promise = promises.get(i);
-            if (!promise.isVoid()) {
-                boolean _ = failure == null ? promise.trySuccess() : promise.tryFailure(failure);
-            }
-        }
+    /** Returns whether {@link #writeResponse} may be called for a body of this length. */
+    public boolean canWriteResponse(int bodyBytes) {
+        return bodyBytes <= Http2CodecUtil.DEFAULT_MAX_FRAME_SIZE
+                && ownContext != null
+                && !hpack.owesSizeUpdate;
     }
 
-    /** Writes a frame's header, and returns the buffer, which has room for the payload. */
-    private ByteBuf beginFrame(
-            ChannelHandlerContext context, int payloadBytes, byte type, int flags, int streamId) {
+    /**
+     * Writes the three frames of a whole response, or nothing if the encoding throws. The caller
+     * does the flow control. The result succeeds when the socket has taken them.
+     */
+    public ChannelFuture writeResponse(
+            int streamId, ResponseFormat format, Object message, int bodyBytes) {
+        byte[] headers = format.headerBlock;
+        byte[] trailers = format.trailerBlock;
+        int bodyOffset = 2 * FRAME_HEADER_LENGTH + headers.length;
+        Batch open = openBatch(bodyOffset + bodyBytes + FRAME_HEADER_LENGTH + trailers.length);
+        int bodyIndex = open.frames.writerIndex() + bodyOffset;
+        format.encode(message, open.frames.internalNioBuffer(bodyIndex, bodyBytes));
+        open.writeFrameHeader(headers.length, HEADERS, END_HEADERS, streamId).writeBytes(headers);
+        open.writeFrameHeader(bodyBytes, DATA, 0, streamId).writerIndex(bodyIndex + bodyBytes);
+        open.writeFrameHeader(trailers.length, HEADERS, END_HEADERS | END_STREAM, streamId)
+                .writeBytes(trailers);
+        countFrames(open, 3);
+        return open;
+    }
+
+    /** Returns the current batch, with room for {@code bytes} more. */
+    private Batch openBatch(int bytes) {
         if (batch == null) {
-            batch = new Batch(context.alloc().directBuffer(INITIAL_BYTES), new ArrayList<>());
+            batch = new Batch(Objects.requireNonNull(ownContext));
+            ChannelFuture _ = batch.addListener(batch);
         }
-        return batch.frames
-                .ensureWritable(Http2CodecUtil.FRAME_HEADER_LENGTH + payloadBytes)
-                .writeInt(payloadBytes << Byte.SIZE | type)
-                .writeByte(flags)
-                .writeInt(streamId);
+        batch.frames.ensureWritable(bytes);
+        return batch;
     }
 
-    private ChannelFuture endFrame(ChannelHandlerContext context, ChannelPromise promise) {
-        Batch open = Objects.requireNonNull(batch);
-        open.promises.add(promise);
-        unsentFrames++;
+    private void countFrames(Batch open, int frames) {
+        open.frameCount += frames;
+        unsentFrames += frames;
         if (open.frames.writerIndex() >= BATCH_BYTES) {
-            writeBatch(context);
+            writeBatch(Objects.requireNonNull(ownContext));
         }
-        return promise;
     }
 
     private final class Writer extends DefaultHttp2FrameWriter {
         Writer() {
             super(hpack);
-        }
-
-        /** Only the server's constant headers are read-only, and they fit into one frame. */
-        @Override
-        public ChannelFuture writeHeaders(
-                ChannelHandlerContext context,
-                int streamId,
-                Http2Headers headers,
-                int padding,
-                boolean last,
-                ChannelPromise promise) {
-            if (ownContext == null || padding > 0 || !(headers instanceof ReadOnlyHttp2Headers)) {
-                return super.writeHeaders(context, streamId, headers, padding, last, promise);
-            }
-            int flags = Http2Flags.END_HEADERS | (last ? Http2Flags.END_STREAM : 0);
-            ByteBuf frames = beginFrame(ownContext, 0, Http2FrameTypes.HEADERS, flags, streamId);
-            int start = frames.writerIndex() - Http2CodecUtil.FRAME_HEADER_LENGTH;
-            try {
-                hpack.encodeHeaders(streamId, headers, frames);
-            } catch (Http2Exception | RuntimeException | OutOfMemoryError failure) {
-                frames.writerIndex(start);
-                return promise.setFailure(failure);
-            }
-            frames.setMedium(
-                    start, frames.writerIndex() - start - Http2CodecUtil.FRAME_HEADER_LENGTH);
-            return endFrame(ownContext, promise);
         }
 
         @Override
@@ -174,19 +179,25 @@ public final class FrameBatcher extends ChannelOutboundHandlerAdapter {
                 int padding,
                 boolean last,
                 ChannelPromise promise) {
-            if (ownContext == null || padding > 0 || data.readableBytes() > PAYLOAD_BYTES_MAX) {
+            int bytes = data.readableBytes();
+            if (ownContext == null || padding > 0 || bytes > PAYLOAD_BYTES_MAX) {
                 return super.writeData(context, streamId, data, padding, last, promise);
             }
-            int flags = last ? Http2Flags.END_STREAM : 0;
+            Batch open;
             try {
-                beginFrame(ownContext, data.readableBytes(), Http2FrameTypes.DATA, flags, streamId)
+                open = openBatch(FRAME_HEADER_LENGTH + bytes);
+                open.writeFrameHeader(bytes, DATA, last ? END_STREAM : 0, streamId)
                         .writeBytes(data);
             } catch (OutOfMemoryError failure) {
                 return promise.setFailure(failure);
             } finally {
                 data.release();
             }
-            return endFrame(ownContext, promise);
+            if (!promise.isVoid()) {
+                ChannelFuture _ = open.addListener(new PromiseNotifier<>(false, promise));
+            }
+            countFrames(open, 1);
+            return promise;
         }
     }
 }

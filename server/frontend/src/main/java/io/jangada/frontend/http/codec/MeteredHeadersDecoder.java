@@ -53,7 +53,12 @@ public final class MeteredHeadersDecoder extends DefaultHttp2HeadersDecoder {
     public Http2Headers decodeHeaders(int streamId, ByteBuf block) throws Http2Exception {
         position = block.readerIndex();
         while (position < block.writerIndex()) {
-            scanField(block);
+            // Most fields are an index of one byte, which is above 0x80 and below 0xff.
+            if (block.getByte(position) < -1) {
+                position++;
+            } else {
+                scanField(block);
+            }
         }
         return super.decodeHeaders(streamId, block);
     }

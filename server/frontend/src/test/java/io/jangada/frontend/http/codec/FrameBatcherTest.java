@@ -1,6 +1,7 @@
 package io.jangada.frontend.http.codec;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -11,7 +12,6 @@ import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.http2.DefaultHttp2FrameWriter;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
-import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameWriter;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.ReadOnlyHttp2Headers;
@@ -19,6 +19,7 @@ import io.netty.util.AsciiString;
 
 import org.junit.jupiter.api.Test;
 
+import java.nio.BufferOverflowException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -49,7 +50,7 @@ final class FrameBatcherTest {
         assertThat(writeRandomFrames(batcher.writer()))
                 .isEqualTo(
                         writeRandomFrames(
-                                new DefaultHttp2FrameWriter(new CachingHeadersEncoder())));
+                                new DefaultHttp2FrameWriter(new ResponseHeadersEncoder())));
     }
 
     private ByteBuf writeRandomFrames(Http2FrameWriter writer) {
@@ -90,8 +91,8 @@ final class FrameBatcherTest {
         return sent;
     }
 
-    private ChannelFuture writeHeaders() {
-        return batcher.writer().writeHeaders(context, 1, SHORT, 0, false, context.newPromise());
+    private ChannelFuture writeResponse(int bytes) {
+        return batcher.writeResponse(1, new TextFormat(), "x".repeat(bytes), bytes);
     }
 
     private ChannelFuture writeData(int bytes) {
@@ -101,7 +102,7 @@ final class FrameBatcherTest {
 
     @Test
     void shortResponseTakesOneWriteAndOneFlush() {
-        var _ = List.of(writeHeaders(), writeData(300), writeHeaders());
+        var _ = writeResponse(300);
         assertThat(batcher.unsentHeapBytes()).isEqualTo(3 * FrameBatcher.FRAME_HEAP_BYTES);
 
         context.flush().flush();
@@ -122,17 +123,17 @@ final class FrameBatcherTest {
     }
 
     @Test
-    void headersAboveTheClientsLimitFailAlone() throws Http2Exception {
-        batcher.writer().configuration().headersConfiguration().maxHeaderListSize(1);
+    void responseThatCannotBeEncodedFailsAlone() {
         var _ = writeData(1);
 
-        assertThat(writeHeaders().cause()).isInstanceOf(Http2Exception.class);
+        assertThatThrownBy(() -> batcher.writeResponse(1, new TextFormat(), "long", 1))
+                .isInstanceOf(BufferOverflowException.class);
         assertThat(flushAndRead().readableBytes()).isEqualTo(10);
     }
 
     @Test
     void closingFailsEarlierAndLaterWrites() {
-        ChannelFuture earlier = writeHeaders();
+        ChannelFuture earlier = writeResponse(1);
         var _ = channel.close();
 
         assertThat(earlier.cause()).isNotNull();
