@@ -141,12 +141,18 @@ public final class OpenCallsTest {
                 MemoryKind.REQUESTS,
                 MemoryKind.RESPONSES);
         var renewals = LeaseGrpc.newBlockingV2Stub(member.channel()).leaseKeepAlive();
+        renewals.write(request);
+        assertThat(next(renewals).getTTL()).isPositive();
+        long streamBytes = memory.usedBytes(MemoryKind.RESERVE);
         for (int i = 0; i < 2000; i++) {
             renewals.write(request);
         }
         for (int i = 0; i < 2000; i++) {
             assertThat(next(renewals).getTTL()).isPositive();
         }
+        Await.until(
+                "the renewals have returned the reserve",
+                () -> memory.usedBytes(MemoryKind.RESERVE) <= streamBytes);
     }
 
     @Test

@@ -6,10 +6,10 @@ import io.jangada.api.etcdserverpb.LeaseKeepAliveRequest;
 import io.jangada.api.etcdserverpb.LeaseKeepAliveResponse;
 import io.jangada.frontend.call.CallContext;
 import io.jangada.frontend.call.ResponseStream;
+import io.jangada.frontend.memory.MemoryKind;
 import io.jangada.frontend.memory.Reservation;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.auth.Caller;
-import io.jangada.kv.store.Store;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.rpc.StoreReaders;
 import io.jangada.server.etcd.state.EtcdError;
@@ -17,7 +17,6 @@ import io.jangada.server.etcd.state.EtcdError;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayDeque;
-import java.util.Objects;
 
 /** A keep-alive stream. Unlike a watch stream, it ends when the client half-closes it. */
 final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
@@ -27,18 +26,48 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
     /** With this many renewals that have no result, a stream reads no further request. */
     private static final int UNANSWERED_MAX = 10_000;
 
-    /** One request on a keep-alive stream. Owned by the event loop. */
-    private static final class Renewal {
-        final long id;
-        final long revision;
+    /** A {@link Renewal} with its tasks, or later its unsent response. */
+    private static final int RENEWAL_BYTES = 384;
+
+    /** What the stream reserves when it opens: its own objects, and one renewal. */
+    static final int STREAM_BYTES = 256 + RENEWAL_BYTES;
+
+    /** That renewal, and the next, which is counted when it is asked for. */
+    private static final int INCLUDED_RENEWALS = 2;
+
+    /** Further renewals are reserved in steps, so that most take no lock. */
+    private static final int STEP_RENEWALS = 8;
+
+    /** One request, from its arrival to its response. Owned by the event loop. */
+    private final class Renewal extends PendingQuery implements Runnable {
+        /** As in etcd, the header has the revision from before the renewal. */
+        final long revision = executor.replica().store().revision();
+
         final long arrivedNanos = System.nanoTime();
+        long submittedNanos;
+        long seconds;
         boolean hasResult;
         boolean sent;
-        long seconds;
 
-        Renewal(long id, long revision) {
-            this.id = id;
-            this.revision = revision;
+        Renewal(long id) {
+            super(/* renew= */ true, id);
+        }
+
+        /** Any thread. */
+        void submit() {
+            submittedNanos = System.nanoTime();
+            renewals.submit(this);
+        }
+
+        @Override
+        void onResult(long result) {
+            seconds = result;
+            call.execute(this);
+        }
+
+        @Override
+        public void run() {
+            onAnswered(this);
         }
     }
 
@@ -51,7 +80,15 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
     // Owned by the event loop.
     private final ArrayDeque<Renewal> inFlight = new ArrayDeque<>(1);
     private int unanswered;
-    private final RenewalMemory memory;
+
+    /** The renewals whose responses may be unsent, and the one that is asked for. */
+    private int counted;
+
+    /** The pending renewals, which may outlive the call. */
+    private final Reservation memory;
+
+    /** Holds those for which {@link #memory} has no room. */
+    private final Reservation reserve;
 
     /** Set when the call has ended, since its unanswered renewals still refer to it. */
     private @Nullable Reservation callMemory;
@@ -73,7 +110,8 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
         this.renewals = renewals;
         this.out = (ResponseStream<LeaseKeepAliveResponse>) out;
         this.call = CallContext.current();
-        this.memory = new RenewalMemory(call.memory().client());
+        this.memory = call.memory().client().newReservation(MemoryKind.STREAMS);
+        this.reserve = call.memory().client().newReservation(MemoryKind.RESERVE);
         this.stop = () -> call.execute(() -> fail(EtcdError.STOPPED.exception()));
         this.out.setOnCancelHandler(() -> call.execute(this::end));
         this.out.disableAutoRequest();
@@ -95,23 +133,21 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
             fail(EtcdError.BEHIND.exception());
             return;
         }
-        Store store = executor.replica().store();
         Caller caller = call.callerOrNull();
-        if (caller == null && executor.guard().isEnabled()) {
+        boolean checksUser = executor.guard().isEnabled();
+        if (caller == null && checksUser) {
             fail(EtcdError.INVALID_TOKEN.exception());
             return;
         }
-        // As in etcd, the header has the revision from before the renewal.
-        Renewal renewal = new Renewal(request.getID(), store.revision());
+        Renewal renewal = new Renewal(request.getID());
         inFlight.add(renewal);
         unanswered++;
         reading = false;
-        Caller user = Objects.requireNonNullElse(caller, Caller.ANONYMOUS);
-        if (!executor.guard().isEnabled()) {
-            renew(renewal);
-        } else {
+        if (caller != null && checksUser) {
             // The check reads keys of the lease.
-            executor.readers().executor().execute(() -> checkAndRenew(user, renewal));
+            executor.readers().executor().execute(() -> checkAndRenew(caller, renewal));
+        } else {
+            renewal.submit();
         }
         resumeReading();
     }
@@ -131,9 +167,10 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
 
     /** Called on any thread. */
     private void checkAndRenew(Caller user, Renewal renewal) {
-        Status status = call.hasEnded() ? Status.CANCELLED : checkPermission(user, renewal.id);
+        Status status =
+                call.hasEnded() ? Status.CANCELLED : checkPermission(user, renewal.query.id());
         if (status.isOk()) {
-            renew(renewal);
+            renewal.submit();
             return;
         }
         call.execute(() -> {
@@ -153,21 +190,14 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
         }
     }
 
-    private void renew(Renewal renewal) {
-        long startNanos = System.nanoTime();
-        renewals.renew(
-                renewal.id, seconds -> call.execute(() -> onResult(renewal, seconds, startNanos)));
-    }
-
     /** A timeout ends the stream only if the leader has answered none of its renewals meanwhile. */
-    private void onResult(Renewal renewal, long seconds, long startNanos) {
-        if (seconds != LeaseRenewalBatcher.UNKNOWN) {
+    private void onAnswered(Renewal renewal) {
+        if (renewal.seconds != PendingQuery.UNKNOWN) {
             answeredNanos = System.nanoTime();
-        } else if (!ended && answeredNanos - startNanos > IN_ORDER_WAIT_NANOS) {
-            renew(renewal);
+        } else if (!ended && answeredNanos - renewal.submittedNanos > IN_ORDER_WAIT_NANOS) {
+            renewal.submit();
             return;
         }
-        renewal.seconds = seconds;
         renewal.hasResult = true;
         unanswered--;
         drain();
@@ -182,11 +212,34 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
             return;
         }
         if (out.isReady()) {
-            memory.shrinkTo(inFlight.size() + (reading ? 1 : 0));
+            counted = inFlight.size() + (reading ? 1 : 0);
+            shrinkMemory(inFlight.size() + 1);
         }
-        if (!reading && unanswered < UNANSWERED_MAX && memory.tryAdd()) {
+        if (!reading && unanswered < UNANSWERED_MAX && tryGrowMemory(counted + 1)) {
+            counted++;
             reading = true;
             out.request(1);
+        }
+    }
+
+    private static long bytesOf(int renewals) {
+        int steps = Math.ceilDiv(Math.max(0, renewals - INCLUDED_RENEWALS), STEP_RENEWALS);
+        return (long) steps * STEP_RENEWALS * RENEWAL_BYTES;
+    }
+
+    private boolean tryGrowMemory(int renewals) {
+        long bytes = bytesOf(renewals);
+        return bytes <= memory.bytes() + reserve.bytes()
+                || memory.tryResize(bytes - reserve.bytes())
+                || reserve.tryResize(bytes - memory.bytes());
+    }
+
+    /** Releases the reserve first. */
+    private void shrinkMemory(int renewals) {
+        long bytes = bytesOf(renewals);
+        if (bytes < memory.bytes() + reserve.bytes()) {
+            reserve.forceResize(Math.max(0, bytes - memory.bytes()));
+            memory.forceResize(bytes - reserve.bytes());
         }
     }
 
@@ -201,7 +254,7 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
                 && !renewal.sent
                 && renewal.seconds > 0
                 && first != null
-                && first.id != renewal.id
+                && first.query.id() != renewal.query.id()
                 && System.nanoTime() - first.arrivedNanos >= IN_ORDER_WAIT_NANOS) {
             send(renewal);
         }
@@ -212,7 +265,7 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
         out.onNext(
                 LeaseKeepAliveResponse.newBuilder()
                         .setHeader(executor.header(renewal.revision))
-                        .setID(renewal.id)
+                        .setID(renewal.query.id())
                         .setTTL(Math.max(0, renewal.seconds))
                         .build());
     }
@@ -221,7 +274,7 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
     private void drain() {
         while (!ended && !inFlight.isEmpty() && inFlight.getFirst().hasResult) {
             Renewal renewal = inFlight.removeFirst();
-            if (renewal.seconds == LeaseRenewalBatcher.UNKNOWN) {
+            if (renewal.seconds == PendingQuery.UNKNOWN) {
                 fail(EtcdError.TIMED_OUT.exception());
                 return;
             }
@@ -247,7 +300,7 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
     }
 
     private void releaseAnswered() {
-        memory.shrinkTo(unanswered);
+        shrinkMemory(unanswered);
         if (unanswered == 0 && callMemory != null) {
             callMemory.close();
         }

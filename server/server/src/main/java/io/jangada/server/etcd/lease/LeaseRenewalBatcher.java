@@ -12,25 +12,21 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 
 /**
  * Batches lease renewals and time-to-live queries and sends them to the leader, which alone tracks
  * lease deadlines. A batch costs one round trip, and is retried while there is no leader. A lone
- * query waits only for the batch in flight. The state belongs to the thread of the {@link
- * LeaseTimer}.
+ * query waits only for the batch in flight. Any thread submits queries, and the thread of the
+ * {@link LeaseTimer} sends them.
  */
 public final class LeaseRenewalBatcher implements AutoCloseable {
-    /** A result in place of seconds: the query timed out, and its outcome is unknown. */
-    static final long UNKNOWN = -3;
-
     private static final System.Logger LOG = System.getLogger(LeaseRenewalBatcher.class.getName());
 
     private static final long RETRY_NANOS = 50_000_000;
@@ -62,8 +58,6 @@ public final class LeaseRenewalBatcher implements AutoCloseable {
         void call(ServerId to, Bytes request, Duration timeout, Consumer<@Nullable Bytes> callback);
     }
 
-    private record PendingQuery(LeaseQuery query, long deadlineNanos, LongConsumer callback) {}
-
     private final Replica replica;
     private final PeerRpc peerRpc;
     private final long timeoutNanos;
@@ -84,14 +78,13 @@ public final class LeaseRenewalBatcher implements AutoCloseable {
 
     private final Runnable ping = this::pingSilentLeader;
 
-    // Owned by the timer thread.
-    private final BatchQueue newQueries = new BatchQueue();
+    private final BatchQueue newQueries;
 
     /**
      * Queries that the leader can resolve only when its state machine has caught up. It waits for
      * that only if a batch contains no renewal of a live lease, so these get batches of their own.
      */
-    private final BatchQueue retriedQueries = new BatchQueue();
+    private final BatchQueue retriedQueries;
 
     /**
      * @param timeout how long a query is retried
@@ -111,6 +104,8 @@ public final class LeaseRenewalBatcher implements AutoCloseable {
         this.ttlSecondsMin = Math.max(1, Math.ceilDiv(electionTimeout.toMillis() * 3 / 2, 1000));
         this.timer = timer;
         this.clock = clock;
+        this.newQueries = new BatchQueue();
+        this.retriedQueries = new BatchQueue();
     }
 
     /** Returns the shortest TTL that is granted. */
@@ -118,13 +113,12 @@ public final class LeaseRenewalBatcher implements AutoCloseable {
         return ttlSecondsMin;
     }
 
-    /**
-     * Renews a lease. {@code callback} receives its new remaining seconds, {@link
-     * LeaseExpirer#GONE} or {@link #UNKNOWN}, on any thread. The caller holds the memory of the
-     * query until then, which bounds their number.
-     */
-    void renew(long id, LongConsumer callback) {
-        submit(new LeaseQuery(true, id), callback);
+    /** Only the first query of a batch wakes the timer thread. */
+    void submit(PendingQuery query) {
+        query.deadlineNanos = clock.now() + timeoutNanos;
+        if (newQueries.add(query) && !timer.schedule(0, newQueries.send)) {
+            fail(newQueries.take(Integer.MAX_VALUE));
+        }
     }
 
     /** For how long a leader on another member has answered no query of this one. Any thread. */
@@ -135,129 +129,134 @@ public final class LeaseRenewalBatcher implements AutoCloseable {
                 : 0;
     }
 
-    /** Like {@link #renew}, but only reads the remaining seconds. */
-    void timeToLive(long id, LongConsumer callback) {
-        submit(new LeaseQuery(false, id), callback);
-    }
-
-    private void submit(LeaseQuery query, LongConsumer callback) {
-        PendingQuery pending = new PendingQuery(query, clock.now() + timeoutNanos, callback);
-        Runnable enqueue =
-                () -> {
-                    if (closed) {
-                        callback.accept(UNKNOWN);
-                    } else {
-                        newQueries.waiting.add(pending);
-                        newQueries.sendNextBatch();
-                    }
-                };
-        if (!timer.schedule(0, enqueue)) {
-            callback.accept(UNKNOWN);
-        }
-    }
-
-    /** The queries that go to the leader together. */
-    private final class LeaderBatch {
-        private final List<PendingQuery> queries;
-
-        private final long startNanos = clock.now();
-
-        /** Lets the next batch go. */
-        private final Runnable release;
-
-        private LeaderBatch(List<PendingQuery> queries, BatchQueue queue) {
-            this.queries = queries;
-            this.release = () -> queue.release(this);
-        }
-
-        private long pauseNanos(long now) {
-            long intervalNanos =
-                    Math.min(queries.size() * INTERVAL_NANOS_PER_QUERY, INTERVAL_NANOS_MAX);
-            return queries.size() > UNPACED_QUERIES_MAX ? intervalNanos - (now - startNanos) : 0;
-        }
-    }
-
     /**
      * Groups queries into batches. A batch that takes long, because the leader's state machine is
      * slow or the leader is gone, does not keep later renewals from reaching the leader in time.
      */
     private final class BatchQueue {
-        private List<PendingQuery> waiting = new ArrayList<>();
-        private final Set<LeaderBatch> inFlight = new HashSet<>();
+        /** Scheduled whenever a query waits. */
+        private final Runnable send = this::sendNextBatch;
 
-        /** The batch that the next one waits for. */
-        private @Nullable LeaderBatch latest;
+        /** Guarded by this. */
+        private final ArrayDeque<PendingQuery> waiting = new ArrayDeque<>();
+
+        // Owned by the timer thread.
+        private final List<PendingQuery[]> inFlight = new ArrayList<>();
+        private PendingQuery @Nullable [] latest;
+        private long nextBatchNanos = clock.now();
+        private boolean paused;
+
+        /** Returns whether it is the only query that waits. */
+        private synchronized boolean add(PendingQuery query) {
+            waiting.add(query);
+            return waiting.size() == 1;
+        }
+
+        private synchronized PendingQuery[] take(int countMax) {
+            PendingQuery[] batch = new PendingQuery[Math.min(waiting.size(), countMax)];
+            for (int i = 0; i < batch.length; i++) {
+                batch[i] = waiting.remove();
+            }
+            return batch;
+        }
+
+        private synchronized boolean hasWaiting() {
+            return !waiting.isEmpty();
+        }
 
         private void sendNextBatch() {
-            if (latest != null || waiting.isEmpty()) {
-                return;
+            if (paused) {
+                paused = false;
+                timer.cancel(send);
             }
-            List<PendingQuery> all = waiting;
-            int count = Math.min(all.size(), BATCH_QUERIES_MAX);
-            waiting = new ArrayList<>(all.subList(count, all.size()));
-            LeaderBatch batch = new LeaderBatch(List.copyOf(all.subList(0, count)), this);
+            long now = clock.now();
+            if (closed) {
+                fail(take(Integer.MAX_VALUE));
+                inFlight.forEach(LeaseRenewalBatcher::fail);
+                inFlight.clear();
+            } else if (now - nextBatchNanos >= 0 && hasWaiting()) {
+                send(take(BATCH_QUERIES_MAX), now);
+            }
+            if (hasWaiting()) {
+                paused = timer.schedule(nextBatchNanos - now, send);
+            }
+        }
+
+        private void send(PendingQuery[] batch, long now) {
             latest = batch;
             inFlight.add(batch);
-            timer.schedule(OVERLAP_NANOS, batch.release);
+            nextBatchNanos = now + OVERLAP_NANOS;
+            Consumer<long @Nullable []> callback =
+                    results -> timer.schedule(0, () -> onResults(batch, now, results));
             try {
-                sendToLeader(
-                        batch.queries.stream().map(PendingQuery::query).toList(),
-                        results -> timer.schedule(0, () -> onResults(batch, results)));
+                List<LeaseQuery> queries = new ArrayList<>(batch.length);
+                for (PendingQuery each : batch) {
+                    queries.add(each.query);
+                }
+                sendToLeader(queries, callback);
             } catch (RuntimeException | Error fault) {
                 // The batch must complete, or its queries would never be retried.
                 LOG.log(
                         System.Logger.Level.ERROR,
                         "sending lease renewals to the leader failed; retrying",
                         fault);
-                timer.schedule(0, () -> onResults(batch, null));
+                callback.accept(null);
             }
         }
 
-        private void release(LeaderBatch batch) {
-            if (latest == batch) {
-                latest = null;
-            }
-            sendNextBatch();
-        }
-
-        private void onResults(LeaderBatch batch, long @Nullable [] results) {
+        @SuppressWarnings("ReferenceEquality")
+        private void onResults(PendingQuery[] batch, long sentNanos, long @Nullable [] results) {
             if (!inFlight.remove(batch)) {
                 return;
             }
             long now = clock.now();
-            BatchQueue retryQueue = results == null ? this : retriedQueries;
-            int before = retryQueue.waiting.size();
-            for (int i = 0; i < batch.queries.size(); i++) {
-                PendingQuery each = batch.queries.get(i);
+            if (batch == latest) {
+                latest = null;
+                boolean repeats = results == null || this == retriedQueries;
+                nextBatchNanos =
+                        repeats ? now + RETRY_NANOS : sentNanos + intervalNanos(batch.length);
+            }
+            for (int i = 0; i < batch.length; i++) {
                 if (results != null && results[i] != LeaseExpirer.RETRY) {
-                    each.callback.accept(results[i]);
-                } else if (now - each.deadlineNanos >= 0) {
-                    each.callback.accept(UNKNOWN);
+                    batch[i].onResult(results[i]);
                 } else {
-                    retryQueue.waiting.add(each);
+                    (results == null ? this : retriedQueries).retry(batch[i], now);
                 }
             }
-            boolean retries = retryQueue.waiting.size() > before;
             if (results != null || (newQueries.isEmpty() && retriedQueries.isEmpty())) {
                 endSilence();
             }
-            if (retries && retryQueue != this) {
-                timer.schedule(RETRY_NANOS, retryQueue::sendNextBatch);
+            sendNextBatch();
+        }
+
+        private void retry(PendingQuery query, long now) {
+            if (now - query.deadlineNanos >= 0) {
+                query.onResult(PendingQuery.UNKNOWN);
+                return;
             }
-            timer.cancel(batch.release);
-            long pauseNanos = retries && retryQueue == this ? RETRY_NANOS : batch.pauseNanos(now);
-            timer.schedule(pauseNanos, batch.release);
+            // Later retries do not postpone a batch that is already due in the future.
+            if (now - nextBatchNanos >= 0) {
+                nextBatchNanos = now + RETRY_NANOS;
+            }
+            if (add(query)) {
+                timer.schedule(0, send);
+            }
         }
 
         private boolean isEmpty() {
-            return waiting.isEmpty() && inFlight.isEmpty();
+            return !hasWaiting() && inFlight.isEmpty();
         }
+    }
 
-        private void abandon() {
-            waiting.forEach(each -> each.callback.accept(UNKNOWN));
-            inFlight.forEach(batch -> batch.queries.forEach(each -> each.callback.accept(UNKNOWN)));
-            waiting = new ArrayList<>();
-            inFlight.clear();
+    private static long intervalNanos(int queries) {
+        return queries > UNPACED_QUERIES_MAX
+                ? Math.min(queries * INTERVAL_NANOS_PER_QUERY, INTERVAL_NANOS_MAX)
+                : 0;
+    }
+
+    private static void fail(PendingQuery[] queries) {
+        for (PendingQuery each : queries) {
+            each.onResult(PendingQuery.UNKNOWN);
         }
     }
 
@@ -396,11 +395,7 @@ public final class LeaseRenewalBatcher implements AutoCloseable {
     public void close() {
         closed = true;
         streams.forEach(Runnable::run);
-        timer.schedule(
-                0,
-                () -> {
-                    newQueries.abandon();
-                    retriedQueries.abandon();
-                });
+        timer.schedule(0, newQueries.send);
+        timer.schedule(0, retriedQueries.send);
     }
 }

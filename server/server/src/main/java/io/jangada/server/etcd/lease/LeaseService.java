@@ -79,7 +79,7 @@ public record LeaseService(RequestExecutor executor, LeaseRenewalBatcher renewal
             StreamObserver<LeaseKeepAliveResponse> out) {
         return OpenCalls.startStream(
                 out,
-                RenewalMemory.STREAM_BYTES,
+                KeepAliveStream.STREAM_BYTES,
                 () -> new KeepAliveStream(executor, renewals, out));
     }
 
@@ -95,15 +95,17 @@ public record LeaseService(RequestExecutor executor, LeaseRenewalBatcher renewal
         }
         Reservation callMemory = call.memory().detachCall();
         CompletableFuture<Long> remaining = new CompletableFuture<>();
-        renewals.timeToLive(
-                request.getID(),
-                seconds -> {
-                    call.whenEnded(callMemory::close);
-                    remaining.complete(seconds);
+        renewals.submit(
+                new PendingQuery(/* renew= */ false, request.getID()) {
+                    @Override
+                    void onResult(long seconds) {
+                        call.whenEnded(callMemory::close);
+                        remaining.complete(seconds);
+                    }
                 });
         Consumer<Long> respond =
                 seconds -> {
-                    if (seconds == LeaseRenewalBatcher.UNKNOWN) {
+                    if (seconds == PendingQuery.UNKNOWN) {
                         out.onError(EtcdError.TIMED_OUT.exception());
                     } else {
                         respondWithTimeToLive(call, request, seconds, out);

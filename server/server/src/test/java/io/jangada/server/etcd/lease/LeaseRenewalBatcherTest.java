@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.api.etcdserverpb.LeaseGrantRequest;
 import io.jangada.api.etcdserverpb.LeaseGrpc;
+import io.jangada.database.internal.timer.LeaseExpirer;
 import io.jangada.database.internal.timer.LeaseTimer;
 import io.jangada.raft.Bytes;
 import io.jangada.server.etcd.state.Replica;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 /** A batcher on a manual clock, whose calls to another member the test answers. */
 final class LeaseRenewalBatcherTest {
@@ -58,13 +60,19 @@ final class LeaseRenewalBatcherTest {
             Replica follower = (one.replica().isLeader() ? two : one).replica();
             var timer = new LeaseTimer(follower, now::get, () -> 1, () -> {});
             Queue<Consumer<@Nullable Bytes>> inFlight = new ArrayDeque<>();
-            var batcher = batcher(follower, timer, (_, _, _, callback) -> inFlight.add(callback));
+            LeaseRenewalBatcher.PeerRpc leader =
+                    (_, request, _, callback) -> {
+                        if (!request.isEmpty()) {
+                            inFlight.add(callback);
+                        }
+                    };
+            var batcher = batcher(follower, timer, leader);
             List<Long> results = new ArrayList<>();
 
             for (long id = 1; id <= 3; id++) {
-                batcher.renew(id, results::add);
+                batcher.submit(renewal(id, results::add));
+                timer.doWork();
             }
-            timer.doWork();
             assertThat(inFlight).hasSize(1);
             inFlight.remove().accept(seconds(10));
             timer.doWork();
@@ -74,6 +82,27 @@ final class LeaseRenewalBatcherTest {
 
             assertThat(results).containsExactly(10L, 20L, 30L);
             assertThat(timer.patience(SECOND)).as("no timeout is left").isEqualTo(SECOND);
+
+            batcher.submit(renewal(4, results::add));
+            timer.doWork();
+            batcher.submit(renewal(5, results::add));
+            now.addAndGet(SECOND / 10);
+            timer.doWork();
+            assertThat(inFlight).as("a slow batch holds back no other").hasSize(2);
+            inFlight.remove().accept(seconds(LeaseExpirer.RETRY));
+            inFlight.remove().accept(null);
+            timer.doWork();
+            assertThat(inFlight).as("retries pause").isEmpty();
+            now.addAndGet(SECOND / 20);
+            timer.doWork();
+            assertThat(inFlight).as("each kind of retry has its own batch").hasSize(2);
+
+            batcher.close();
+            batcher.submit(renewal(6, results::add));
+            timer.doWork();
+            assertThat(results.subList(3, results.size()))
+                    .hasSize(3)
+                    .containsOnly(PendingQuery.UNKNOWN);
         }
     }
 
@@ -86,11 +115,20 @@ final class LeaseRenewalBatcherTest {
             var timer = new LeaseTimer(member.replica(), now::get, () -> 1, () -> {});
             List<Long> results = new ArrayList<>();
 
-            batcher(member.replica(), timer, (_, _, _, _) -> {}).renew(7, results::add);
+            batcher(member.replica(), timer, (_, _, _, _) -> {}).submit(renewal(7, results::add));
             Await.until(() -> !timer.doWork() && !results.isEmpty());
 
             assertThat(results).containsExactly(600L);
         }
+    }
+
+    private static PendingQuery renewal(long id, LongConsumer results) {
+        return new PendingQuery(/* renew= */ true, id) {
+            @Override
+            void onResult(long seconds) {
+                results.accept(seconds);
+            }
+        };
     }
 
     private static Bytes seconds(long... results) {
@@ -114,7 +152,7 @@ final class LeaseRenewalBatcherTest {
                     }
                 };
         var batcher = batcher(follower, timer, leader);
-        batcher.renew(1, _ -> {});
+        batcher.submit(renewal(1, _ -> {}));
         timer.doWork();
         now.addAndGet(3 * SECOND);
         timer.doWork();
