@@ -313,26 +313,26 @@ public final class FileDisk implements Disk {
     public void submit(Operation operation, Completion done) {
         IOException failure = null;
         try {
-            execute(operation);
+            if (operation instanceof Operation.Write write) {
+                writeDurably(write);
+            } else if (operation
+                    instanceof Operation.Read(String file, long position, ByteBuffer target)) {
+                read(file, position, target);
+            }
         } catch (IOException thrown) {
             failure = DiskErrors.classify(thrown);
         }
         done.done(failure);
     }
 
-    private void execute(Operation operation) throws IOException {
-        switch (operation) {
-            case Operation.Write(String file, List<Piece> pieces) -> {
-                UninterruptibleFile channel = channel(file);
-                for (Piece piece : pieces) {
-                    channel.writeFully(piece.position(), piece.bytes());
-                }
-                // The file was preallocated and its size fsynced, so fdatasync is enough.
-                channel.force(false);
-            }
-            case Operation.Read(String file, long position, ByteBuffer target) ->
-                    read(file, position, target);
+    private void writeDurably(Operation.Write write) throws IOException {
+        UninterruptibleFile channel = channel(write.file());
+        for (int i = 0; i < write.pieces().size(); i++) {
+            Piece piece = write.pieces().get(i);
+            channel.writeFully(piece.position(), piece.bytes());
         }
+        // The file was preallocated and its size fsynced, so fdatasync is enough.
+        channel.force(false);
     }
 
     @Override

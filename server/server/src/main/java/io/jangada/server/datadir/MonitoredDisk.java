@@ -52,27 +52,34 @@ final class MonitoredDisk implements Disk {
 
     @Override
     public void submit(Operation operation, Completion done) {
-        if (operation instanceof Operation.Read) {
-            disk.submit(operation, done);
-            return;
-        }
         disk.submit(
                 operation,
-                failure -> {
-                    onWritten(operation.file(), failure);
-                    done.done(failure);
-                });
+                operation instanceof Operation.Write write
+                        ? new MonitoredWrite(write.file(), done)
+                        : done);
     }
 
     /** On a copy-on-write file system, even the preallocated log and the vote need free space. */
-    private void onWritten(String file, @Nullable IOException failure) {
-        if (failure instanceof NoSpace) {
-            releaseReserve.run();
-            if (refusedChanges.add(file)) {
-                logFull("write or fsync of " + file + " failed: " + failure.getMessage());
+    private final class MonitoredWrite implements Completion {
+        private final String file;
+        private final Completion next;
+
+        MonitoredWrite(String file, Completion next) {
+            this.file = file;
+            this.next = next;
+        }
+
+        @Override
+        public void done(@Nullable IOException failure) {
+            if (failure instanceof NoSpace) {
+                releaseReserve.run();
+                if (refusedChanges.add(file)) {
+                    logFull("write or fsync of " + file + " failed: " + failure.getMessage());
+                }
+            } else if (failure == null && refusedChanges.remove(file)) {
+                LOG.log(Level.INFO, "the disk has room again for " + file);
             }
-        } else if (failure == null && refusedChanges.remove(file)) {
-            LOG.log(Level.INFO, "the disk has room again for " + file);
+            next.done(failure);
         }
     }
 

@@ -211,7 +211,7 @@ public final class WalHarness {
         while (worked) {
             worked = false;
             for (Lane lane : Lane.values()) {
-                worked |= wal.doWork(lane);
+                worked |= wal.agent(lane).doWork();
             }
         }
         boolean complete = model.persisted == model.states.size() - 1;
@@ -239,7 +239,7 @@ public final class WalHarness {
                             slots.add(new ModelEntry(term, text));
                         }
                     });
-            wal.doWork(Lane.FETCH);
+            wal.agent(Lane.FETCH).doWork();
             if (model.failure != null || fetched[0] < 0) {
                 throw new IllegalStateException("reading " + index + ": " + model.failure);
             }

@@ -1,5 +1,6 @@
 package io.jangada.node.internal.disk;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 
 /**
@@ -12,12 +13,19 @@ public final class NoSpaceBackoff {
 
     private final LongSupplier nanoTime;
     private final long delayMaxNanos;
+    private final AtomicInteger refusals;
     private long delayNanos;
     private long refusedAtNanos;
     private volatile boolean refused;
     private volatile long roomSinceNanos;
 
     public NoSpaceBackoff(LongSupplier nanoTime, long delayMaxNanos) {
+        this(nanoTime, delayMaxNanos, new AtomicInteger());
+    }
+
+    /** Creates a backoff that adds 1 to {@code refusals} for as long as its work is refused. */
+    public NoSpaceBackoff(LongSupplier nanoTime, long delayMaxNanos, AtomicInteger refusals) {
+        this.refusals = refusals;
         this.nanoTime = nanoTime;
         this.delayMaxNanos = delayMaxNanos;
         this.roomSinceNanos = nanoTime.getAsLong();
@@ -26,6 +34,7 @@ public final class NoSpaceBackoff {
     public synchronized void onRefused() {
         delayNanos = refused ? Math.min(2 * delayNanos, delayMaxNanos) : DELAY_MIN_NANOS;
         refusedAtNanos = nanoTime.getAsLong();
+        refusals.addAndGet(refused ? 0 : 1);
         refused = true;
     }
 
@@ -33,6 +42,7 @@ public final class NoSpaceBackoff {
         if (refused) {
             roomSinceNanos = nanoTime.getAsLong();
             refused = false;
+            refusals.decrementAndGet();
         }
     }
 

@@ -649,7 +649,7 @@ public final class Member<R> {
 
     /** Returns the agent that does one kind of the write-ahead log's I/O. */
     public Agent disk(Lane lane) {
-        return Agent.of(() -> wal.doWork(lane), usual -> wal.patience(lane, usual));
+        return wal.agent(lane);
     }
 
     /**

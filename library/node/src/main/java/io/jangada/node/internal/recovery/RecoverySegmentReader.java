@@ -226,8 +226,17 @@ public final class RecoverySegmentReader {
     }
 
     public void indexRecords(WalSegmentScan scan, List<KeptRecord> kept) {
-        entryIndex.addRecords(scan.segment.number, kept);
-        boundaries.addRecords(kept);
+        for (KeptRecord record : kept) {
+            long index = record.index();
+            entryIndex.add(
+                    scan.segment.number,
+                    record.type(),
+                    index,
+                    index,
+                    record.offset(),
+                    record.end());
+            boundaries.add(record.type(), index, index, record.term());
+        }
     }
 
     /** The file offset at which the last of these records ends. */

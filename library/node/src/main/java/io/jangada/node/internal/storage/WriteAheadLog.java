@@ -1,5 +1,6 @@
 package io.jangada.node.internal.storage;
 
+import io.jangada.node.internal.runtime.Agent;
 import io.jangada.node.internal.snapshotfile.Manifest;
 import io.jangada.node.internal.wal.DamagedEntry;
 import io.jangada.node.internal.wal.FetchCallback;
@@ -24,15 +25,12 @@ import io.jangada.raft.internal.check.Check;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 
 /**
  * A member's write-ahead log (WAL), together with its durable term and vote. It starts no threads:
- * all background work happens in {@link #doWork}.
+ * all background work happens in the {@link #agent} of each lane.
  *
  * <p>Only the Raft thread may call {@link #append}, {@link #reset}, {@link #compact}, {@link
  * #save}, {@link #cached} and {@link #fetch}. Each {@link Lane} is driven by one thread. Any thread
@@ -52,9 +50,6 @@ public final class WriteAheadLog implements AutoCloseable {
     /** The last index of the log, including suspect entries. */
     private long last;
 
-    /** Appends and resets that may not be durable yet, the oldest first. */
-    private final ArrayDeque<QueuedWrite> queuedWrites = new ArrayDeque<>();
-
     /** The highest index passed to {@link #compact}. */
     private long compactedUpTo;
 
@@ -71,9 +66,6 @@ public final class WriteAheadLog implements AutoCloseable {
         this.last = last;
     }
 
-    /** The number of an append or reset, and the lowest index that it changes. */
-    private record QueuedWrite(long write, long firstIndex) {}
-
     /**
      * Starts the WAL. Must be called once, before any other method.
      *
@@ -81,8 +73,7 @@ public final class WriteAheadLog implements AutoCloseable {
      */
     public void start(WalListener listener, LongSupplier nanoTime) {
         Check.that(lanes == null, "the journal was already started");
-        WalContext wal =
-                new WalContext(disk, limits, opened, listener, nanoTime, new AtomicBoolean());
+        WalContext wal = new WalContext(disk, limits, opened, listener, nanoTime);
         entryCache.setBudget(wal.budget());
         snapshots = new Snapshots(wal);
         lanes = new WalLanes(wal);
@@ -145,14 +136,14 @@ public final class WriteAheadLog implements AutoCloseable {
     }
 
     private WalLanes lanes() {
-        return started(lanes);
+        if (lanes == null) {
+            throw notStarted();
+        }
+        return lanes;
     }
 
-    private static <T> T started(@Nullable T part) {
-        if (part == null) {
-            throw new IllegalStateException("the journal is not started; call start() first");
-        }
-        return part;
+    private static IllegalStateException notStarted() {
+        return new IllegalStateException("the journal is not started; call start() first");
     }
 
     /**
@@ -191,7 +182,8 @@ public final class WriteAheadLog implements AutoCloseable {
                     "truncates must be %b for an append at index %d to a log that ends at %d"
                             .formatted(!truncates, entries.first(), last));
         }
-        for (Payload payload : payloads) {
+        for (int i = 0; i < payloads.size(); i++) {
+            Payload payload = payloads.get(i);
             if (payload.size() > limits.payloadBytesMax()) {
                 throw new IllegalStateException(
                         "a payload of %d bytes is too large; payloadBytesMax is %d"
@@ -199,8 +191,18 @@ public final class WriteAheadLog implements AutoCloseable {
             }
         }
         WalAppender appender = lanes().appender;
-        trackQueuedWrite(write, entries.first());
+
         entryCache.append(write, entries, payloads, appender.persistedWrite());
+        if (truncates) {
+            overwrite(write, entries, payloads);
+        } else {
+            appender.append(write, entries, payloads, -1);
+            last = entries.last();
+        }
+    }
+
+    /** Appends at an index that the log holds already, perhaps with a suspect entry. */
+    private void overwrite(long write, Entries entries, List<Payload> payloads) {
         int repaired = suspects.countReplaced(entries);
         boolean needsTruncation =
                 entries.first() + repaired <= last
@@ -208,8 +210,8 @@ public final class WriteAheadLog implements AutoCloseable {
         if (needsTruncation) {
             opened.repairs().truncateFrom(entries.first() + repaired);
         }
-        appender.append(write, entries, new ArrayList<>(payloads), needsTruncation ? repaired : -1);
-        last = truncates && !needsTruncation ? Math.max(last, entries.last()) : entries.last();
+        lanes().appender.append(write, entries, payloads, needsTruncation ? repaired : -1);
+        last = needsTruncation ? entries.last() : Math.max(last, entries.last());
         suspects.onAppended(entries, repaired);
     }
 
@@ -225,20 +227,12 @@ public final class WriteAheadLog implements AutoCloseable {
                     "a reset needs an index above %d and a positive term, got index %d and term %d"
                             .formatted(compactedUpTo, index, term));
         }
-        trackQueuedWrite(write, index);
+
         entryCache.reset(index);
         suspects.reset(index);
         opened.repairs().truncateFrom(0);
         last = index;
         lanes().appender.reset(write, index, term);
-    }
-
-    private void trackQueuedWrite(long write, long firstIndex) {
-        long persisted = lanes().appender.persistedWrite();
-        while (!queuedWrites.isEmpty() && queuedWrites.getFirst().write() <= persisted) {
-            queuedWrites.removeFirst();
-        }
-        queuedWrites.addLast(new QueuedWrite(write, firstIndex));
     }
 
     /**
@@ -254,13 +248,7 @@ public final class WriteAheadLog implements AutoCloseable {
         }
         compactedUpTo = Math.max(compactedUpTo, upTo);
         // Later appends are not awaited: on a full disk they wait for the space that this frees.
-        long awaited = 0;
-        for (QueuedWrite queued : queuedWrites) {
-            if (queued.firstIndex() <= compactedUpTo) {
-                awaited = queued.write();
-            }
-        }
-        lanes().compactor.compact(awaited, compactedUpTo);
+        lanes().compactor.compact(lanes().appender.lastWriteUpTo(compactedUpTo), compactedUpTo);
     }
 
     /** No start will find an entry up to this index, because compaction has dropped them. */
@@ -312,7 +300,10 @@ public final class WriteAheadLog implements AutoCloseable {
 
     /** Returns the snapshot store in the WAL's directory. It must be used by a single thread. */
     public Snapshots snapshots() {
-        return started(snapshots);
+        if (snapshots == null) {
+            throw notStarted();
+        }
+        return snapshots;
     }
 
     public Limits limits() {
@@ -387,21 +378,13 @@ public final class WriteAheadLog implements AutoCloseable {
     }
 
     /**
-     * Does one bounded step of the work of {@code lane}. Returns true if it did something and
-     * should be called again at once, and false if the lane is idle until {@link WalListener#due}
-     * names it. Call it after {@link #patience} even so, or about twice a second: an idle WAL
-     * writes a record that proves the fsync of its last batch.
+     * Returns the agent that does the work of {@code lane}, one bounded step at a time. After a
+     * turn without work, the lane is idle until {@link WalListener#due} names it. Run it after its
+     * {@link Agent#patience} even so, or about twice a second: an idle WAL writes a record that
+     * proves the fsync of its last batch.
      */
-    public boolean doWork(Lane lane) {
-        return lanes().doWork(lane);
-    }
-
-    /**
-     * Returns how long {@code lane} may sleep after a turn without work, in nanoseconds and at most
-     * {@code usualNanos}. Call it on the lane's thread.
-     */
-    public long patience(Lane lane, long usualNanos) {
-        return lanes().patience(lane, usualNanos);
+    public Agent agent(Lane lane) {
+        return lanes().agent(lane);
     }
 
     /** The disk bytes that the log uses, without preallocated space. */
@@ -441,7 +424,7 @@ public final class WriteAheadLog implements AutoCloseable {
         return disk;
     }
 
-    /** Closes the files and drops queued writes. No call of {@link #doWork} may be in progress. */
+    /** Closes the files and drops queued writes. No lane may be at work. */
     @Override
     public void close() throws IOException {
         try (disk) {

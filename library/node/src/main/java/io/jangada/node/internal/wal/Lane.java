@@ -2,8 +2,8 @@ package io.jangada.node.internal.wal;
 
 /**
  * The I/O queues of the write-ahead log ({@code WriteAheadLog}). One thread at a time drives each
- * lane through {@code WriteAheadLog.doWork}. The lanes are independent, so a vote waits only for
- * its own fsyncs.
+ * lane through {@code WriteAheadLog.agent}. The lanes are independent, so a vote waits only for its
+ * own fsyncs.
  */
 public enum Lane {
     /** Writes and fsyncs appended entries. */

@@ -21,7 +21,6 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
-import java.util.zip.CRC32C;
 
 /**
  * The intact copies of entries whose records are damaged. They are kept in files beside the
@@ -235,17 +234,15 @@ public final class RepairFiles {
             bytes += WalRecordHeader.recordBytes(payload.size());
         }
         ByteBuffer records = ByteBuffer.allocate(bytes);
-        int offset = 0;
+        WalRecordWriter writer = new WalRecordWriter(storageId);
         for (int i = 0; i < batch.copies.size(); i++) {
             Copy copy = batch.copies.get(i);
             Payload payload = batch.payloads.get(i);
             long index = batch.entries.first() + i;
             WalRecordType type = WalRecordType.of(payload.kind());
-            WalRecordHeader header =
-                    new WalRecordHeader(offset, type, 0, index, copy.term, 0, 0, payload.size(), 0);
-            header.write(records.position(offset), payload.bytes(), storageId, SALT, new CRC32C());
-            copy.offset = offset;
-            offset = header.end();
+            copy.offset = records.position();
+            writer.begin(SALT, 0, 0);
+            writer.writeRecord(records, copy.offset, type, index, copy.term, payload.bytes());
         }
         try {
             disk.create(TMP_FILE, bytes);

@@ -5,7 +5,6 @@ import io.jangada.node.internal.disk.FileLayout;
 import io.jangada.node.internal.disk.MetadataBlock;
 import io.jangada.node.internal.disk.NoSpaceBackoff;
 import io.jangada.node.internal.disk.StorageId;
-import io.jangada.node.internal.disk.WriteTimer;
 import io.jangada.node.storage.Disk;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.internal.HardState;
@@ -14,7 +13,6 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -25,26 +23,30 @@ import java.util.concurrent.ConcurrentLinkedQueue;
  *
  * <p>A copy that finds the disk full is written again before the other is touched (R15).
  *
- * <p>The queue is concurrent because the Raft thread fills it.
+ * <p>The queue is concurrent because the Raft thread fills it. A state stays in it until it is
+ * durable.
  */
 public final class VoteFile {
     public static final String FILE = "vote";
 
     private final WalContext wal;
-    private final WriteTimer writeTimer;
+
     private final NoSpaceBackoff backoff;
-    private final Queue<HardState> queue = new ConcurrentLinkedQueue<>();
-    private List<HardState> saving = List.of();
+    private final Queue<Request> queue = new ConcurrentLinkedQueue<>();
+    private List<Request> saving = List.of();
 
     /** Repeats the write that found the disk full; null unless one waits for its next attempt. */
     private @Nullable Runnable retry;
 
     private volatile long durableSequence;
+    private volatile long progressAtNanos;
+
+    private record Request(HardState hardState, long queuedAtNanos) {}
 
     VoteFile(WalContext wal) {
         this.wal = wal;
-        this.writeTimer = new WriteTimer(wal.nanoTime());
-        this.backoff = new NoSpaceBackoff(wal.nanoTime(), WalSegmentPreallocator.BACKOFF_MAX_NANOS);
+        this.backoff = wal.newBackoff();
+        this.progressAtNanos = wal.now();
         this.durableSequence = wal.opened().voteSequence();
     }
 
@@ -80,14 +82,16 @@ public final class VoteFile {
     }
 
     public void save(HardState hardState) {
-        writeTimer.onQueued();
-        queue.add(hardState);
+        queue.add(new Request(hardState, wal.now()));
         wal.listener().due(Lane.VOTE);
     }
 
     /** How long queued states have seen no progress, other than for lack of space. */
     long writeInFlightNanos(long now) {
-        return backoff.isRefused() ? 0 : writeTimer.elapsedNanos(now);
+        Request oldest = queue.peek();
+        return oldest == null || backoff.isRefused()
+                ? 0
+                : Math.max(0, Math.min(now - oldest.queuedAtNanos, now - progressAtNanos));
     }
 
     /** Whether a copy waits for free space. Any thread. */
@@ -110,12 +114,9 @@ public final class VoteFile {
         if (!saving.isEmpty() || queue.isEmpty() || wal.hasFailed()) {
             return false;
         }
-        saving = new ArrayList<>();
-        for (HardState next = queue.poll(); next != null; next = queue.poll()) {
-            saving.add(next);
-        }
+        saving = List.copyOf(queue);
         // A later state implies every promise of an earlier one, so only the last is written.
-        write(0, new Content(saving.getLast(), durable));
+        write(0, new Content(saving.getLast().hardState, durable));
         return true;
     }
 
@@ -145,12 +146,13 @@ public final class VoteFile {
             write(1, content);
             return;
         }
-        writeTimer.onProgress(saving.size());
+        progressAtNanos = wal.now();
         backoff.onSucceeded();
         durableSequence = durableSequence() + 1;
-        List<HardState> saved = saving;
+        List<Request> saved = saving;
         saving = List.of();
-        saved.forEach(wal.listener()::saved);
+        saved.forEach(_ -> queue.remove());
+        saved.forEach(request -> wal.listener().saved(request.hardState));
         if (!queue.isEmpty()) {
             wal.listener().due(Lane.VOTE);
         }

@@ -2,7 +2,7 @@ package io.jangada.node.internal.wal;
 
 import io.jangada.node.internal.budget.MemoryShare;
 import io.jangada.node.internal.disk.NoSpaceBackoff;
-import io.jangada.node.internal.disk.WriteTimer;
+import io.jangada.node.internal.runtime.Agent;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
@@ -11,8 +11,6 @@ import io.jangada.raft.Entries;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -28,10 +26,10 @@ import java.util.concurrent.atomic.AtomicLong;
  * <p>A batch that finds the disk full is written again, whole and in the same place, because a
  * failed fsync may have dropped its pages (R15).
  *
- * <p>The queue and its byte count are concurrent because the Raft thread fills them. The volatile
- * fields are read by the other lanes.
+ * <p>The queue and its byte count are concurrent because the Raft thread fills them. A request
+ * stays in the queue until it is durable. The volatile fields are read by the other lanes.
  */
-public final class WalAppender {
+public final class WalAppender implements Agent {
     /** Idle time after which a MARK record is written to prove that the last batch was fsynced. */
     public static final long PROOF_DELAY_NANOS = 200_000_000L;
 
@@ -42,14 +40,12 @@ public final class WalAppender {
     private final WalCompactor compactor;
     private final WalBatch batch;
     private final MemoryShare account;
-    private final WriteTimer writeTimer;
+
     private final NoSpaceBackoff backoff;
 
+    private final Disk.Completion completion = this::onWritten;
     private final Queue<WriteRequest> requests = new ConcurrentLinkedQueue<>();
     private final AtomicLong queuedBytes = new AtomicLong();
-
-    /** Requests that were taken from the queue and are not yet fully encoded. */
-    private final ArrayDeque<WriteRequest> taken = new ArrayDeque<>();
 
     private WalSegment segment;
     private int chain;
@@ -57,21 +53,19 @@ public final class WalAppender {
     private long recordedVoteSequence;
     private boolean writing;
 
-    /** The encoded batch until it is durable. The disk gets copies of the buffers' positions. */
-    private List<Disk.Piece> pieces = List.of();
-
     /** Whether the last batch was fsynced and nothing on disk proves that yet. */
     private boolean unproven;
 
     private boolean proving;
     private long submittedAtNanos;
     private long syncedAtNanos;
+
+    /** How many of the oldest requests are complete once the batch is durable. */
     private int encodedRequests;
-    private long encodedWrite;
-    private long encodedBytes;
 
     private volatile long durableOrdinal;
     private volatile long persistedWrite;
+    private volatile long progressAtNanos;
     private volatile long activeBytes;
     private volatile boolean nearlyFull;
 
@@ -91,8 +85,7 @@ public final class WalAppender {
         this.votes = votes;
         this.compactor = compactor;
         this.boundaries = opened.boundaries();
-        this.writeTimer = new WriteTimer(wal.nanoTime());
-        this.backoff = new NoSpaceBackoff(wal.nanoTime(), WalSegmentPreallocator.BACKOFF_MAX_NANOS);
+        this.backoff = wal.newBackoff();
         this.account = wal.budget().unwritten;
         this.batch = new WalBatch(wal.storageId(), wal.limits().batchBytesMax());
         if (!account.isShared()) {
@@ -107,10 +100,11 @@ public final class WalAppender {
         OpenedWal.Resumed resumed = opened.resumed();
         this.unproven = resumed != null && resumed.needsMark();
         this.syncedAtNanos = wal.now();
+        this.progressAtNanos = syncedAtNanos;
     }
 
     /** One append or reset, and how much of it has been encoded. */
-    private static final class WriteRequest {
+    private final class WriteRequest {
         /** The value of {@code resetTerm} for an append. */
         static final long APPEND = -1;
 
@@ -120,8 +114,9 @@ public final class WalAppender {
         final long resetTerm;
 
         final Entries entries;
-        final List<Payload> payloads;
+        final Payload[] payloads;
         final long bytes;
+        final long queuedAtNanos = wal.now();
 
         /**
          * Position of the payload before which a TRUNCATE record is still to be written, or
@@ -140,7 +135,7 @@ public final class WalAppender {
             this.write = write;
             this.resetTerm = resetTerm;
             this.entries = entries;
-            this.payloads = payloads;
+            this.payloads = payloads.toArray(new Payload[payloads.size()]);
             this.truncateBefore = truncateBefore;
             this.bytes = entries.sizes().total() + (long) entries.count() * WalRecordHeader.BYTES;
         }
@@ -164,9 +159,23 @@ public final class WalAppender {
     private void enqueue(WriteRequest request) {
         account.charge(request.bytes);
         queuedBytes.addAndGet(request.bytes);
-        writeTimer.onQueued();
+
         requests.add(request);
         wal.listener().due(Lane.APPEND);
+    }
+
+    /**
+     * The number of the last queued request that changes the log at or below {@code index}, or 0.
+     */
+    public long lastWriteUpTo(long index) {
+        long write = 0;
+        for (WriteRequest request : requests) {
+            boolean resets = request.resetTerm != WriteRequest.APPEND;
+            if (request.entries.first() - (resets ? 1 : 0) <= index) {
+                write = request.write;
+            }
+        }
+        return write;
     }
 
     /** Ends the active segment once the next one is ready, so that a compaction can delete it. */
@@ -186,7 +195,7 @@ public final class WalAppender {
 
     /** An empty queue is never full, because only a completed write wakes the driver. */
     public boolean isFull() {
-        long queued = queuedBytes();
+        long queued = queuedBytes.get();
         return queued > wal.limits().queueBytesMax() || (queued > 0 && account.roomBytes() <= 0);
     }
 
@@ -197,21 +206,19 @@ public final class WalAppender {
 
     /** How long queued requests have seen no progress, other than for lack of space. */
     long writeInFlightNanos(long now) {
-        long withRoomNanos =
-                awaitsPrepareLane
-                        ? Math.min(preallocator.nanosWithRoom(), compactor.nanosWithRoom())
-                        : Long.MAX_VALUE;
-        return backoff.isRefused() ? 0 : Math.min(withRoomNanos, writeTimer.elapsedNanos(now));
+        WriteRequest oldest = requests.peek();
+        if (oldest == null || backoff.isRefused()) {
+            return 0;
+        }
+        long nanos = Math.max(0, Math.min(now - oldest.queuedAtNanos, now - progressAtNanos));
+        return awaitsPrepareLane
+                ? Math.min(nanos, Math.min(preallocator.nanosWithRoom(), compactor.nanosWithRoom()))
+                : nanos;
     }
 
     /** Whether less than a quarter of the active segment is left, and no other is ready. */
     public boolean isSegmentNearlyFull() {
         return nearlyFull && !preallocator.hasReadySegment();
-    }
-
-    /** Whether a batch waits to be written again. Any thread. */
-    boolean isDiskFull() {
-        return backoff.isRefused();
     }
 
     /** Whether a new request would wait for free space. Any thread. */
@@ -231,19 +238,17 @@ public final class WalAppender {
         return persistedWrite;
     }
 
-    /** If false, only a new request gives this lane work, and each request wakes it. */
-    boolean hasUnfinishedWork() {
-        return writing || backoff.isRefused() || unproven || sealRequested || !taken.isEmpty();
+    /** Without unfinished work, only a new request gives this lane work, and each one wakes it. */
+    @Override
+    public long patience(long usualNanos) {
+        boolean unfinished =
+                writing || backoff.isRefused() || unproven || sealRequested || !requests.isEmpty();
+        return unfinished ? Math.min(usualNanos, WalLanes.POLL_NANOS) : usualNanos;
     }
 
+    @Override
     public boolean doWork() {
-        if (writing || wal.hasFailed()) {
-            return false;
-        }
-        for (WriteRequest request = requests.poll(); request != null; request = requests.poll()) {
-            taken.add(request);
-        }
-        if (preallocator.isSpaceExhausted()) {
+        if (!preallocator.mayWrite() || writing || preallocator.isSpaceExhausted()) {
             return false;
         }
         if (backoff.isRefused()) {
@@ -254,7 +259,7 @@ public final class WalAppender {
             return due;
         }
         boolean sealed = sealRequested && rollSegment();
-        proving = taken.isEmpty();
+        proving = requests.isEmpty();
         // A MARK record starts the new segment of an idle log, which can then be resumed.
         if (proving && !sealed && !(unproven && wal.now() - syncedAtNanos >= PROOF_DELAY_NANOS)) {
             return false;
@@ -268,10 +273,10 @@ public final class WalAppender {
             encode();
         }
         if (awaitsPrepareLane) {
-            writeTimer.onProgress(0);
+            progressAtNanos = wal.now();
             awaitsPrepareLane = false;
         }
-        pieces = batch.pieces();
+
         submit();
         return true;
     }
@@ -279,16 +284,12 @@ public final class WalAppender {
     private void submit() {
         writing = true;
         submittedAtNanos = wal.now();
-        List<Disk.Piece> unread = new ArrayList<>(pieces.size());
-        for (Disk.Piece piece : pieces) {
-            unread.add(new Disk.Piece(piece.position(), piece.bytes().duplicate()));
-        }
-        wal.disk().submit(new Disk.Operation.Write(segment.file, unread), this::onWritten);
+        wal.disk().submit(new Disk.Operation.Write(segment.file, batch.pieces()), completion);
     }
 
     private void encode() {
         batch.begin(segment, durableOrdinal, chain);
-        encodedBytes = 0;
+
         encodedRequests = 0;
         // Record the vote file's sequence number, so that recovery detects a rolled-back vote file
         // (R7).
@@ -297,14 +298,14 @@ public final class WalAppender {
                 && batch.add(WalRecordType.MARK, vote, bootEpoch, Bytes.EMPTY)) {
             recordedVoteSequence = vote;
         }
-        for (WriteRequest request = taken.peek(); request != null; request = taken.peek()) {
+        if (proving) {
+            return; // A request that has just arrived needs a proof of its own.
+        }
+        for (WriteRequest request : requests) {
             if (!tryEncode(request)) {
                 return;
             }
-            taken.remove();
             encodedRequests++;
-            encodedWrite = request.write;
-            encodedBytes += request.bytes;
         }
     }
 
@@ -313,7 +314,7 @@ public final class WalAppender {
      * format keeps older versions, which do not know RESET, from opening the directory.
      */
     private boolean awaitsFormatUpgrade() {
-        WriteRequest next = taken.peek();
+        WriteRequest next = requests.peek();
         return next != null
                 && next.resetTerm != WriteRequest.APPEND
                 && !compactor.ensureFormatUpgraded();
@@ -323,14 +324,14 @@ public final class WalAppender {
     private boolean tryEncode(WriteRequest request) {
         if (request.resetTerm != WriteRequest.APPEND) {
             long index = request.entries.first() - 1;
-            return !awaitsFormatUpgrade()
+            return compactor.ensureFormatUpgraded()
                     && batch.add(WalRecordType.RESET, index, request.resetTerm, Bytes.EMPTY);
         }
         long first = request.entries.first();
-        if (request.payloads.isEmpty() && request.truncateBefore == 0) {
+        if (request.payloads.length == 0 && request.truncateBefore == 0) {
             return batch.add(WalRecordType.TRUNCATE, first - 1, 0, Bytes.EMPTY);
         }
-        for (; request.next < request.payloads.size(); request.next++) {
+        for (; request.next < request.payloads.length; request.next++) {
             long index = first + request.next;
             if (request.truncateBefore == request.next) {
                 if (!batch.add(WalRecordType.TRUNCATE, index - 1, 0, Bytes.EMPTY)) {
@@ -338,7 +339,7 @@ public final class WalAppender {
                 }
                 request.truncateBefore = -1;
             }
-            Payload payload = request.payloads.get(request.next);
+            Payload payload = request.payloads[request.next];
             if (!batch.add(
                     WalRecordType.of(payload.kind()),
                     index,
@@ -386,24 +387,38 @@ public final class WalAppender {
         batch.onWritten(wal.opened().entryIndex(), boundaries);
         chain = batch.chain();
         durableOrdinal = batch.lastOrdinal();
-        pieces = List.of();
-        batch.trim(proving);
+        if (account.isShared()) {
+            batch.trim(proving);
+        }
         unproven = !proving;
         syncedAtNanos = wal.now();
-        writeTimer.onProgress(encodedRequests);
-        backoff.onSucceeded();
+        progressAtNanos = syncedAtNanos;
+        if (backoff.isRefused()) {
+            backoff.onSucceeded();
+        }
         publishUsage();
-        account.release(encodedBytes);
-        queuedBytes.addAndGet(-encodedBytes);
+        completeRequests();
+    }
+
+    private void completeRequests() {
+        long write = 0;
+        long bytes = 0;
+        for (; encodedRequests > 0; encodedRequests--) {
+            WriteRequest request = requests.remove();
+            write = request.write;
+            bytes += request.bytes;
+        }
+        account.release(bytes);
+        queuedBytes.addAndGet(-bytes);
         wal.listener().fsynced(syncedAtNanos - submittedAtNanos);
-        if (encodedWrite > persistedWrite) {
-            persistedWrite = encodedWrite;
-            wal.listener().persisted(encodedWrite);
+        if (write > persistedWrite) {
+            persistedWrite = write;
+            wal.listener().persisted(write);
         }
         if (compactor.isReadyAfter(persistedWrite)) {
             wal.listener().due(Lane.PREPARE);
         }
-        if (!taken.isEmpty() || !requests.isEmpty()) {
+        if (!requests.isEmpty()) {
             wal.listener().due(Lane.APPEND);
         }
     }

@@ -5,10 +5,11 @@ import io.jangada.node.internal.disk.StorageId;
 import io.jangada.node.storage.Disk;
 import io.jangada.raft.Bytes;
 
+import org.jspecify.annotations.Nullable;
+
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.zip.CRC32C;
 
 /**
  * Encodes consecutive log records and their identifiers for one disk write. The buffers are reused,
@@ -23,19 +24,40 @@ public final class WalBatch {
     /** Buffers that grow on demand are kept between two writes up to this size. */
     private static final int KEPT_BYTES_MAX = 2 * FileLayout.BLOCK;
 
-    private final StorageId storageId;
+    private final WalRecordWriter writer;
     private final int bytesMax;
-    private final CRC32C checksum = new CRC32C();
+    private final List<Span> spans = new ArrayList<>();
     private ByteBuffer records = ByteBuffer.allocate(0);
     private ByteBuffer identifiers = ByteBuffer.allocate(0);
     private WalSegment segment = new WalSegment(0, 0, 0);
     private long durableOrdinal;
-    private int chain;
-    private List<WalRecordHeader> headers = new ArrayList<>();
+
+    /** The last span, if the next entry may join it. */
+    private @Nullable Span open;
+
+    // The bytes of the records and of the identifiers, without the batch's padding.
+    private int recordBytes;
+    private int identifierBytes;
+
+    /** Consecutive entries that the index takes as one run, or one record of another type. */
+    private static final class Span {
+        final WalRecordType type;
+        final long first;
+        final int offset;
+        long last;
+        long lastTerm;
+        int end;
+
+        Span(WalRecordType type, long first, int offset) {
+            this.type = type;
+            this.first = first;
+            this.offset = offset;
+        }
+    }
 
     /** Creates a batch whose buffers grow on the heap. Only a sole record may exceed the limit. */
     public WalBatch(StorageId storageId, int bytesMax) {
-        this.storageId = storageId;
+        this.writer = new WalRecordWriter(storageId);
         this.bytesMax = bytesMax;
     }
 
@@ -46,13 +68,12 @@ public final class WalBatch {
     }
 
     /**
-     * After a write, frees the buffers that grew on demand if they are large or the log is idle.
+     * After a write, frees buffers that were not preallocated if they are large or the log is idle.
      */
     void trim(boolean idle) {
-        if (!records.isDirect() && (idle || records.capacity() > KEPT_BYTES_MAX)) {
+        if (idle || records.capacity() > KEPT_BYTES_MAX) {
             records = ByteBuffer.allocate(0);
             identifiers = ByteBuffer.allocate(0);
-            headers = new ArrayList<>();
         }
     }
 
@@ -65,85 +86,92 @@ public final class WalBatch {
     public void begin(WalSegment next, long lastDurable, int previous) {
         segment = next;
         durableOrdinal = lastDurable;
-        chain = previous;
-        headers.clear();
+        writer.begin(next.number, lastDurable, previous);
+        spans.clear();
+        open = null;
         records.clear();
         identifiers.clear();
+        recordBytes = 0;
+        identifierBytes = 0;
     }
 
     /** Adds a record; returns false, and changes nothing, if it does not fit. */
     public boolean add(WalRecordType type, long index, long term, Bytes payload) {
-        int total = WalRecordHeader.recordBytes(payload.size());
-        if (!fits(total)) {
+        if (!makeRoom(WalRecordHeader.recordBytes(payload.size()))) {
             return false;
         }
-        int at = records.position();
-        int offset = segment.recordsAt + at;
-        int count = headers.size();
-        WalRecordHeader header =
-                new WalRecordHeader(
-                        offset, type, count, index, term, durableOrdinal, chain, payload.size(), 0);
-        chain = header.write(records, payload, storageId, segment.number, checksum);
-        padWithZeros(records, at + total);
-        addIdentifier(header);
-        headers.add(header);
+        int offset = segment.recordsAt + recordBytes;
+        int slot = segment.identifiersAt + identifierBytes;
+        writer.writeRecord(records, offset, type, index, term, payload);
+        writer.writeIdentifier(identifiers, slot, offset, type, index, term, payload.size());
+        recordBytes = records.position();
+        identifierBytes = identifiers.position();
+
+        Span span = open;
+        if (span == null
+                || !type.isEntry()
+                || index != span.last + 1
+                || offset - span.offset >= WalEntryIndex.RUN_BYTES_MAX) {
+            span = new Span(type, index, offset);
+            spans.add(span);
+            open = type.isEntry() ? span : null;
+        }
+        span.last = index;
+        span.lastTerm = term;
+        span.end = segment.recordsAt + recordBytes;
         return true;
     }
 
-    private boolean fits(int total) {
-        int count = headers.size();
-        int end = FileLayout.align(records.position() + total, FileLayout.BLOCK);
+    /** Grows the buffers for one more record, unless that would exceed the batch or the segment. */
+    private boolean makeRoom(int bytes) {
+        int end = FileLayout.align(recordBytes + bytes, FileLayout.BLOCK);
         int identifierEnd =
-                FileLayout.align((count + 1) * WalRecordIdentifier.BYTES, FileLayout.SECTOR);
+                FileLayout.align(identifierBytes + WalRecordIdentifier.BYTES, FileLayout.SECTOR);
         if (segment.recordsAt + end > segment.bytes
                 || segment.identifiersAt + identifierEnd > segment.recordsStart()
-                || count == COUNT_MAX) {
+                || writer.count() == COUNT_MAX) {
             return false;
         }
         if (end > records.capacity()) {
-            if (count > 0 && end > bytesMax) {
+            if (recordBytes > 0 && end > bytesMax) {
                 return false;
             }
             records = grow(records, Math.max(end, Math.min(bytesMax, 2 * records.capacity())));
         }
+        if (identifierEnd > identifiers.capacity()) {
+            identifiers = grow(identifiers, Math.max(FileLayout.SECTOR, 2 * identifierBytes));
+        }
         return true;
     }
 
-    private void addIdentifier(WalRecordHeader header) {
-        int at = identifiers.position();
-        if (at == identifiers.capacity()) {
-            identifiers = grow(identifiers, Math.max(FileLayout.SECTOR, 2 * at));
-        }
-        int slot = segment.identifiersAt + at;
-        WalRecordIdentifier.write(
-                identifiers, at, slot, header, storageId, segment.number, checksum);
-        identifiers.position(at + WalRecordIdentifier.BYTES);
-    }
-
     public boolean isEmpty() {
-        return headers.isEmpty();
+        return recordBytes == 0;
     }
 
     /** The ordinal of the last record. */
     public long lastOrdinal() {
-        return durableOrdinal + headers.size();
+        return durableOrdinal + writer.count();
     }
 
     public int chain() {
-        return chain;
+        return writer.chain();
     }
 
     /**
-     * Returns the buffers to write: records first, then identifiers, both padded with zeros. With
-     * this order, a process crash between the two writes never leaves an identifier without its
-     * record, so recovery finds nothing ambiguous.
+     * Ends the batch, and returns the buffers to write: records first, then identifiers. With this
+     * order, a process crash between the two writes never leaves an identifier without its record,
+     * so recovery finds nothing ambiguous. Call it again to repeat a failed write.
      */
     public List<Disk.Piece> pieces() {
-        padWithZeros(records, FileLayout.align(records.position(), FileLayout.BLOCK));
-        padWithZeros(identifiers, FileLayout.align(identifiers.position(), FileLayout.SECTOR));
         return List.of(
-                new Disk.Piece(segment.recordsAt, records.flip()),
-                new Disk.Piece(segment.identifiersAt, identifiers.flip()));
+                padded(segment.recordsAt, records, recordBytes, FileLayout.BLOCK),
+                padded(segment.identifiersAt, identifiers, identifierBytes, FileLayout.SECTOR));
+    }
+
+    private static Disk.Piece padded(int position, ByteBuffer buffer, int bytes, int unit) {
+        int end = FileLayout.align(bytes, unit);
+        return new Disk.Piece(
+                position, buffer.clear().put(bytes, ZEROS, 0, end - bytes).limit(end));
     }
 
     /**
@@ -151,15 +179,12 @@ public final class WalBatch {
      * entries.
      */
     public void onWritten(WalEntryIndex entryIndex, WalSegmentBoundaries boundaries) {
-        entryIndex.addRecords(segment.number, headers);
-        boundaries.addRecords(headers);
-        segment.identifiersAt += identifiers.limit();
-        segment.recordsAt += records.limit();
-    }
-
-    private static void padWithZeros(ByteBuffer buffer, int to) {
-        while (buffer.position() < to) {
-            buffer.put(ZEROS, 0, Math.min(ZEROS.length, to - buffer.position()));
+        for (int i = 0; i < spans.size(); i++) {
+            Span span = spans.get(i);
+            entryIndex.add(segment.number, span.type, span.first, span.last, span.offset, span.end);
+            boundaries.add(span.type, span.first, span.last, span.lastTerm);
         }
+        segment.resumeAfter(
+                segment.recordsAt + recordBytes, segment.identifiersAt + identifierBytes);
     }
 }

@@ -37,7 +37,7 @@ public final class WalCompactor {
     WalCompactor(WalContext wal, VoteFile votes) {
         this.wal = wal;
         this.votes = votes;
-        this.backoff = new NoSpaceBackoff(wal.nanoTime(), WalSegmentPreallocator.BACKOFF_MAX_NANOS);
+        this.backoff = wal.newBackoff();
         this.formatUpgraded = wal.opened().identity().content().base() != null;
         this.owesDirectorySync = wal.opened().resumed() != null;
     }

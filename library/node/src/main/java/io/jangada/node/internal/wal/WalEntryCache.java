@@ -9,7 +9,6 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Caches the newest payloads in memory: all that are not yet durable, and older ones up to a byte
@@ -39,7 +38,7 @@ public final class WalEntryCache {
     private long last;
 
     /** Any thread may read it. */
-    private final AtomicLong bytes = new AtomicLong();
+    private volatile long bytes;
 
     public WalEntryCache(long bytesMax, long last) {
         this.bytesMax = bytesMax;
@@ -53,35 +52,28 @@ public final class WalEntryCache {
         this.budget = budget;
     }
 
-    private long heapBytes() {
-        return bytes() + (last - first + 1) * ENTRY_OVERHEAD_BYTES;
-    }
-
-    private void updateAccount() {
-        budget.cached.charge(heapBytes() - chargedBytes);
-        chargedBytes = heapBytes();
-    }
-
     /** The total size of the cached payloads. */
     public long bytes() {
-        return bytes.getOpaque();
+        return bytes;
     }
 
     /** Adds entries, replacing any cached ones from their first index on. */
     public void append(long write, Entries entries, List<Payload> added, long persistedWrite) {
-        truncateFrom(entries.first());
-        for (Payload payload : added) {
-            last++;
-            if (last - first >= payloads.length) {
-                grow();
-            }
-            payloads[slot(last)] = payload;
-            writes[slot(last)] = write;
-            bytes.setOpaque(bytes() + payload.size());
+        if (entries.first() <= last) {
+            truncateFrom(entries.first());
+        }
+        while (last + added.size() - first >= payloads.length) {
+            grow();
+        }
+        long addedBytes = 0;
+        for (int i = 0; i < added.size(); i++) {
+            int slot = slot(++last);
+            payloads[slot] = added.get(i);
+            writes[slot] = write;
+            addedBytes += payloads[slot].size();
         }
         releasesSinceAppend = 0;
-        evict(persistedWrite);
-        updateAccount();
+        evict(bytes + addedBytes, bytesMax, last, persistedWrite);
     }
 
     /** Empties the cache; the log continues after {@code index}. */
@@ -90,31 +82,43 @@ public final class WalEntryCache {
         writes = new long[SLOTS_MIN];
         first = index + 1;
         last = index;
-        bytes.setOpaque(0);
-        updateAccount();
+        bytes = 0;
+        budget.cached.release(chargedBytes);
+        chargedBytes = 0;
     }
 
     private void truncateFrom(long index) {
-        while (last >= index && last >= first) {
-            drop(last);
-            last--;
+        long heldBytes = bytes;
+        for (; last >= Math.max(index, first); last--) {
+            heldBytes -= payloads[slot(last)].size();
+            payloads[slot(last)] = Payload.NO_OP;
         }
-        if (last >= index) {
-            last = index - 1;
-            first = index;
-        }
+        bytes = heldBytes;
+        first = Math.min(first, index);
+        last = index - 1;
     }
 
-    private void evict(long persistedWrite) {
+    /**
+     * Drops durable entries up to {@code upTo} while the cache holds more than {@code keptBytes} or
+     * exceeds its share, and then publishes its size.
+     */
+    private void evict(long heldBytes, long keptBytes, long upTo, long persistedWrite) {
         long roomBytes = budget.cached.roomBytes();
-        while ((bytes() > bytesMax
-                        || heapBytes() - chargedBytes > roomBytes
-                        || last - first >= entriesMax)
-                && first <= last
-                && writes[slot(first)] <= persistedWrite) {
-            drop(first);
-            first++;
+        long left = heldBytes;
+        long heapBytes = left + (last - first + 1) * ENTRY_OVERHEAD_BYTES;
+        while (first <= upTo
+                && writes[slot(first)] <= persistedWrite
+                && (left > keptBytes
+                        || heapBytes - chargedBytes > roomBytes
+                        || last - first >= entriesMax)) {
+            int slot = slot(first++);
+            left -= payloads[slot].size();
+            heapBytes -= payloads[slot].size() + ENTRY_OVERHEAD_BYTES;
+            payloads[slot] = Payload.NO_OP;
         }
+        bytes = left;
+        budget.cached.charge(heapBytes - chargedBytes);
+        chargedBytes = heapBytes;
     }
 
     /**
@@ -124,21 +128,10 @@ public final class WalEntryCache {
     public void release(long index, long persistedWrite) {
         boolean idle = ++releasesSinceAppend >= budget.idle.cacheIdleTicks();
         long upTo = idle || budget.cached.mustRelease() ? last : Math.min(index, last);
-        while (first <= upTo
-                && bytes() > budget.idle.cacheTailBytes()
-                && writes[slot(first)] <= persistedWrite) {
-            drop(first);
-            first++;
-        }
+        evict(bytes, budget.idle.cacheTailBytes(), upTo, persistedWrite);
         if (idle && first > last && payloads.length > SLOTS_MIN) {
             reset(last);
         }
-        updateAccount();
-    }
-
-    private void drop(long index) {
-        bytes.setOpaque(bytes() - payloads[slot(index)].size());
-        payloads[slot(index)] = Payload.NO_OP;
     }
 
     public @Nullable List<Payload> range(long from, long to) {
@@ -161,7 +154,7 @@ public final class WalEntryCache {
         long[] oldWrites = writes;
         payloads = new Payload[2 * oldPayloads.length];
         writes = new long[payloads.length];
-        for (long index = first; index < last; index++) {
+        for (long index = first; index <= last; index++) {
             int old = (int) index & (oldPayloads.length - 1);
             payloads[slot(index)] = oldPayloads[old];
             writes[slot(index)] = oldWrites[old];

@@ -58,27 +58,33 @@ public final class WalEntryIndex {
         return last;
     }
 
-    /** Adds durable records of segment {@code number}. */
-    public synchronized void addRecords(long number, List<? extends WalRecordMetadata> records) {
-        for (WalRecordMetadata record : records) {
-            addRecord(number, record.type(), record.index(), record.offset(), record.end());
-        }
-    }
-
-    public synchronized void addRecord(
-            long number, WalRecordType type, long index, int offset, int end) {
+    /**
+     * Adds one durable record of segment {@code number}, or the contiguous entries {@code first} to
+     * {@code upTo}, which start within {@link #RUN_BYTES_MAX} of each other. Entries replace all
+     * others from their first index on.
+     */
+    public synchronized void add(
+            long number, WalRecordType type, long first, long upTo, int offset, int end) {
         if (type.isEntry()) {
-            addEntry(number, index, offset, end);
+            boolean extendsRun =
+                    first == upTo
+                            && first > last
+                            && count > 0
+                            && segmentNumbers[count - 1] == number
+                            && lastEnd == offset
+                            && offset - offsets[count - 1] < RUN_BYTES_MAX;
+            if (!extendsRun) {
+                addRun(number, first, offset);
+            }
+            last = upTo;
+            lastEnd = end;
         } else if (type == WalRecordType.RESET) {
-            reset(index);
+            reset(first);
         }
-        countBytes(number, offset, end);
-    }
-
-    /** A gap before a record is the padding of the previous batch, which also used one sector. */
-    private void countBytes(long number, int offset, int end) {
+        // A gap before a record is the padding of the previous batch, which also used one sector.
         int from = number == writtenNumber ? Math.min(writtenEnd, offset) : offset;
         written += end - from + (from == offset ? WalRecordIdentifier.BYTES : FileLayout.SECTOR);
+        written += (upTo - first) * WalRecordIdentifier.BYTES;
         writtenNumber = number;
         writtenEnd = end;
     }
@@ -107,25 +113,6 @@ public final class WalEntryIndex {
         }
         int found = Arrays.binarySearch(firstIndexes, 0, count, index + 1);
         return positions[found >= 0 ? found : Math.max(0, -found - 2)];
-    }
-
-    /** Adds one entry, which replaces all entries from its index on. */
-    private void addEntry(long number, long index, int offset, int end) {
-        boolean overwrites = index <= last;
-        while (count > 0 && firstIndexes[count - 1] >= index) {
-            count--;
-        }
-        boolean extendsRun =
-                !overwrites
-                        && count > 0
-                        && segmentNumbers[count - 1] == number
-                        && lastEnd == offset
-                        && offset - offsets[count - 1] < RUN_BYTES_MAX;
-        if (!extendsRun) {
-            addRun(number, index, offset);
-        }
-        last = index;
-        lastEnd = end;
     }
 
     /** Empties the index; the log continues after {@code index}. */
@@ -181,6 +168,9 @@ public final class WalEntryIndex {
     }
 
     private void addRun(long number, long index, int offset) {
+        while (count > 0 && firstIndexes[count - 1] >= index) {
+            count--;
+        }
         if (count == firstIndexes.length) {
             resize(2 * count);
         }

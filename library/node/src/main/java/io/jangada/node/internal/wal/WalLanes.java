@@ -1,12 +1,15 @@
 package io.jangada.node.internal.wal;
 
 import io.jangada.node.internal.disk.SparseDisk;
+import io.jangada.node.internal.runtime.Agent;
+
+import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 
 /** The parts of a started WAL, and the {@link Lane} on which each does its work. */
 public final class WalLanes {
-    private static final long POLL_NANOS = 500_000_000L;
+    static final long POLL_NANOS = 500_000_000L;
 
     /** The log is idle after this long without a write. */
     private static final long IDLE_AFTER_NANOS = 5_000_000_000L;
@@ -21,6 +24,7 @@ public final class WalLanes {
     public final WalAppender appender;
     public final WalFetcher fetcher;
     public final WalScrubber scrubber;
+    private final @Nullable SparseDisk sparse;
 
     // The last write that the prepare lane has seen. That lane owns both.
     private long seenOrdinal;
@@ -28,6 +32,7 @@ public final class WalLanes {
 
     public WalLanes(WalContext wal) {
         this.wal = wal;
+        sparse = wal.disk() instanceof SparseDisk disk ? disk : null;
         votes = new VoteFile(wal);
         preallocator = new WalSegmentPreallocator(wal);
         compactor = new WalCompactor(wal, votes);
@@ -42,56 +47,41 @@ public final class WalLanes {
         }
     }
 
-    /** Does one bounded step, and returns whether there was work. */
-    public boolean doWork(Lane lane) {
+    /** Returns the agent that does the work of {@code lane}. */
+    public Agent agent(Lane lane) {
         return switch (lane) {
-            case APPEND -> checkDiskIfOverdue() && appender.doWork();
-            case VOTE -> checkDiskIfOverdue() && votes.doWork(appender.durableOrdinal());
-            case PREPARE -> prepare();
-            case FETCH -> fetcher.doWork();
+            case APPEND -> appender;
+            case VOTE ->
+                    Agent.of(
+                            () ->
+                                    preallocator.mayWrite()
+                                            && votes.doWork(appender.durableOrdinal()),
+                            usual -> votes.isDiskFull() ? Math.min(usual, POLL_NANOS) : usual);
+            case PREPARE -> Agent.of(this::prepare, usual -> Math.min(usual, nanosUntilPoll()));
+            case FETCH -> fetcher::doWork;
         };
     }
 
-    /** Returns how long the lane may sleep unless it is woken. */
-    public long patience(Lane lane, long usualNanos) {
-        long nanos =
-                switch (lane) {
-                    case APPEND -> appender.hasUnfinishedWork() ? POLL_NANOS : usualNanos;
-                    case PREPARE ->
-                            isIdle()
-                                    ? Math.clamp(
-                                            scrubber.nanosUntilPass(), POLL_NANOS, idlePollNanos())
-                                    : POLL_NANOS;
-                    case VOTE -> votes.isDiskFull() ? POLL_NANOS : usualNanos;
-                    case FETCH -> usualNanos;
-                };
-        return Math.min(usualNanos, nanos);
+    private long nanosUntilPoll() {
+        return isIdle()
+                ? Math.clamp(scrubber.nanosUntilPass(), POLL_NANOS, idlePollNanos())
+                : POLL_NANOS;
     }
 
     /** Whether the log, its upkeep or the vote waits for free space. Any thread. */
     public boolean isDiskFull() {
-        return preallocator.isDiskFull()
-                || compactor.isDiskFull()
-                || appender.isDiskFull()
-                || votes.isDiskFull();
+        return wal.refusals().get() > 0 || (sparse != null && sparse.isSpaceLow());
     }
 
     /** The longer time for which the log or the vote has been stalled. Any thread. */
     public long writeInFlightNanos(long now) {
         long nanos = Math.max(appender.writeInFlightNanos(now), votes.writeInFlightNanos(now));
-        return wal.disk() instanceof SparseDisk sparse
-                ? Math.min(nanos, sparse.nanosWithRoom())
-                : nanos;
+        return sparse == null ? nanos : Math.min(nanos, sparse.nanosWithRoom());
     }
 
     /** One of many members checks the disk only when it writes. */
     private long idlePollNanos() {
         return wal.budget().isShared() ? Long.MAX_VALUE : IDLE_POLL_NANOS;
-    }
-
-    /** A lane that writes makes the check that a sleeping prepare lane has left out. */
-    private boolean checkDiskIfOverdue() {
-        return preallocator.nanosSinceCheck() <= POLL_NANOS || preallocator.checkDisk();
     }
 
     private boolean prepare() {

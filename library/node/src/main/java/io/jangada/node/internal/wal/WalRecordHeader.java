@@ -8,7 +8,6 @@ import io.jangada.raft.Bytes;
 import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
-import java.util.zip.CRC32C;
 
 /**
  * The 64-byte header that precedes the payload of each log record.
@@ -52,43 +51,7 @@ public record WalRecordHeader(
      * bytes.
      */
     public static int recordBytes(int length) {
-        return FileLayout.align(BYTES + length + 4, 8);
-    }
-
-    /**
-     * Appends the record to {@code target}, without padding, and returns its chained checksum.
-     * Ignores {@link #crc}.
-     */
-    public int write(
-            ByteBuffer target,
-            Bytes payload,
-            StorageId storageId,
-            long segmentNumber,
-            CRC32C checksum) {
-        int at = target.position();
-        target.putInt(at, MAGIC);
-        target.put(at + 4, (byte) FileLayout.VERSION);
-        target.put(at + 5, (byte) type.code());
-        target.putShort(at + 6, (short) positionInBatch);
-        target.putLong(at + 8, storageId.clusterId());
-        target.putLong(at + 16, storageId.incarnation());
-        target.putLong(at + 24, index);
-        target.putLong(at + 32, term);
-        target.putLong(at + 40, durableOrdinal);
-        target.putInt(at + 48, storageId.group());
-        target.putInt(at + 52, previousChain);
-        target.putInt(at + 56, length);
-        int headerCrc =
-                salt(
-                        FileLayout.crc(checksum, target, at, CHECKSUM_OFFSET),
-                        offset,
-                        storageId,
-                        segmentNumber);
-        target.putInt(at + CHECKSUM_OFFSET, headerCrc);
-        payload.writeTo(target.position(at + BYTES));
-        int payloadCrc = FileLayout.crc(checksum, target, at + BYTES, length);
-        target.putInt(payloadCrc);
-        return FileLayout.chain(headerCrc, payloadCrc);
+        return (BYTES + length + Integer.BYTES + 7) & -8;
     }
 
     boolean hasIntactPayload(FileWindow window) {
@@ -126,12 +89,8 @@ public record WalRecordHeader(
         WalRecordType type = WalRecordType.of(source.get(at + 5));
         int length = source.getInt(at + 56);
         int crc = source.getInt(at + CHECKSUM_OFFSET);
-        if (crc
-                        != salt(
-                                FileLayout.crc(source, at, CHECKSUM_OFFSET),
-                                offset,
-                                storageId,
-                                segmentNumber)
+        int unsalted = FileLayout.crc(source, at, CHECKSUM_OFFSET);
+        if (crc != FileLayout.saltedCrc(unsalted, storageId.incarnation(), segmentNumber, offset)
                 || source.get(at + 4) != FileLayout.VERSION
                 || type == null
                 || source.getLong(at + 8) != storageId.clusterId()
@@ -151,9 +110,5 @@ public record WalRecordHeader(
                 source.getInt(at + 52),
                 length,
                 crc);
-    }
-
-    private static int salt(int crc, int offset, StorageId storageId, long segmentNumber) {
-        return FileLayout.saltedCrc(crc, storageId.incarnation(), segmentNumber, offset);
     }
 }

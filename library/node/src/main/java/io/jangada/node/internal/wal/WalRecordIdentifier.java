@@ -6,7 +6,6 @@ import io.jangada.node.internal.disk.StorageId;
 import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
-import java.util.zip.CRC32C;
 
 /**
  * A 32-byte copy of a log record's metadata, stored far from the record, so that recovery can tell
@@ -21,25 +20,6 @@ public record WalRecordIdentifier(
         implements WalRecordMetadata {
     public static final int BYTES = 32;
     private static final int CHECKSUM_OFFSET = 28;
-
-    static void write(
-            ByteBuffer target,
-            int at,
-            int slot,
-            WalRecordHeader header,
-            StorageId storageId,
-            long segmentNumber,
-            CRC32C checksum) {
-        target.putLong(at, header.index());
-        target.putLong(at + 8, header.term());
-        target.putInt(at + 16, header.offset());
-        target.putInt(at + 20, (int) header.ordinal());
-        target.putInt(at + 24, header.type().code() << 24 | header.length());
-        int crc = FileLayout.crc(checksum, target, at, CHECKSUM_OFFSET);
-        target.putInt(
-                at + CHECKSUM_OFFSET,
-                FileLayout.saltedCrc(crc, storageId.incarnation(), segmentNumber, slot));
-    }
 
     /**
      * Decodes the identifier at {@code at} in {@code source}, which was read from file offset

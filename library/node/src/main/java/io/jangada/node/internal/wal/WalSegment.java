@@ -18,6 +18,7 @@ public final class WalSegment {
     public final String file;
     public final int bytes;
     final int identifierBytes;
+    private final int recordsStart;
 
     /** Where the next batch's records and identifiers go. */
     int recordsAt;
@@ -38,7 +39,8 @@ public final class WalSegment {
         this.file = file;
         this.bytes = bytes;
         this.identifierBytes = identifierBytes;
-        this.recordsAt = recordsStart();
+        this.recordsStart = FileLayout.BLOCK + identifierBytes;
+        this.recordsAt = recordsStart;
     }
 
     public boolean hasSameGeometry(WalSegment other) {
@@ -46,7 +48,7 @@ public final class WalSegment {
     }
 
     public int recordsStart() {
-        return FileLayout.BLOCK + identifierBytes;
+        return recordsStart;
     }
 
     /** Places the next batch after the records and identifiers that end at these offsets. */

@@ -76,18 +76,20 @@ public final class WalSegmentBoundaries {
         boundaries.add(new Boundary(number, position, index, term));
     }
 
-    /** Adds durable records, which must come in ordinal order. */
-    public synchronized void addRecords(List<? extends WalRecordMetadata> records) {
-        records.forEach(record -> addRecord(record.type(), record.index(), record.term()));
-    }
-
-    private void addRecord(WalRecordType type, long recordIndex, long recordTerm) {
+    /**
+     * Adds one durable record, or the entries from {@code recordIndex} to {@code last}. Records
+     * must come in ordinal order.
+     *
+     * @param recordTerm that of the last record
+     */
+    public synchronized void add(WalRecordType type, long recordIndex, long last, long recordTerm) {
         switch (type) {
             case NO_OP, COMMAND, CONFIGURATION, FAULTY -> {
                 if (recordIndex <= index) {
                     invalidateFrom(recordIndex); // a suspect entry that the leader resent
-                } else {
-                    index = recordIndex;
+                }
+                if (last > index) {
+                    index = last;
                     term = recordTerm;
                 }
             }

@@ -23,9 +23,6 @@ import java.util.concurrent.atomic.AtomicReference;
 public final class WalSegmentPreallocator {
     public static final String TMP_FILE = "spare.tmp";
 
-    /** The longest delay between two attempts on a full disk. */
-    static final long BACKOFF_MAX_NANOS = 4_000_000_000L;
-
     private final WalContext wal;
     private final @Nullable SparseDisk sparse;
     private final NoSpaceBackoff backoff;
@@ -44,7 +41,7 @@ public final class WalSegmentPreallocator {
 
     WalSegmentPreallocator(WalContext wal) {
         this.wal = wal;
-        this.backoff = new NoSpaceBackoff(wal.nanoTime(), BACKOFF_MAX_NANOS);
+        this.backoff = wal.newBackoff();
         this.sparse = wal.disk() instanceof SparseDisk disk ? disk : null;
         if (sparse != null) {
             sparse.setFailureSignal(() -> wal.listener().due(Lane.PREPARE));
@@ -127,7 +124,7 @@ public final class WalSegmentPreallocator {
     }
 
     /** Measures the free space, and returns whether the WAL may still write. Any lane. */
-    boolean checkDisk() {
+    private boolean checkDisk() {
         usableBytes = wal.disk().usableBytes();
         IOException failure = sparse == null ? null : sparse.failure();
         if (failure != null) {
@@ -140,8 +137,12 @@ public final class WalSegmentPreallocator {
         return true;
     }
 
-    long nanosSinceCheck() {
-        return wal.now() - checkedAtNanos;
+    /**
+     * Whether the WAL may still write. A lane that writes makes the check that a sleeping prepare
+     * lane has left out.
+     */
+    boolean mayWrite() {
+        return wal.now() - checkedAtNanos <= WalLanes.POLL_NANOS ? !wal.hasFailed() : checkDisk();
     }
 
     /** Two writers would lose acknowledged entries. */

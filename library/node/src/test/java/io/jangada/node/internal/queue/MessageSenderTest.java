@@ -189,7 +189,7 @@ class MessageSenderTest {
     }
 
     private static void doWork(WriteAheadLog wal, Lane lane) {
-        while (wal.doWork(lane)) {
+        while (wal.agent(lane).doWork()) {
             // Runs until there is no more work.
         }
     }
@@ -244,7 +244,7 @@ class MessageSenderTest {
                     case RecoveryResult.Recovered recovered -> recovered.wal();
                 };
         wal.start(new QuietListener(), () -> 0);
-        wal.doWork(Lane.PREPARE);
+        wal.agent(Lane.PREPARE).doWork();
         return wal;
     }
 

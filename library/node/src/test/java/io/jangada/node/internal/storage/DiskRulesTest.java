@@ -265,11 +265,11 @@ final class DiskRulesTest {
         assertThat(disk.list()).doesNotContain("spare.tmp");
 
         disk.full = label -> false;
-        assertThat(harness.wal.doWork(Lane.PREPARE))
+        assertThat(harness.wal.agent(Lane.PREPARE).doWork())
                 .as("the retry waits for the backoff")
                 .isFalse();
         harness.now += 4_000_000_000L;
-        assertThat(harness.wal.doWork(Lane.PREPARE)).isTrue();
+        assertThat(harness.wal.agent(Lane.PREPARE).doWork()).isTrue();
         assertThat(harness.wal.isDiskFull()).isFalse();
         harness.append(12, 1, 11, 900).drain();
         assertThat(harness.model.persisted).isEqualTo(2);
@@ -284,7 +284,7 @@ final class DiskRulesTest {
         disk.full = label -> label.matches(where);
         harness.vote(9, 9).append(1, 9, 5, 700);
         for (Lane lane : Lane.values()) {
-            harness.wal.doWork(lane);
+            harness.wal.agent(lane).doWork();
         }
         assertThat(harness.wal.isDiskFull()).isTrue();
 
@@ -424,9 +424,9 @@ final class DiskRulesTest {
             } else {
                 Files.writeString(lock, "member b, start 1");
             }
-            harness.wal.doWork(Lane.PREPARE);
+            harness.wal.agent(Lane.PREPARE).doWork();
             assertThat(harness.model.failure).as(how).startsWith("lock:");
-            harness.vote(7, 7).wal.doWork(Lane.VOTE);
+            harness.vote(7, 7).wal.agent(Lane.VOTE).doWork();
             assertThat(harness.model.saved).as("no vote without the lock").isZero();
             harness.wal.close();
         }
@@ -440,7 +440,7 @@ final class DiskRulesTest {
             Files.delete(directory.resolve("lock"));
             harness.now += 1_000_000_000;
 
-            assertThat(harness.vote(7, 7).append(1, 1, 1, 100).wal.doWork(lane)).isFalse();
+            assertThat(harness.vote(7, 7).append(1, 1, 1, 100).wal.agent(lane).doWork()).isFalse();
             assertThat(harness.model.failure).startsWith("lock:");
             harness.wal.close();
         }

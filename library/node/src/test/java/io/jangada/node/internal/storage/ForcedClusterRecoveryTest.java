@@ -126,7 +126,8 @@ final class ForcedClusterRecoveryTest {
                             Entries.of(14 + i, 5 + i, Sizes.of(0)),
                             List.of(Payload.NO_OP),
                             false);
-            while (found.wal().doWork(Lane.APPEND) || found.wal().doWork(Lane.PREPARE)) {}
+            while (found.wal().agent(Lane.APPEND).doWork()
+                    || found.wal().agent(Lane.PREPARE).doWork()) {}
             disk.close();
         }
     }

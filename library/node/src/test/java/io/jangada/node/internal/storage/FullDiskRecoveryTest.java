@@ -87,7 +87,7 @@ final class FullDiskRecoveryTest {
         while (worked) {
             worked = false;
             for (Lane lane : Lane.values()) {
-                worked |= harness.wal.doWork(lane);
+                worked |= harness.wal.agent(lane).doWork();
             }
         }
     }

@@ -108,7 +108,7 @@ final class SharedLogHost {
             worked = false;
             for (WalHarness harness : wals) {
                 for (Lane lane : Lane.values()) {
-                    worked |= harness.wal.doWork(lane);
+                    worked |= harness.wal.agent(lane).doWork();
                 }
             }
             worked |= doWork("append");

@@ -9,6 +9,7 @@ import io.jangada.node.internal.snapshotfile.ManifestCodec;
 import io.jangada.node.internal.wal.IdentityFile;
 import io.jangada.node.internal.wal.WalRecordHeader;
 import io.jangada.node.internal.wal.WalRecordType;
+import io.jangada.node.internal.wal.WalRecordWriter;
 import io.jangada.raft.Bytes;
 import io.jangada.testing.wal.WalHarness;
 
@@ -20,7 +21,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
-import java.util.zip.CRC32C;
 
 /**
  * Checks the storage format versions and type numbers in {@code node/FORMATS.md} against the
@@ -30,8 +30,8 @@ final class StorageDesignPageTest {
     @Test
     void documentedMagicsKindsAndVersionsMatchEncoding() throws IOException {
         ByteBuffer logRecord = ByteBuffer.allocate(WalRecordHeader.recordBytes(0));
-        WalRecordHeader header = new WalRecordHeader(0, WalRecordType.COMMAND, 0, 1, 1, 0, 0, 0, 0);
-        header.write(logRecord, Bytes.EMPTY, new StorageId(1, 1, 0), 1, new CRC32C());
+        new WalRecordWriter(new StorageId(1, 1, 0))
+                .writeRecord(logRecord, 0, WalRecordType.COMMAND, 1, 1, Bytes.EMPTY);
         ByteBuffer manifest =
                 ByteBuffer.wrap(
                         ManifestCodec.encode(

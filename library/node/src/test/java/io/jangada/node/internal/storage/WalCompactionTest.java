@@ -121,7 +121,7 @@ final class WalCompactionTest {
         MemoryDisk disk = new MemoryDisk();
         WalHarness harness = withEightEntries(disk);
         harness.compact(8);
-        assertThat(harness.wal.doWork(Lane.PREPARE)).isTrue();
+        assertThat(harness.wal.agent(Lane.PREPARE).doWork()).isTrue();
         List<String> kept = segments(disk);
         MemoryDisk killed = disk.copy();
         harness.drain();
@@ -139,7 +139,7 @@ final class WalCompactionTest {
         WalHarness harness = withEightEntries(disk);
         harness.compact(8);
         disk.labels.clear();
-        while (harness.wal.doWork(Lane.PREPARE)) {
+        while (harness.wal.agent(Lane.PREPARE).doWork()) {
             assertThat(disk.labels)
                     .filteredOn(label -> label.startsWith("delete"))
                     .hasSizeLessThanOrEqualTo(1);
@@ -173,7 +173,7 @@ final class WalCompactionTest {
         WalHarness harness = begin(disk).append(1, 1, 4, 900).drain().append(5, 1, 1, 900).drain();
         harness.append(6, 1, 1, 900).drain().append(3, 2, 6, 10).compact(7);
         List<String> before = segments(disk);
-        while (harness.wal.doWork(Lane.PREPARE)) {
+        while (harness.wal.agent(Lane.PREPARE).doWork()) {
             assertThat(segments(disk)).containsAll(before);
         }
         harness.drain();
@@ -270,8 +270,8 @@ final class WalCompactionTest {
     @Test
     void entryIndexDropsCompactedSegments() {
         WalEntryIndex places = new WalEntryIndex();
-        places.addRecord(1, WalRecordType.COMMAND, 1, 8192, 9000);
-        places.addRecord(2, WalRecordType.COMMAND, 2, 8192, 9000);
+        places.add(1, WalRecordType.COMMAND, 1, 1, 8192, 9000);
+        places.add(2, WalRecordType.COMMAND, 2, 2, 8192, 9000);
         assertThat(places.isCompacted(1)).isFalse();
         places.dropSegmentsBefore(2);
         assertThat(places.isCompacted(1)).isTrue();
@@ -284,7 +284,7 @@ final class WalCompactionTest {
     void entryIndexReleasesMemory() {
         WalEntryIndex places = new WalEntryIndex();
         for (int index = 1; index <= 1000; index++) {
-            places.addRecord(index / 10, WalRecordType.COMMAND, index, 8192, 8000);
+            places.add(index / 10, WalRecordType.COMMAND, index, index, 8192, 8000);
         }
         places.dropSegmentsBefore(99);
         assertThat(places.runCount()).isEqualTo(11);
@@ -454,9 +454,9 @@ final class WalCompactionTest {
         harness.append(1, 1, 1, 900).drain().append(2, 1, 1, 900).drain();
         disk.stuck = true;
         harness.append(3, 1, 1, 900);
-        assertThat(harness.wal.doWork(Lane.APPEND)).isTrue();
+        assertThat(harness.wal.agent(Lane.APPEND).doWork()).isTrue();
         harness.compact(2);
-        while (harness.wal.doWork(Lane.PREPARE)) {}
+        while (harness.wal.agent(Lane.PREPARE).doWork()) {}
         return disk.afterPowerFailure(MemoryDisk.CrashOutcome.of(unit -> false));
     }
 

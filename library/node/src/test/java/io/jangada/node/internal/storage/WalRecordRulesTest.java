@@ -255,14 +255,16 @@ final class WalRecordRulesTest {
         harness.append(1, 1, 1, 100).drain().append(2, 2, 1, 600).drain();
         harness.now += WalAppender.PROOF_DELAY_NANOS - 1;
         disk.accesses.clear();
-        assertThat(harness.wal.doWork(Lane.APPEND)).as("not before the delay").isFalse();
+        assertThat(harness.wal.agent(Lane.APPEND).doWork()).as("not before the delay").isFalse();
         assertThat(disk.accesses).isEmpty();
         harness.now++;
         harness.drain();
         assertThat(disk.accesses).extracting(MemoryDisk.Access::kind).contains("force");
         disk.accesses.clear();
         harness.now += 10 * WalAppender.PROOF_DELAY_NANOS;
-        assertThat(harness.wal.doWork(Lane.APPEND)).as("the record is written only once").isFalse();
+        assertThat(harness.wal.agent(Lane.APPEND).doWork())
+                .as("the record is written only once")
+                .isFalse();
         assertThat(disk.accesses).isEmpty();
         disk.close();
         return disk;
@@ -273,12 +275,13 @@ final class WalRecordRulesTest {
         long halfSecond = 500_000_000;
         WalHarness harness = WalHarness.create(new MemoryDisk(), true).drain();
         harness.append(1, 1, 1, 100).drain();
-        assertThat(harness.wal.patience(Lane.APPEND, Long.MAX_VALUE)).isEqualTo(halfSecond);
+        assertThat(harness.wal.agent(Lane.APPEND).patience(Long.MAX_VALUE)).isEqualTo(halfSecond);
 
         harness.now += halfSecond;
         harness.drain();
-        assertThat(harness.wal.patience(Lane.APPEND, Long.MAX_VALUE)).isEqualTo(Long.MAX_VALUE);
-        assertThat(harness.wal.patience(Lane.PREPARE, Long.MAX_VALUE)).isEqualTo(halfSecond);
+        assertThat(harness.wal.agent(Lane.APPEND).patience(Long.MAX_VALUE))
+                .isEqualTo(Long.MAX_VALUE);
+        assertThat(harness.wal.agent(Lane.PREPARE).patience(Long.MAX_VALUE)).isEqualTo(halfSecond);
     }
 
     @Test
@@ -479,15 +482,15 @@ final class WalRecordRulesTest {
         long second = 1_000_000_000;
         WalHarness harness = WalHarness.create(new MemoryDisk(), true).drain();
         harness.now += second;
-        harness.drain().wal.doWork(Lane.PREPARE);
+        harness.drain().wal.agent(Lane.PREPARE).doWork();
         harness.now += 5 * second;
-        assertThat(harness.wal.patience(Lane.PREPARE, Long.MAX_VALUE)).isEqualTo(10 * second);
+        assertThat(harness.wal.agent(Lane.PREPARE).patience(Long.MAX_VALUE)).isEqualTo(10 * second);
 
         harness.wal.scrubber().setPolicy(new ScrubPolicy(Duration.ofSeconds(9), 1));
-        assertThat(harness.wal.patience(Lane.PREPARE, Long.MAX_VALUE)).isEqualTo(3 * second);
+        assertThat(harness.wal.agent(Lane.PREPARE).patience(Long.MAX_VALUE)).isEqualTo(3 * second);
 
-        harness.append(1, 1, 1, 100).drain().wal.doWork(Lane.PREPARE);
-        assertThat(harness.wal.patience(Lane.PREPARE, Long.MAX_VALUE)).isEqualTo(second / 2);
+        harness.append(1, 1, 1, 100).drain().wal.agent(Lane.PREPARE).doWork();
+        assertThat(harness.wal.agent(Lane.PREPARE).patience(Long.MAX_VALUE)).isEqualTo(second / 2);
     }
 
     @Test
@@ -496,9 +499,9 @@ final class WalRecordRulesTest {
         WalHarness.create(disk, true).append(1, 1, 1, 100).drain().wal.close();
         WriteAheadLog wal = WalHarness.recover(disk, true).wal();
         wal.start(new HostedListener(), () -> 0);
-        while (wal.doWork(Lane.PREPARE)) {}
+        while (wal.agent(Lane.PREPARE).doWork()) {}
 
-        assertThat(wal.patience(Lane.PREPARE, Long.MAX_VALUE)).isGreaterThan(60_000_000_000L);
+        assertThat(wal.agent(Lane.PREPARE).patience(Long.MAX_VALUE)).isGreaterThan(60_000_000_000L);
     }
 
     private static final class HostedListener implements WalListener, MemberBudget.Carrier {

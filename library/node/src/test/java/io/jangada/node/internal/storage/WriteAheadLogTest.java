@@ -112,7 +112,7 @@ final class WriteAheadLogTest {
         harness.append(9, 1, 1, 10);
         assertThat(harness.wal.writeInFlightNanos(240)).isEqualTo(40);
         harness.now = 250;
-        harness.wal.doWork(Lane.APPEND); // One batch of several.
+        harness.wal.agent(Lane.APPEND).doWork(); // One batch of several.
         assertThat(harness.wal.writeInFlightNanos(260)).isEqualTo(10);
         assertThat(harness.drain().wal.writeInFlightNanos(900)).isZero();
     }
@@ -122,18 +122,18 @@ final class WriteAheadLogTest {
         MemoryDisk disk = new MemoryDisk();
         WalHarness harness = WalHarness.create(disk, false).drain().append(1, 1, 40, 900);
         for (int batch = 0; batch < 40; batch++) {
-            harness.wal.doWork(Lane.APPEND);
+            harness.wal.agent(Lane.APPEND).doWork();
         }
         assertThat(harness.wal.writeInFlightNanos(harness.now += 5)).isEqualTo(5);
 
         disk.full = label -> label.startsWith("create");
-        harness.wal.doWork(Lane.PREPARE);
+        harness.wal.agent(Lane.PREPARE).doWork();
         assertThat(harness.wal.writeInFlightNanos(harness.now += 9_000_000_000L)).isZero();
 
         disk.full = _ -> false;
         disk.stuck = true;
-        harness.wal.doWork(Lane.PREPARE);
-        harness.wal.doWork(Lane.APPEND);
+        harness.wal.agent(Lane.PREPARE).doWork();
+        harness.wal.agent(Lane.APPEND).doWork();
         assertThat(harness.wal.writeInFlightNanos(harness.now += 7)).isEqualTo(7);
     }
 
@@ -225,7 +225,7 @@ final class WriteAheadLogTest {
                 Entries.of(first, terms, Sizes.of(sizes)),
                 Collections.nCopies(terms.length, payload),
                 true);
-        while (harness.wal.doWork(Lane.APPEND)) {
+        while (harness.wal.agent(Lane.APPEND).doWork()) {
             // Runs until everything is written.
         }
         assertThat(harness.model.failure).isNull();
@@ -250,7 +250,7 @@ final class WriteAheadLogTest {
             found.wal().start(new QuietListener(), () -> 0);
             Sizes size = Sizes.of(large.size());
             found.wal().append(1, Entries.of(start + 1, 1, size), List.of(large), false);
-            assertThat(found.wal().doWork(Lane.APPEND)).isTrue();
+            assertThat(found.wal().agent(Lane.APPEND).doWork()).isTrue();
             disk.close();
         }
     }
