@@ -226,18 +226,18 @@ final class ClientSteeringTest {
                 "the leader is stalled",
                 () -> {
                     var _ = RawCalls.grpc(channel, "etcdserverpb.KV/Put", new Metadata(), PUT);
-                    return leader.replica().readiness().current().cause()
+                    return leader.replica().serving().readiness().cause()
                             == Readiness.Cause.STALLED;
                 });
 
         Await.until(() ->
                 follower.replica()
+                        .serving()
                         .readiness()
-                        .current()
                         .stage()
                         .equals(Optional.of(Readiness.Stage.DISK)));
         for (TestMember member : members) {
-            assertThat(member.replica().readiness().cannotServe()).isFalse();
+            assertThat(member.replica().serving().cannotServe()).isFalse();
             assertThat(call(member, GO, "etcdserverpb.KV/Range", RANGE).join().isOk()).isTrue();
         }
         assertThat(ClientCommandsTest.run(leader, "endpoint health").err())
@@ -249,7 +249,7 @@ final class ClientSteeringTest {
         TestMember member = start(2);
         assertThat(call(member, UNKNOWN, "etcdserverpb.KV/Put", PUT).join().isOk()).isTrue();
         members.removeLast().close();
-        Await.until(() -> member.replica().readiness().unreadyNanos() >= TIMEOUT_NANOS / 2);
+        Await.until(() -> member.replica().serving().unreadyNanos() >= TIMEOUT_NANOS / 2);
 
         // This one arrives while an election may yet succeed.
         assertThat(call(member, GO, "etcdserverpb.KV/Put", PUT).join().getDescription())
@@ -299,7 +299,7 @@ final class ClientSteeringTest {
     void refusesStreamsThatTheGoClientDoesNotRepeat() throws Exception {
         TestMember cutOff = start(2);
         members.removeLast().close();
-        Await.until(() -> cutOff.replica().readiness().cannotServe());
+        Await.until(() -> cutOff.replica().serving().cannotServe());
 
         for (String method : List.of(RANGE_STREAM, "v3electionpb.Election/Observe")) {
             assertThat(call(cutOff, GO, method, RANGE).join().toString())
@@ -315,7 +315,7 @@ final class ClientSteeringTest {
     void refusesAGoClientsRenewalOnlyOnceItIsSent() throws Exception {
         TestMember member = start(2);
         members.removeLast().close();
-        Await.until(() -> member.replica().readiness().cannotServe());
+        Await.until(() -> member.replica().serving().cannotServe());
         ManagedChannel channel = connect(member, GO);
         assertThat(read(channel).isOk()).isTrue();
 
@@ -336,7 +336,7 @@ final class ClientSteeringTest {
         }
         members.removeLast().close();
         member.awaitQuorumLost();
-        Await.until(() -> member.replica().readiness().cannotServe());
+        Await.until(() -> member.replica().serving().cannotServe());
 
         assertThat(read(logIn(member, "alice")).getCode()).isEqualTo(Status.Code.PERMISSION_DENIED);
         Channel root = logIn(member, "root");
@@ -409,7 +409,7 @@ final class ClientSteeringTest {
             Await.until(() -> member.replica().health().readiness().stage().isPresent());
         }
         Await.until(
-                () -> members.stream().noneMatch(each -> each.replica().readiness().cannotServe()));
+                () -> members.stream().noneMatch(each -> each.replica().serving().cannotServe()));
         assertThat(watches).noneMatch(RecordedStream::hasEnded);
 
         resumed.complete(true);

@@ -151,7 +151,7 @@ final class HistoryAlarmsTest {
 
         Await.sparingly(
                 "it says why it waits",
-                () -> members[2].replica().readiness().current().reason().contains(TWO_HISTORIES));
+                () -> members[2].replica().serving().readiness().reason().contains(TWO_HISTORIES));
         assertThat(members[2].replica().awaitsFork()).isTrue();
         assertThat(members[2].body("/health")).contains("false", "restored or forced");
         assertThat(code(2, "/readyz")).isEqualTo(503);

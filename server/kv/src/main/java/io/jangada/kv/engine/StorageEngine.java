@@ -86,8 +86,8 @@ public interface StorageEngine extends EngineReader, AutoCloseable {
 
     /**
      * The length of the longest key that the engine has memory for now, or {@link
-     * Integer#MAX_VALUE} for any. The owner should refuse requests that add longer ones; {@link
-     * #write} accepts them. Cheap, and never throws.
+     * Integer#MAX_VALUE} for any; never less than 1 KiB. The owner should refuse requests that add
+     * longer ones; {@link #write} accepts them. Cheap, and never throws.
      */
     default int keyBytesMax() {
         return Integer.MAX_VALUE;

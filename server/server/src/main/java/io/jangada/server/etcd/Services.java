@@ -9,7 +9,6 @@ import io.jangada.server.audit.CallAudit;
 import io.jangada.server.config.SecurityConfig;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.etcd.activity.ActivitySampler;
-import io.jangada.server.etcd.activity.CallActivity;
 import io.jangada.server.etcd.maintenance.ReflectionService;
 import io.jangada.server.etcd.rpc.Authenticator;
 import io.jangada.server.etcd.rpc.CallChecks;
@@ -24,7 +23,6 @@ import io.jangada.server.slowlog.SlowRequestLog;
 
 import org.jspecify.annotations.Nullable;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -69,7 +67,6 @@ public final class Services {
         checks =
                 new CallChecks(
                         executor,
-                        Duration.ofMillis(config.electionMillis()),
                         new Authenticator(
                                 auth,
                                 tokens,
@@ -84,7 +81,7 @@ public final class Services {
                                 replica::hasCaughtUp),
                         new UserRateLimiter(auth, config.userRate(), System::nanoTime),
                         config.http().patroniDiscovery(),
-                        call -> CallActivity.count(activity, call));
+                        activity);
         methods = all.stream().map(this::guard).toList();
     }
 

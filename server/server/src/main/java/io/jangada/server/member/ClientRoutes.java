@@ -23,7 +23,7 @@ import io.jangada.server.console.ClusterStateReader;
 import io.jangada.server.console.ConsoleApi;
 import io.jangada.server.console.ConsoleRoutes;
 import io.jangada.server.etcd.Services;
-import io.jangada.server.etcd.state.ServerReadiness;
+import io.jangada.server.etcd.state.ServingTracker;
 import io.jangada.server.etcd.state.StandbyGate;
 import io.netty.handler.codec.http.HttpResponseStatus;
 
@@ -74,11 +74,11 @@ final class ClientRoutes {
                         admission,
                         httpUrls.isEmpty() ? http : new Router(guard, Map.of()));
         StandbyGate standby = services.executor().replica().standby();
-        ServerReadiness readiness = services.executor().replica().readiness();
+        ServingTracker tracker = services.executor().replica().tracker();
         ConnectionSteering steering =
                 new ConnectionSteering(
-                        () -> readiness.turnsClientsAway() || standby.turnsClientsAway(),
-                        readiness::isStarting);
+                        () -> tracker.turnsClientsAway() || standby.turnsClientsAway(),
+                        tracker::isStarting);
         AuditLog audit = services.audit();
         RefusalListener refusals =
                 audit == null

@@ -308,7 +308,7 @@ public final class MemberServer implements AutoCloseable {
         Status status = node.status();
         if (status.lastApplied() - status.snapshotIndex() >= CHECKPOINT_ENTRIES_MIN
                 && !node.isDiskFull()
-                && replica.readiness().admitsCalls()) {
+                && replica.serving().isReadable()) {
             // The node's own timeout needs a driver that is not stuck.
             SaveSnapshotOutcome outcome =
                     node.saveSnapshot(CHECKPOINT_TIMEOUT)

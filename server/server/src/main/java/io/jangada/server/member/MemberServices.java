@@ -134,7 +134,7 @@ final class MemberServices implements AutoCloseable {
         PeerReports peerReports =
                 new PeerReports(replica, transport::ask, state.clock::now, this::backupStatus);
         StopCheck stopCheck =
-                new StopCheck(replica.node(), lifecycle, replica.readiness()::current);
+                new StopCheck(replica.node(), lifecycle, () -> replica.serving().readiness());
         StandbyLeaderCalls standbyLeader = new StandbyLeaderCalls(replica, transport::ask);
         transport.setRequestHandler(
                 stopCheck.answerBefore(
@@ -153,7 +153,7 @@ final class MemberServices implements AutoCloseable {
         services = services(config, lifecycle, timeout, stopCheck, standbyLeader);
         backup = ContinuousBackup.of(config, lifecycle, state, replica, () -> ready);
         DurationHistogram walWriteLatency = measureWalWrites(replica.node());
-        AdmissionController admission = new AdmissionController(replica.readiness()::isOverloaded);
+        AdmissionController admission = new AdmissionController(replica.tracker()::isOverloaded);
         state.machine.readLingerFrom(admission::lingerNanos);
         PeerMetrics peers = new PeerMetrics(replica.self(), transport, heartbeats);
         MemberMetrics metrics = metrics(config, admission, walWriteLatency, peers);
@@ -187,7 +187,7 @@ final class MemberServices implements AutoCloseable {
         }
         housekeeping.onListening(
                 new ReadinessMonitor(
-                        replica.readiness(), () -> ready && !stopping, this::followReadiness),
+                        replica.tracker(), () -> ready && !stopping, this::followReadiness),
                 new HistoryAlarmMonitor(replica, transport, state.clock),
                 admission);
     }
@@ -337,7 +337,7 @@ final class MemberServices implements AutoCloseable {
         while (!stopping) {
             if (tryLinearizableRead()
                     && housekeeping.publishAttributes()
-                    && replica.readiness().admitsCalls()
+                    && replica.serving().isReadable()
                     && housekeeping.resetRootPassword()) {
                 housekeeping.onCaughtUp();
                 state.tokens.markCaughtUp();
@@ -348,7 +348,7 @@ final class MemberServices implements AutoCloseable {
             }
             if (System.nanoTime() - lastLogNanos >= NOT_READY_LOG_INTERVAL_NANOS) {
                 lastLogNanos = System.nanoTime();
-                Readiness readiness = replica.readiness().current();
+                Readiness readiness = replica.serving().readiness();
                 String message =
                         ReadyLog.NOT_READY
                                 + (readiness.isReady()
@@ -363,7 +363,7 @@ final class MemberServices implements AutoCloseable {
     }
 
     private void followReadiness() {
-        if (replica.readiness().cannotServe() || replica.isStandby()) {
+        if (replica.serving().cannotServe() || replica.isStandby()) {
             services.checks().reviewOpenCalls();
         }
         updateHealth();

@@ -211,7 +211,8 @@ final class MemberState {
         events.readTermFrom(() -> node.status().currentTerm());
         return new Replica(
                 node,
-                store.database()::store,
+                store.database(),
+                machine,
                 memberView,
                 new Replica.ReplicaSettings(
                         quota::effectiveBytes,

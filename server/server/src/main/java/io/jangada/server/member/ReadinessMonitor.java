@@ -4,7 +4,8 @@ import io.jangada.node.Readiness;
 import io.jangada.node.Readiness.Cause;
 import io.jangada.node.internal.driver.ReadinessListener;
 import io.jangada.node.internal.runtime.Agent;
-import io.jangada.server.etcd.state.ServerReadiness;
+import io.jangada.server.etcd.state.ServingState;
+import io.jangada.server.etcd.state.ServingTracker;
 
 import java.lang.System.Logger.Level;
 import java.util.concurrent.TimeUnit;
@@ -22,7 +23,7 @@ final class ReadinessMonitor implements Agent {
 
     private static final long NOT_READY_POLL_MILLIS = 50;
 
-    private final ServerReadiness readiness;
+    private final ServingTracker tracker;
     private final BooleanSupplier wasReady;
     private final Runnable afterPoll;
     private boolean ready;
@@ -31,8 +32,8 @@ final class ReadinessMonitor implements Agent {
     /**
      * @param wasReady whether the start is over, which logs its own progress
      */
-    ReadinessMonitor(ServerReadiness readiness, BooleanSupplier wasReady, Runnable afterPoll) {
-        this.readiness = readiness;
+    ReadinessMonitor(ServingTracker tracker, BooleanSupplier wasReady, Runnable afterPoll) {
+        this.tracker = tracker;
         this.wasReady = wasReady;
         this.afterPoll = afterPoll;
     }
@@ -54,8 +55,8 @@ final class ReadinessMonitor implements Agent {
 
     @Override
     public boolean doWork() {
-        Readiness state = readiness.observe();
-        ready = state.isReady() && !readiness.isStarting();
+        ServingState state = tracker.observe();
+        ready = state.isReady() && !tracker.isStarting();
         afterPoll.run();
         log(state);
         return false;
@@ -69,11 +70,12 @@ final class ReadinessMonitor implements Agent {
     }
 
     /** An election and a stop have log lines of their own. */
-    private void log(Readiness state) {
+    private void log(ServingState serving) {
+        Readiness state = serving.readiness();
         if (state.cause() == logged
                 || state.cause() == Cause.STOPPED
                 || !wasReady.getAsBoolean()
-                || readiness.isAboutToServe()) {
+                || serving.isAboutToServe()) {
             return;
         }
         logged = state.cause();

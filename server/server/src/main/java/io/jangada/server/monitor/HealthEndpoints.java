@@ -103,7 +103,7 @@ public record HealthEndpoints(Replica replica, MemberMetrics metrics, RouteHandl
         body.addProperty("health", String.valueOf(reason.isEmpty()));
         body.addProperty("reason", reason);
         String stage =
-                reason.isEmpty() ? null : ReadinessText.stageOf(replica.readiness().current());
+                reason.isEmpty() ? null : ReadinessText.stageOf(replica.serving().readiness());
         if (stage != null) {
             body.addProperty("stage", stage);
         }
@@ -215,7 +215,7 @@ public record HealthEndpoints(Replica replica, MemberMetrics metrics, RouteHandl
 
     /** A stall that is found while a read waits also ends that read. */
     private String describeFailedRead(Reason why) {
-        Readiness state = replica.readiness().current();
+        Readiness state = replica.serving().readiness();
         return state.stage().isPresent() ? ReadinessText.describe(state) : EtcdError.of(why).text();
     }
 }

@@ -205,7 +205,7 @@ public final class TestMember implements AutoCloseable {
     }
 
     public void awaitQuorumLost() {
-        Await.until(() -> replica().readiness().isQuorumLost());
+        Await.until(() -> replica().serving().isQuorumLost());
     }
 
     public void awaitReady() {

@@ -12,6 +12,7 @@ import io.jangada.kv.auth.AuthStore;
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.Reason;
 import io.jangada.server.etcd.rpc.LocalFallback;
+import io.jangada.server.etcd.rpc.MethodRules;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.rpc.ReturningCalls;
 import io.jangada.server.etcd.state.AuthTokens;
@@ -102,7 +103,7 @@ final class LoginHandler {
                 Future<?> _ = call.schedule(this::onDelayElapsed, delayNanos, TimeUnit.NANOSECONDS);
             } else {
                 fallback.readOrFallBack(
-                        LocalFallback.LOGIN,
+                        MethodRules.Kind.LOGIN,
                         call,
                         read -> passwords.submit(call, out, () -> authenticate(read)),
                         this::authenticateWithoutQuorum);
@@ -145,7 +146,7 @@ final class LoginHandler {
             StatusRuntimeException refusal = checkPassword(state);
             if (refusal != null) {
                 // While a quorum may exist, its members know the current users better.
-                boolean certain = read != null || executor.replica().readiness().isQuorumLost();
+                boolean certain = read != null || executor.replica().serving().isQuorumLost();
                 throw certain ? refusal : EtcdError.BEHIND.exception();
             }
             if (call.transport().equals("console")) {

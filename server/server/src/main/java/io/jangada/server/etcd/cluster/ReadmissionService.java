@@ -13,7 +13,7 @@ import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.state.EtcdError;
 
 /**
- * Serves {@code member readmit}. {@code AdminBarrier} has made a linearizable read before the call
+ * Serves {@code member readmit}. {@code CallChecks} has made a linearizable read before the call
  * arrives here, so the member list and the cluster version are current.
  */
 public record ReadmissionService(RequestExecutor executor, ClusterService cluster, BootGuard guard)

@@ -2,6 +2,7 @@ package io.jangada.server.etcd.kv;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.grpc.stub.StreamObserver;
 import io.jangada.frontend.call.CallContext;
 import io.jangada.frontend.memory.MemoryAccount;
 import io.jangada.frontend.memory.MemoryKind;
@@ -15,6 +16,8 @@ import io.jangada.kv.Txn;
 import io.jangada.kv.internal.disk.StoredPairs;
 import io.jangada.kv.store.ResultBudget;
 import io.jangada.kv.store.Store;
+import io.jangada.server.etcd.rpc.LinearizableRead;
+import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.rpc.ResponseReservation;
 import io.jangada.server.etcd.rpc.StoreReaders;
 import io.jangada.server.etcd.state.EtcdError;
@@ -30,7 +33,7 @@ import java.util.List;
  * event loop if they are cached. A read that lacks memory drops its result, waits for the memory
  * and runs again, so that a waiting read holds no pairs. Used by one thread at a time.
  */
-final class KvRead {
+final class KvRead extends LinearizableRead {
     /** Each attempt may sort up to this many times the keys of the one before. */
     private static final int KEYS_GROWTH = 8;
 
@@ -40,11 +43,9 @@ final class KvRead {
     /** A list keeps its keys while all responses take at most this fraction of their memory. */
     private static final int KEPT_KEYS_DIVISOR = 3;
 
-    private final KvResponder responder;
-    private final CallContext call;
-    private final Operation operation;
-    private final ResponseReservation reservation;
-    private final boolean singleKeys;
+    private final StreamObserver<Object> out;
+    private Operation operation;
+    private boolean singleKeys;
 
     private long sortedKeysMax = ResultSizeLimits.UNRESERVED_KEYS;
     private boolean sortsInPasses;
@@ -52,34 +53,73 @@ final class KvRead {
     /**
      * @param operation a valid {@link Range} or read-only {@link Txn}
      */
-    KvRead(KvResponder responder, Operation operation) {
-        this.responder = responder;
-        this.call = responder.call;
+    KvRead(RequestExecutor executor, StreamObserver<Object> out, Operation operation) {
+        super(executor, CallContext.current());
+        this.out = out;
         this.operation = operation;
-        this.reservation = new ResponseReservation(call, responder.out, this::start);
-        this.singleKeys = readsSingleKeys(operation);
     }
 
-    /** Starts the read from the call's event loop. */
-    void start() {
-        if (singleKeys) {
-            StoreReaders.runHere(call, responder.out, () -> read(false));
+    /** A store that lags may take a recent revision for a lost one, so it catches up first. */
+    void start(boolean serializable) {
+        if (serializable && !namesLostRevision()) {
+            readStore();
+        } else if (executor.isLearner()) {
+            onRefused(EtcdError.NOT_FOR_LEARNERS);
         } else {
-            responder.executor.readers().scan(call, responder.out, () -> read(true));
+            awaitReadIndex();
         }
     }
 
+    private boolean namesLostRevision() {
+        return !(operation instanceof Range range && range.filter().isNone())
+                && executor.lostRevisions().areNamedBy(operation);
+    }
+
+    @Override
+    protected void onRefused(EtcdError error) {
+        out.onError(error.exception());
+    }
+
+    @Override
+    protected void onReady() {
+        if (executor.replica().serving().isReadOnly()) {
+            executor.withSource(call, out, this::readStore).run();
+        } else {
+            readStore();
+        }
+    }
+
+    private void readStore() {
+        if (namesLostRevision()) {
+            operation = executor.lostRevisions().guardOperation(operation);
+        }
+        singleKeys = readsSingleKeys(operation);
+        attempt();
+    }
+
+    /** Runs on the call's event loop. */
+    private void attempt() {
+        if (singleKeys) {
+            StoreReaders.runHere(call, out, () -> read(false));
+        } else {
+            executor.readers().scan(call, out, () -> read(true));
+        }
+    }
+
+    private ResponseReservation reservation() {
+        return new ResponseReservation(call, out, this::attempt);
+    }
+
     private void read(boolean mayBlock) {
-        Store store = responder.executor.replica().store();
+        Store store = executor.replica().store();
         ResultBudget budget = ResultBudgets.forRead(sortedKeysMax);
         if (sortsInPasses) {
             budget.sortInPasses();
         }
         // A read has no leases, so the check does not touch the store.
-        Refusal denied = responder.executor.guard().checkOperation(call.caller(), operation, store);
+        Refusal denied = executor.guard().checkOperation(call.caller(), operation, store);
         switch (denied != null ? denied : executeCharged(store, budget, mayBlock)) {
-            case null ->
-                    responder.executor.readers().readKeys(call, responder.out, () -> read(true));
+            case null -> executor.readers().readKeys(call, out, () -> read(true));
             case Refusal refusal -> throw EtcdError.of(refusal).exception();
             case Result.Answer incomplete when budget.isExceeded() -> {
                 StoredPairs.release(incomplete);
@@ -135,7 +175,7 @@ final class KvRead {
                 Math.min(
                         limit, Math.clamp(fitsNow, 2 * sortedKeysMax, KEYS_GROWTH * sortedKeysMax));
         sortsInPasses = sortedKeysMax == limit;
-        reservation.readAgainWith(sortedKeysMax * ResultSizeLimits.SORT_BYTES_PER_KEY);
+        reservation().readAgainWith(sortedKeysMax * ResultSizeLimits.SORT_BYTES_PER_KEY);
     }
 
     /** Returns the keys that one response may sort at once. */
@@ -149,16 +189,26 @@ final class KvRead {
 
     private void respond(Result.Answer result) {
         call.reportResult(result);
+        if (KvResponder.isShort(call, result)) {
+            executor.replica().counters().recordResult(result);
+            KvResponder.send(executor, out, result);
+        } else {
+            respondWithinBudget(result);
+        }
+    }
+
+    private void respondWithinBudget(Result.Answer result) {
+        KvResponder responder = new KvResponder(executor, call, out);
         if (KvResponder.isWhole(result)) {
-            if (reservation.reserveOrReadAgain(responder.wholeBytes(result))) {
-                responder.executor.replica().counters().recordResult(result);
+            if (reservation().reserveOrReadAgain(responder.wholeBytes(result))) {
+                executor.replica().counters().recordResult(result);
                 responder.sendWhole(result);
             }
             return;
         }
         KvResponder.Streamed response = responder.prepareStreamed(result);
-        if (reservation.reserveOrReadAgain(response.bytes())) {
-            responder.executor.replica().counters().recordResult(result);
+        if (reservation().reserveOrReadAgain(response.bytes())) {
+            executor.replica().counters().recordResult(result);
             responder.sendStreamed(response.message());
         } else {
             response.message().close();
@@ -166,7 +216,7 @@ final class KvRead {
     }
 
     private MemoryAccount memory() {
-        return responder.executor.memory();
+        return executor.memory();
     }
 
     private StatusRuntimeException tooLarge(String limit) {

@@ -1,15 +1,15 @@
 package io.jangada.server.etcd.kv;
 
-import com.google.protobuf.Message;
-
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.jangada.frontend.call.CallContext;
 import io.jangada.frontend.encoding.MessageLayout;
+import io.jangada.frontend.memory.CallMemory;
 import io.jangada.frontend.streaming.StreamedMessage;
 import io.jangada.kv.Result;
 import io.jangada.kv.internal.disk.StoredPairs;
+import io.jangada.server.etcd.rpc.HeaderField;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.rpc.ResponseReservation;
 import io.jangada.server.etcd.rpc.StoreReaders;
@@ -23,17 +23,17 @@ import java.util.concurrent.Executor;
  * otherwise a streamed one. Used by one thread at a time.
  */
 final class KvResponder {
-    final CallContext call = CallContext.current();
+    final CallContext call;
     final RequestExecutor executor;
     final StreamObserver<Object> out;
 
     /** A response that is ready to be sent once {@code bytes} are reserved for it. */
     record Streamed(StreamedMessage message, long bytes) {}
 
-    @SuppressWarnings("unchecked") // The kind of a result follows from the call's method.
-    KvResponder(RequestExecutor executor, StreamObserver<? extends Message> out) {
+    KvResponder(RequestExecutor executor, CallContext call, StreamObserver<Object> out) {
+        this.call = call;
         this.executor = executor;
-        this.out = (StreamObserver<Object>) (StreamObserver<?>) out;
+        this.out = out;
     }
 
     /** Returns whether the response to {@code result} is encoded at once. */
@@ -46,8 +46,26 @@ final class KvResponder {
         return ResponseReservation.costOfWhole(call, ResultMemory.loadedBytes(result));
     }
 
+    /** Returns whether the call's own memory covers the response to {@code result}. */
+    static boolean isShort(CallContext call, Result result) {
+        return ResponseReservation.costOfWhole(call, ResultMemory.loadedBytes(result))
+                <= CallMemory.INCLUDED_BYTES;
+    }
+
     void sendWhole(Result.Answer result) {
-        out.onNext(ResultLayout.of(executor.header(result.revision()), result));
+        send(executor, out, result);
+    }
+
+    /** Ends a call with a response that is encoded at once, and whose memory is covered. */
+    static void send(RequestExecutor executor, StreamObserver<Object> out, Result.Answer result) {
+        HeaderField header = executor.headerField(result.revision());
+        out.onNext(
+                result instanceof Result.RangeResult range
+                                && range.count() == 1
+                                && range.kvs().size() == 1
+                                && !(range.kvs() instanceof StoredPairs)
+                        ? ResultLayout.ofOnlyPair(header, range.kvs().getFirst())
+                        : ResultLayout.of(header, result));
         out.onCompleted();
     }
 
@@ -60,7 +78,7 @@ final class KvResponder {
     Streamed prepareStreamed(Result.Answer result) {
         Runnable release = () -> StoredPairs.release(result);
         try {
-            MessageLayout layout = ResultLayout.of(executor.header(result.revision()), result);
+            MessageLayout layout = ResultLayout.of(executor.headerField(result.revision()), result);
             if (layout.bytes() > StreamedMessage.BYTES_MAX) {
                 throw messageTooLarge();
             }

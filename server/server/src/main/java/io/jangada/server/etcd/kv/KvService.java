@@ -1,7 +1,5 @@
 package io.jangada.server.etcd.kv;
 
-import com.google.protobuf.Message;
-
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
@@ -50,7 +48,7 @@ public final class KvService implements KVGrpc.AsyncService {
 
     @Override
     public void put(PutRequest request, StreamObserver<PutResponse> out) {
-        write(RequestMapper.put(request), out);
+        new KvWrite(executor, untyped(out)).put(request);
     }
 
     @Override
@@ -122,21 +120,16 @@ public final class KvService implements KVGrpc.AsyncService {
         }
     }
 
-    private void write(Command command, StreamObserver<? extends Message> out) {
-        new KvWrite(new KvResponder(executor, out)).propose(command);
+    private void write(Command command, StreamObserver<?> out) {
+        executor.propose(new KvWrite(executor, untyped(out)), command);
     }
 
-    private void read(
-            boolean serializable, Operation operation, StreamObserver<? extends Message> out) {
-        KvResponder responder = new KvResponder(executor, out);
-        Runnable read =
-                () ->
-                        new KvRead(responder, executor.lostRevisions().guardOperation(operation))
-                                .start();
-        if (serializable && !executor.lostRevisions().areNamedBy(operation)) {
-            read.run();
-        } else {
-            executor.awaitLinearizable(out, read);
-        }
+    private void read(boolean serializable, Operation operation, StreamObserver<?> out) {
+        new KvRead(executor, untyped(out), operation).start(serializable);
+    }
+
+    @SuppressWarnings("unchecked") // A call also takes a response that is no protobuf object.
+    private static StreamObserver<Object> untyped(StreamObserver<?> out) {
+        return (StreamObserver<Object>) out;
     }
 }

@@ -1,191 +1,74 @@
 package io.jangada.server.etcd.kv;
 
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
+import io.grpc.stub.StreamObserver;
+import io.jangada.api.etcdserverpb.PutRequest;
 import io.jangada.database.DatabaseResultCodec;
 import io.jangada.frontend.call.CallContext;
-import io.jangada.frontend.memory.CallMemory;
-import io.jangada.frontend.memory.MemoryKind;
-import io.jangada.kv.Command;
 import io.jangada.kv.Result;
-import io.jangada.kv.internal.disk.StoredPairs;
-import io.jangada.kv.store.Store;
-import io.jangada.server.etcd.rpc.SessionRequest;
-import io.jangada.server.etcd.rpc.StoreReaders;
-import io.jangada.server.etcd.rpc.WriteListener;
-import io.jangada.server.etcd.state.ResultMemory;
-import io.jangada.server.etcd.state.WriteBudgets;
+import io.jangada.raft.Bytes;
+import io.jangada.server.etcd.rpc.Proposal;
+import io.jangada.server.etcd.rpc.RequestExecutor;
+import io.jangada.server.etcd.rpc.RequestMapper;
+import io.jangada.server.etcd.state.ServingState;
 
 import org.jspecify.annotations.Nullable;
 
-/**
- * One put, delete or writing transaction, from its proposal to its response. The limits on memory
- * affect only the response, never what the command does. Used by one thread at a time.
- */
-final class KvWrite implements WriteListener {
-    /** A result up to this size is covered by its call. */
-    private static final long SHORT_RESULT_BYTES = CallMemory.INCLUDED_BYTES;
+/** One put, delete or writing transaction, from its request to its response. */
+final class KvWrite extends Proposal {
+    private final StreamObserver<Object> out;
 
-    private final KvResponder responder;
-    private final CallContext call;
-    private final CallMemory memory;
+    /** Null if the call's own memory covers the response. */
+    private @Nullable LargeWriteResult large;
 
-    /** What the request holds for copies that are garbage once the command is applied. */
-    private final long spareBytes;
-
-    /** The result if it has found no room, and what its response takes once it is loaded. */
-    private @Nullable UnloadedResult unloaded;
-
-    private long loadedResponseBytes;
-
-    KvWrite(KvResponder responder) {
-        this.responder = responder;
-        this.call = responder.call;
-        this.memory = call.memory();
-        this.spareBytes = memory.requestBytes() / 2;
+    KvWrite(RequestExecutor executor, StreamObserver<Object> out) {
+        super(executor, CallContext.current());
+        this.out = out;
     }
 
-    void propose(Command command) {
-        responder.executor.proposeUnloaded(call, command, this);
-    }
-
-    @Override
-    public void onError(Throwable error) {
-        responder.out.onError(error);
-    }
-
-    /**
-     * Reserves the result's memory, which would otherwise be uncounted while an event loop lags.
-     */
-    @Override
-    public Result.Answer admit(Result.Answer result) {
-        if (isShort(result)) {
-            return result;
-        }
-        Store store = responder.executor.replica().store();
-        long bytes = ResultMemory.heapBytes(result);
-        if (isCovered(bytes)) {
-            return result;
-        }
-        // A later compaction may have removed the values that the write has replaced.
-        boolean reloadable =
-                KvResponder.isWhole(result) && store.compactRevision() < result.revision();
-        if (reloadable && !memory.response().tryResize(bytes)) {
-            return unload(result, store);
-        }
-        if (memory.response().tryOverdraw(bytes)) {
-            return result;
-        }
-        StoredPairs.release(result);
-        return DatabaseResultCodec.withoutResponse(result);
-    }
-
-    private boolean isCovered(long resultBytes) {
-        return resultBytes <= Math.max(spareBytes, SHORT_RESULT_BYTES);
-    }
-
-    private Result.Answer unload(Result.Answer result, Store store) {
-        UnloadedResult kept = new UnloadedResult(result, store);
-        long bytes = kept.heapBytes();
-        if (!isCovered(bytes) && !memory.response().tryOverdraw(bytes)) {
-            kept.close();
-            return DatabaseResultCodec.withoutResponse(result);
-        }
-        call.whenEnded(() -> responder.executor.readers().executor().execute(kept::close));
-        unloaded = kept;
-        loadedResponseBytes = responder.wholeBytes(result) + bytes;
-        return kept.outline();
-    }
-
-    private void loadAndSend(UnloadedResult kept) {
-        Result.Answer result;
-        try (kept) {
-            result = kept.load();
-        }
-        if (result == null) {
-            reportWithoutResponse(kept.outline());
+    /** A put becomes a command only if something has to be checked before it is proposed. */
+    void put(PutRequest request) {
+        ServingState state = executor.replica().serving();
+        boolean isUnchecked =
+                state.takesAnyWrite() && call.userName().isEmpty() && call.attachment() == null;
+        Bytes entry = isUnchecked ? PutEntry.tryEncode(request, state.quotaBytes()) : null;
+        if (entry != null) {
+            enqueue(entry, entry.size());
         } else {
-            responder.sendWhole(result);
+            executor.propose(this, RequestMapper.put(request));
         }
     }
 
-    private static boolean isShort(Result result) {
-        return StoredPairs.bytesOf(result) <= SHORT_RESULT_BYTES;
+    @Override
+    protected Result.Answer admit(Result.Answer result) {
+        if (result instanceof Result.PutResult put && put.prev() == null) {
+            return result;
+        }
+        if (KvResponder.isShort(call, result)) {
+            return result;
+        }
+        large = new LargeWriteResult(new KvResponder(executor, call, out));
+        return large.admit(result);
     }
 
     @Override
-    public void onApplied(long index, Result.Answer result) {
+    protected void onApplied(long index, Result.Answer result) {
         call.reportResult(result);
-        UnloadedResult kept = unloaded;
-        if (kept != null) {
-            Runnable load =
-                    () -> StoreReaders.runHere(call, responder.out, () -> loadAndSend(kept));
-            sendWhenReserved(
-                    result, loadedResponseBytes, () -> responder.threadsFor(result).execute(load));
-        } else if (!KvResponder.isWhole(result)) {
-            responder.threadsFor(result).execute(() -> stream(result));
-        } else if (DatabaseResultCodec.isWithoutResponse(result)) {
-            reportWithoutResponse(result);
-        } else if (!call.hasEnded()) {
-            sendWhole(result);
-        }
-    }
-
-    private void sendWhole(Result.Answer result) {
-        long bytes = responder.wholeBytes(result);
-        if (bytes <= CallMemory.INCLUDED_BYTES
-                || (isShort(result) && memory.response().tryOverdraw(bytes))) {
-            responder.sendWhole(result);
+        if (large == null && result instanceof Result.PutResult put && put.prev() == null) {
+            out.onNext(executor.headerField(put.revision()));
+            out.onCompleted();
+        } else if (large == null && !DatabaseResultCodec.isWithoutResponse(result)) {
+            KvResponder.send(executor, out, result);
         } else {
-            sendWhenReserved(result, bytes, () -> responder.sendWhole(result));
+            LargeWriteResult sender =
+                    large != null
+                            ? large
+                            : new LargeWriteResult(new KvResponder(executor, call, out));
+            call.runInContext(() -> sender.send(result));
         }
     }
 
-    /** A write cannot run again, so it keeps its result while it waits. */
-    private void sendWhenReserved(Result.Answer result, long bytes, Runnable send) {
-        CallMemory.WaitListener listener =
-                granted -> {
-                    boolean reserved = granted || memory.response().tryOverdraw(bytes);
-                    call.runInContext(reserved ? send : () -> reportWithoutResponse(result));
-                };
-        if (memory.resizeOrWait(memory.response(), bytes, listener)) {
-            call.execute(send);
-        }
-    }
-
-    private void stream(Result.Answer result) {
-        KvResponder.Streamed response;
-        try {
-            response = responder.prepareStreamed(result);
-        } catch (StatusRuntimeException tooLarge) {
-            reportWithoutResponse(result);
-            return;
-        } catch (RuntimeException | OutOfMemoryError fault) {
-            responder.out.onError(StoreReaders.statusOf(fault).asRuntimeException());
-            return;
-        }
-        call.whenEnded(response.message()::close);
-        sendWhenReserved(
-                result, response.bytes(), () -> responder.sendStreamed(response.message()));
-    }
-
-    private void reportWithoutResponse(Result.Answer result) {
-        SessionRequest session = SessionRequest.attachedTo(call);
-        if (session != null) {
-            responder.out.onError(session.responseUnavailable(result));
-            return;
-        }
-        responder.executor.memory().reportShortage(MemoryKind.RESPONSES);
-        // Without the prefix "etcdserver: ", which clients take for a request that had no effect.
-        // Without it, this reads like gRPC's own error for an oversized response.
-        String text =
-                ("the write was applied at revision %d, but its response exceeds this member's"
-                     + " limits (2 GiB, %d keys scanned, or the free memory for responses; for more"
-                     + " memory, %s) or needs corrupt data; do not retry it")
-                        .formatted(
-                                result.revision(),
-                                WriteBudgets.SCANNED_KEYS_MAX,
-                                responder.executor.memory().advice());
-        responder.out.onError(Status.RESOURCE_EXHAUSTED.withDescription(text).asRuntimeException());
+    @Override
+    protected void onError(Throwable error) {
+        out.onError(error);
     }
 }

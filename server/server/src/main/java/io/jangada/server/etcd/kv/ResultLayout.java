@@ -8,6 +8,7 @@ import io.jangada.api.etcdserverpb.ResponseHeader;
 import io.jangada.api.etcdserverpb.ResponseOp;
 import io.jangada.api.etcdserverpb.TxnResponse;
 import io.jangada.frontend.encoding.Field;
+import io.jangada.frontend.encoding.FieldWriter;
 import io.jangada.frontend.encoding.MessageLayout;
 import io.jangada.frontend.encoding.MessagePart;
 import io.jangada.kv.KeyValue;
@@ -59,10 +60,33 @@ public final class ResultLayout {
     private ResultLayout() {}
 
     /** Returns the layout of the response to a range, put, delete or transaction. */
-    public static MessageLayout of(ResponseHeader header, Result.Answer result) {
+    public static MessageLayout of(HeaderField header, Result.Answer result) {
         ResultLayout response = new ResultLayout();
         response.addResult(header, result);
         return response.layout;
+    }
+
+    public static MessageLayout of(ResponseHeader header, Result.Answer result) {
+        return of(HeaderField.of(header), result);
+    }
+
+    /** Returns the response to a range that has exactly this pair, whose value is loaded. */
+    static MessagePart ofOnlyPair(HeaderField header, KeyValue pair) {
+        return new OnlyPair(header, new PairField(KVS, pair));
+    }
+
+    private record OnlyPair(HeaderField header, PairField pair) implements MessagePart {
+        @Override
+        public long bytes() {
+            return header.bytes() + pair.bytes() + COUNT.sizeOfNumber(1);
+        }
+
+        @Override
+        public void writeTo(FieldWriter out) {
+            header.writeTo(out);
+            pair.writeTo(out);
+            out.writeNumber(COUNT, 1);
+        }
     }
 
     /** Returns the layout of a stream's chunk: {@code rest}, which has no pairs, and these. */
@@ -72,14 +96,14 @@ public final class ResultLayout {
                 CHUNK,
                 () -> {
                     if (rest.hasHeader()) {
-                        response.layout.add(new HeaderField(rest.getHeader()));
+                        response.layout.add(HeaderField.of(rest.getHeader()));
                     }
                     response.addRange(pairs, rest.getMore(), rest.getCount());
                 });
     }
 
-    private void addResult(ResponseHeader header, Result.Answer result) {
-        layout.add(new HeaderField(header));
+    private void addResult(HeaderField header, Result.Answer result) {
+        layout.add(header);
         switch (result) {
             case Result.RangeResult range -> addRange(range.kvs(), range.more(), range.count());
             case Result.PutResult put -> {
@@ -135,7 +159,7 @@ public final class ResultLayout {
                                     "a transaction cannot contain the result " + result);
                 };
         long revision = result instanceof Result.TxnResult ? 0 : result.revision();
-        ResponseHeader header = ResponseHeader.newBuilder().setRevision(revision).build();
+        HeaderField header = new HeaderField(0, 0, revision, 0);
         layout.addMessage(field, () -> addResult(header, result));
     }
 

@@ -162,7 +162,7 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
         long ownNanos = first == null ? 0 : Math.min(now - first.arrivedNanos, now - answeredNanos);
         // The client may reopen its stream on this member, and has no time to wait once more.
         return Math.max(ownNanos, renewals.leaderSilenceNanos())
-                >= Math.max(IN_ORDER_WAIT_NANOS, executor.replica().readiness().graceNanos());
+                >= Math.max(IN_ORDER_WAIT_NANOS, executor.replica().serving().graceNanos());
     }
 
     /** Called on any thread. */

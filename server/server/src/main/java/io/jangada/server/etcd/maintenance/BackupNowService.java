@@ -19,7 +19,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /**
- * Serves {@code backup now}. {@code AdminBarrier} has made a linearizable read before the call
+ * Serves {@code backup now}. {@code CallChecks} has made a linearizable read before the call
  * arrives here, so this member has applied every acknowledged write.
  *
  * @param uploaders supplies null on a member without a target

@@ -237,7 +237,7 @@ public final class MaintenanceService implements MaintenanceGrpc.AsyncService {
             send.run();
             return;
         }
-        // AdminBarrier has confirmed this cluster's writes. A standby's source has its own.
+        // CallChecks has confirmed this cluster's writes. A standby's source has its own.
         Consumer<String> refuse =
                 failure ->
                         out.onError(

@@ -1,17 +1,25 @@
 package io.jangada.server.etcd.rpc;
 
 import io.jangada.api.etcdserverpb.MaintenanceGrpc;
+import io.jangada.frontend.call.CallContext;
 import io.jangada.frontend.call.ClientKind;
+import io.jangada.frontend.call.RequestHeaders;
 import io.jangada.frontend.call.ServiceCall;
 import io.jangada.frontend.call.ServiceMethod;
 import io.jangada.frontend.http.HttpExchange;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.kv.auth.Caller;
 import io.jangada.node.ReadOutcome;
+import io.jangada.node.Reason;
+import io.jangada.server.etcd.activity.ActivitySampler;
+import io.jangada.server.etcd.activity.CallActivity;
+import io.jangada.server.etcd.rpc.MethodRules.Kind;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.Replica;
+import io.jangada.server.etcd.state.ServingState;
+import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.util.AsciiString;
 
-import java.time.Duration;
 import java.util.function.Consumer;
 
 /**
@@ -20,47 +28,47 @@ import java.util.function.Consumer;
  * status. One that has to wait is the last of its method, and continues with the next method.
  */
 public final class CallChecks {
+    private static final System.Logger LOG = System.getLogger(CallChecks.class.getName());
+
     /** A stream that has no renewal due yet must still leave in time for the next one. */
     private static final long FIRST_RENEWAL_MILLIS = 250;
 
-    private final RequestExecutor executor;
     private final Replica replica;
-    private final ReadinessGate readiness;
+    private final StandbyErrors standby;
+    private final LocalFallback fallback;
+    private final HeldCalls heldCalls;
     private final OpenCallMonitor openCalls;
-    private final RequireLeaderGate requireLeader;
-    private final AdminBarrier adminBarrier;
     private final Authenticator authenticator;
     private final MethodPermissions permissions;
     private final UserRateLimiter rateLimiter;
-    private final ReplayGate replay;
     private final boolean patroniDiscovery;
-    private final Consumer<ServiceCall> countActivity;
+    private final ActivitySampler activity;
+
+    /** Whether a call without a token has no user, and needs none while authentication is off. */
+    private final boolean servesAnonymousCalls;
 
     /**
      * @param patroniDiscovery whether Patroni's request for the member list needs no login
-     * @param countActivity sees each call whose user is known, even if its rate or its role refuses
-     *     it
+     * @param activity counts each call whose user is known, even if its rate or its role refuses it
      */
     public CallChecks(
             RequestExecutor executor,
-            Duration electionTimeout,
             Authenticator authenticator,
             MethodPermissions permissions,
             UserRateLimiter rateLimiter,
             boolean patroniDiscovery,
-            Consumer<ServiceCall> countActivity) {
-        this.executor = executor;
+            ActivitySampler activity) {
         this.replica = executor.replica();
+        this.standby = executor.standby;
+        this.fallback = new LocalFallback(replica);
+        this.heldCalls = new HeldCalls(replica, fallback);
         this.openCalls = new OpenCallMonitor(replica);
-        this.readiness = new ReadinessGate(replica, openCalls);
-        this.requireLeader = new RequireLeaderGate(replica, electionTimeout);
-        this.adminBarrier = new AdminBarrier(replica);
         this.authenticator = authenticator;
         this.permissions = permissions;
         this.rateLimiter = rateLimiter;
-        this.replay = new ReplayGate(replica, authenticator.auth());
         this.patroniDiscovery = patroniDiscovery;
-        this.countActivity = countActivity;
+        this.activity = activity;
+        this.servesAnonymousCalls = !permissions.strict() && !authenticator.certificateAuth();
         authenticator.tokens().setRevocationListener(openCalls::abortRevoked);
     }
 
@@ -69,28 +77,40 @@ public final class CallChecks {
      *
      * @param observe sees each call first, so that metrics and logs include the refused ones
      */
-    public ServiceMethod guard(ServiceMethod method, Consumer<ServiceCall> observe) {
+    public ServiceMethod guard(ServiceMethod method, Consumer<? super ServiceCall> observe) {
         MethodRules rules = MethodRules.of(method.descriptor());
         return method.withChecks(call -> {
             observe.accept(call);
-            checkHeaders(call, isPatroniDiscovery(call, rules) ? rules.withoutLogin() : rules);
+            call.startDeadline();
+            if (concernsNoCheck(call.headers(), rules)) {
+                CallActivity.count(activity, call);
+                call.serve();
+            } else {
+                checkHeaders(call, rules);
+            }
         });
     }
 
-    /**
-     * An older Patroni asks for the members before it logs in, and later with a token that it does
-     * not renew for this call. The service gives it only their client URLs.
-     */
-    private boolean isPatroniDiscovery(ServiceCall call, MethodRules rules) {
-        return patroniDiscovery
-                && rules.name().equals(MethodRules.MEMBER_LIST)
-                && call.clientKind() == ClientKind.PATRONI;
+    /** Whether an ordinary call names no user and no session, and the member takes any write. */
+    private boolean concernsNoCheck(Http2Headers headers, MethodRules rules) {
+        return rules.isOrdinary
+                && servesAnonymousCalls
+                && replica.serving().takesAnyWrite()
+                && !headers.contains(RequestHeaders.TOKEN)
+                && !headers.contains(RequestHeaders.AUTHORIZATION)
+                && !SessionHeaderParser.arePresent(headers);
     }
 
     private void checkHeaders(ServiceCall call, MethodRules rules) {
-        call.startDeadline();
         SessionCheck.check(call, rules);
-        if (mayRefuseRenewalOfGoClient(call, rules)) {
+        if (rules.kind == Kind.MEMBER_LIST
+                && patroniDiscovery
+                && call.clientKind() == ClientKind.PATRONI) {
+            // An older Patroni asks for the members before it logs in, and later with a token that
+            // it does not renew for this call. The service gives it only their client URLs.
+            checkReadiness(
+                    call, new MethodRules(call.method().descriptor(), /* needsLogin= */ false));
+        } else if (mayRefuseRenewalOfGoClient(call, rules)) {
             call.awaitRequest(() -> checkReadiness(call, rules), FIRST_RENEWAL_MILLIS);
         } else {
             checkReadiness(call, rules);
@@ -99,50 +119,116 @@ public final class CallChecks {
 
     /** If the status arrives before that client has sent, it reports EOF and does not retry. */
     private boolean mayRefuseRenewalOfGoClient(ServiceCall call, MethodRules rules) {
-        return rules.takesStream()
-                && rules.name().equals(ClientSteering.KEEP_ALIVE)
+        return rules.takesStream
+                && rules.kind == Kind.KEEP_ALIVE
                 && call.clientKind() == ClientKind.GO
-                && (!replica.readiness().current().isReady() || replica.standby().isActive());
+                && (!replica.serving().isReady() || replica.isStandby());
     }
 
     private void checkReadiness(ServiceCall call, MethodRules rules) {
         // Before the leader's check, because clients end a watch for good when they hear "no
         // leader".
-        if (replica.readiness().current().isReady()) {
-            checkMember(call, rules);
+        ServingState state = replica.serving();
+        if (state.isReady()) {
+            checkMember(call, rules, state);
         } else {
-            readiness.hold(call, rules, () -> checkMember(call, rules));
+            heldCalls.hold(call, rules, state, () -> checkMember(call, rules, replica.serving()));
         }
     }
 
-    private void checkMember(ServiceCall call, MethodRules rules) {
-        if (rules.isMonitored()) {
-            openCalls.watch(call, rules);
+    private void checkMember(ServiceCall call, MethodRules rules, ServingState state) {
+        if (rules.isMonitored) {
+            openCalls.watch(call, rules, state);
         }
-        requireLeader.check(call, rules);
-        if (!rules.isServedByLearner() && executor.isLearner()) {
+        if (!state.hasLeader() && requiresLeader(call, rules)) {
+            throw EtcdError.NO_LEADER.exception();
+        }
+        if (rules.waitsForEvents && requiresLeader(call, rules)) {
+            openCalls.abortWithoutLeader(call, state.electionTimeoutNanos());
+        }
+        if (!rules.isServedByLearner && state.isLearner()) {
             throw EtcdError.NOT_FOR_LEARNERS.exception();
         }
-        if (rules.isAdministrative()) {
-            adminBarrier.hold(call, () -> authenticate(call, rules));
-        } else if (rules.showsStatus() && permissions.statusRequiresLogin()) {
-            replay.hold(call, () -> authenticate(call, rules));
+        if (rules.isAdministrative) {
+            // The read begins when the request is complete, since a client can delay that at will.
+            call.awaitRequest(() -> authenticateAfterRead(call, rules));
+        } else if (rules.showsStatus && permissions.statusRequiresLogin()) {
+            heldCalls.holdDuringReplay(call, () -> authenticate(call, rules), 0);
         } else {
             authenticate(call, rules);
         }
     }
 
+    /**
+     * Returns whether the call has etcd's require-leader option. The Go client logs in before each
+     * stream, with that stream's metadata, but only the stream can tell its application that there
+     * is no leader.
+     */
+    static boolean requiresLeader(CallContext call, MethodRules rules) {
+        AsciiString option = RequestHeaders.value(call.headers(), RequestHeaders.HAS_LEADER);
+        return option != null
+                && option.contentEquals("true")
+                && !(rules.kind == Kind.LOGIN && call.clientKind() == ClientKind.GO);
+    }
+
+    /**
+     * A member that lags or is cut off may not know yet that authentication was enabled, a role
+     * revoked or a password changed. Without a quorum, a {@link LocalBackup} and a hash go on with
+     * the users of this store.
+     *
+     * <p>Reads and writes of keys need no such read: they are authorized by the state that they
+     * read or change, which refuses a token that was checked against older users and roles.
+     */
+    private void authenticateAfterRead(ServiceCall call, MethodRules rules) {
+        Consumer<ReadOutcome> onRead =
+                outcome ->
+                        resume(
+                                call,
+                                () -> {
+                                    if (outcome instanceof ReadOutcome.Refused(Reason reason)) {
+                                        throw EtcdError.of(reason).exception();
+                                    }
+                                    authenticate(call, rules);
+                                });
+        if (rules.isBackupOrHash()) {
+            fallback.readOrFallBack(
+                    rules.kind,
+                    call,
+                    onRead,
+                    () -> resume(call, () -> authenticateLocally(call, rules)));
+        } else {
+            call.submitToNode(() -> replica.read(onRead));
+        }
+    }
+
+    private void authenticateLocally(ServiceCall call, MethodRules rules) {
+        boolean backup = rules.kind == Kind.BACKUP;
+        if (backup && !LocalBackup.isRequested(call)) {
+            throw LocalBackup.refusal("this member reaches no quorum").asRuntimeException();
+        }
+        LOG.log(
+                System.Logger.Level.WARNING,
+                "this member reaches no quorum, and handles a request for a %s with its own store at revision %s; the data may be stale"
+                        .formatted(backup ? "backup" : "hash", replica.store().revision()));
+        authenticate(call, rules);
+    }
+
+    /** Continues the checks on the call's event loop. Any thread may call this. */
+    private static void resume(ServiceCall call, Runnable step) {
+        call.execute(() -> call.run(step));
+    }
+
     private void authenticate(ServiceCall call, MethodRules rules) {
-        if (call.clientKind() == ClientKind.PATRONI
-                && rules.name().equals(ClientSteering.KEEP_ALIVE)
+        if (rules.kind == Kind.KEEP_ALIVE
+                && call.clientKind() == ClientKind.PATRONI
                 && authenticator.lacksLogin(call)) {
-            executor.standby.checkRenewalOfPatroni(call);
+            standby.checkRenewalOfPatroni(call);
         }
         Authenticator.AfterRead recheck = authenticator.identify(call, rules);
         if (recheck != null) {
             authorizeAfterRead(call, rules, recheck);
         } else if (permissions.isLockedDown(rules)
-                && !rules.isAlwaysServed()
+                && !rules.isAlwaysServed
                 && !call.caller().name().equals(AuthStore.ROOT)) {
             // Another member may just have enabled authentication.
             authorizeAfterRead(call, rules, _ -> {});
@@ -153,22 +239,25 @@ public final class CallChecks {
 
     private void authorizeAfterRead(
             ServiceCall call, MethodRules rules, Authenticator.AfterRead recheck) {
-        Consumer<ReadOutcome> resume =
-                outcome ->
-                        call.execute(() ->
-                                call.run(() -> {
+        call.submitToNode(() ->
+                replica.read(outcome ->
+                        resume(
+                                call,
+                                () -> {
                                     recheck.check(outcome);
                                     authorize(call, rules);
-                                }));
-        call.submitToNode(() -> replica.read(resume));
+                                })));
     }
 
     private void authorize(ServiceCall call, MethodRules rules) {
         Caller caller = call.caller();
-        countActivity.accept(call);
+        CallActivity.count(activity, call);
         permissions.check(caller, rules);
-        executor.standby.check(rules.name(), call);
-        if (rules.isMonitored()) {
+        ServingState state = replica.serving();
+        if (state.isReadOnly()) {
+            standby.check(state, rules, call);
+        }
+        if (rules.isMonitored) {
             authenticator.bindToLogin(call);
         }
         if (rateLimiter.limits(caller.name())) {

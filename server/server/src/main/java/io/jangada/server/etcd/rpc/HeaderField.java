@@ -7,7 +7,8 @@ import io.jangada.frontend.encoding.FieldWriter;
 import io.jangada.frontend.encoding.MessagePart;
 
 /** The header of a response. The field has the same name and number in all of etcd's responses. */
-public record HeaderField(ResponseHeader header) implements MessagePart {
+public record HeaderField(long clusterId, long memberId, long revision, long raftTerm)
+        implements MessagePart {
     private static final Field HEADER =
             new Field(RangeResponse.getDescriptor(), RangeResponse.HEADER_FIELD_NUMBER);
     private static final Field CLUSTER_ID = fieldOfHeader(ResponseHeader.CLUSTER_ID_FIELD_NUMBER);
@@ -19,18 +20,33 @@ public record HeaderField(ResponseHeader header) implements MessagePart {
         return new Field(ResponseHeader.getDescriptor(), number);
     }
 
+    public static HeaderField of(ResponseHeader header) {
+        return new HeaderField(
+                header.getClusterId(),
+                header.getMemberId(),
+                header.getRevision(),
+                header.getRaftTerm());
+    }
+
+    private int contentBytes() {
+        return CLUSTER_ID.sizeOfNumber(clusterId)
+                + MEMBER_ID.sizeOfNumber(memberId)
+                + REVISION.sizeOfNumber(revision)
+                + RAFT_TERM.sizeOfNumber(raftTerm);
+    }
+
     @Override
     public long bytes() {
-        return HEADER.sizeOfMessage(header.getSerializedSize());
+        return HEADER.sizeOfMessage(contentBytes());
     }
 
     @Override
     public void writeTo(FieldWriter out) {
-        out.beginMessage(HEADER, header.getSerializedSize());
-        out.writeNumber(CLUSTER_ID, header.getClusterId());
-        out.writeNumber(MEMBER_ID, header.getMemberId());
-        out.writeNumber(REVISION, header.getRevision());
-        out.writeNumber(RAFT_TERM, header.getRaftTerm());
+        out.beginMessage(HEADER, contentBytes());
+        out.writeNumber(CLUSTER_ID, clusterId);
+        out.writeNumber(MEMBER_ID, memberId);
+        out.writeNumber(REVISION, revision);
+        out.writeNumber(RAFT_TERM, raftTerm);
         out.endMessage(HEADER);
     }
 }

@@ -5,10 +5,10 @@ import io.jangada.frontend.call.ClientKind;
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.Readiness;
 import io.jangada.node.Readiness.Cause;
+import io.jangada.server.etcd.rpc.MethodRules.Kind;
 import io.jangada.server.etcd.state.Replica;
-import io.jangada.server.etcd.state.ServerReadiness;
+import io.jangada.server.etcd.state.ServingState;
 
-import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -19,51 +19,37 @@ import java.util.function.Consumer;
  * linearizable read. The recovery from a lost quorum begins with these calls. Thread-safe.
  */
 public final class LocalFallback {
-    public static final String LOGIN = "etcdserverpb.Auth/Authenticate";
-    static final String BACKUP = "etcdserverpb.Maintenance/Snapshot";
-
-    private static final Set<String> STORE_READS =
-            Set.of(BACKUP, "etcdserverpb.Maintenance/Hash", "etcdserverpb.Maintenance/HashKV");
-
     private static final long POLL_MILLIS = 50;
 
     private static final Readiness AWAITS_QUORUM =
             Readiness.notReady(Cause.NO_LEADER, "this member may yet reach a quorum");
 
     private final Replica replica;
-    private final ServerReadiness readiness;
 
     public LocalFallback(Replica replica) {
         this.replica = replica;
-        this.readiness = replica.readiness();
-    }
-
-    static boolean isBackupOrHash(String method) {
-        return STORE_READS.contains(method);
     }
 
     /**
      * Returns whether the call can be served locally, and loads the store if only that is missing.
      */
-    Readiness prepare(String method, CallContext call) {
+    Readiness prepare(Kind kind, CallContext call) {
+        ServingState state = replica.serving();
+        // A member that keeps lost entries never reaches a quorum again, and its store has to be
+        // saved.
+        boolean isCutOff = state.isQuorumLost() || replica.node().bootGuard().divergence() != null;
         boolean due =
-                method.equals(LOGIN) ? isLoginDue(call) : isBackupOrHash(method) && isCutOff();
-        return due ? readiness.loadLocalState() : AWAITS_QUORUM;
-    }
-
-    /**
-     * A member that keeps lost entries never reaches a quorum again, and its store has to be saved.
-     */
-    private boolean isCutOff() {
-        return readiness.isQuorumLost() || replica.node().bootGuard().divergence() != null;
-    }
-
-    /** etcdctl logs in even for a status, and gives the login only two seconds. */
-    private boolean isLoginDue(CallContext call) {
-        return isCutOff()
-                || (!replica.hasCaughtUp()
-                        && replica.leader() == null
-                        && call.clientKind() == ClientKind.GO);
+                switch (kind) {
+                    case BACKUP, HASH -> isCutOff;
+                    // etcdctl logs in even for a status, and gives the login only two seconds.
+                    case LOGIN ->
+                            isCutOff
+                                    || (!state.hasCaughtUp()
+                                            && !state.hasLeader()
+                                            && call.clientKind() == ClientKind.GO);
+                    default -> false;
+                };
+        return due ? replica.node().loadLocalState() : AWAITS_QUORUM;
     }
 
     /**
@@ -71,15 +57,15 @@ public final class LocalFallback {
      * callbacks runs, on any thread.
      */
     public void readOrFallBack(
-            String method, CallContext call, Consumer<ReadOutcome> onRead, Runnable onLocal) {
-        if (prepare(method, call).isReady()) {
+            Kind kind, CallContext call, Consumer<ReadOutcome> onRead, Runnable onLocal) {
+        if (prepare(kind, call).isReady()) {
             onLocal.run();
             return;
         }
         AtomicBoolean decided = new AtomicBoolean();
         Runnable poll =
                 () -> {
-                    if (prepare(method, call).isReady() && !decided.getAndSet(true)) {
+                    if (prepare(kind, call).isReady() && !decided.getAndSet(true)) {
                         onLocal.run();
                     }
                 };

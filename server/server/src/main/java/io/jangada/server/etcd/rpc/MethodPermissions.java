@@ -25,7 +25,7 @@ public record MethodPermissions(
         BooleanSupplier caughtUp) {
     /** Throws the call's status if {@code caller} may not make it. */
     void check(Caller caller, MethodRules rules) {
-        if (statusRequiresLogin && rules.showsStatus()) {
+        if (statusRequiresLogin && rules.showsStatus) {
             checkLogin(caller);
         }
         EtcdError refusal = checkRoot(caller, rules);
@@ -36,7 +36,7 @@ public record MethodPermissions(
 
     /** Only calls that are always served get here before the member has loaded its users. */
     private boolean knowsUsers(MethodRules rules) {
-        return caughtUp.getAsBoolean() || !rules.isAlwaysServed();
+        return caughtUp.getAsBoolean() || !rules.isAlwaysServed;
     }
 
     private void checkLogin(Caller caller) {
@@ -51,14 +51,14 @@ public record MethodPermissions(
 
     /** Returns whether the call is only for root because authentication is not enabled yet. */
     boolean isLockedDown(MethodRules rules) {
-        return strict && !auth.get().isEnabled() && !rules.isHealth();
+        return strict && !auth.get().isEnabled() && !rules.isHealth;
     }
 
     private @Nullable EtcdError checkRoot(Caller caller, MethodRules rules) {
         if (isLockedDown(rules)) {
             return caller.name().equals(AuthStore.ROOT) ? null : EtcdError.PERMISSION_DENIED;
         }
-        Refusal refusal = rules.isRootOnly() ? auth.get().checkRoot(caller) : null;
+        Refusal refusal = rules.isRootOnly ? auth.get().checkRoot(caller) : null;
         return refusal == null ? null : EtcdError.of(refusal);
     }
 }

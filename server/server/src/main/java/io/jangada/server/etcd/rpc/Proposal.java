@@ -29,125 +29,151 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 
 /**
- * Proposes one log entry for a call, and hands the outcome to its listener: a result as it is, and
- * anything else as the error for the client. Used by one thread at a time.
+ * One log entry of a call, from its proposal to its outcome. It reaches the node, and comes back to
+ * the call's event loop, in a batch with the other writes of that loop. A subclass responds. Used
+ * by one thread at a time.
  */
-final class Proposal extends ProposalQueue.Write implements ProposalCompletion<Result>, Runnable {
+public abstract class Proposal extends ProposalQueue.Write
+        implements ProposalCompletion<Result>, Runnable {
+    /** A full batch leaves at once, so that the node works while a long pass goes on. */
+    private static final int BATCH_MAX = 64;
 
+    /** The writes of one event loop, on their way to the node and back. */
+    record Queues(LoopQueue<Proposal> unsubmitted, LoopQueue<Proposal> completed) {}
+
+    protected final RequestExecutor executor;
+    protected final CallContext call;
     private final Replica replica;
-    private final ProposalQueue<Proposal> queue;
-    private final WriteBatcher<Proposal> batcher;
-    private final StateMemory state;
-    private final CallContext call;
-    private final WriteListener listener;
+    private final Queues queues;
 
     // The state at the start, which explains a failure.
     private final long startNanos = System.nanoTime();
     private final Status before;
 
+    private Bytes command = Bytes.EMPTY;
+    private int entryBytes;
+    private @Nullable SessionRequest session;
+
     /** Why this attempt has asked its session to record {@link Refusal#NO_SPACE}. */
     private io.grpc.@Nullable Status shortage;
 
-    // What is proposed, and the memory that it holds until its outcome.
-    private @Nullable SessionRequest session;
-    private Bytes command = Bytes.EMPTY;
-    private int entryBytes;
-    private Growth growth = Growth.NONE;
-    private Growth sessionRecord = Growth.NONE;
+    // The memory that the proposal holds until its outcome.
+    private @Nullable Growth growth;
+    private @Nullable Growth sessionRecord;
     private @Nullable Runnable unpin;
 
     private @Nullable SessionOutcome<Result> outcome;
 
-    Proposal(RequestExecutor executor, CallContext call, WriteListener listener) {
-        this.replica = executor.replica();
-        this.queue = executor.proposals;
-        this.batcher = executor.writeBatcherOf(call);
-        this.state = executor.stateMemory();
+    protected Proposal(RequestExecutor executor, CallContext call) {
+        this.executor = executor;
         this.call = call;
-        this.listener = listener;
+        this.replica = executor.replica();
+        this.queues = executor.writeQueuesOf(call.eventLoop());
         this.before = replica.publishedStatus();
     }
 
-    CallContext call() {
-        return call;
+    /** Sees the result first and may replace it. The apply thread calls this, so it is short. */
+    protected Result.Answer admit(Result.Answer result) {
+        return result;
     }
 
+    /** Runs on the event loop, where no call is current, even if the call has ended. */
+    protected abstract void onApplied(long index, Result.Answer result);
+
+    /** Like {@link #onApplied}, with the error for the client. */
+    protected abstract void onError(Throwable error);
+
     /** Ends the call without effect. A follower with a full disk redirects etcd's clients. */
-    void fail(EtcdError error) {
+    final void fail(EtcdError error) {
         boolean tryElsewhere =
                 error == EtcdError.NO_SPACE
                         && call.clientKind().isBalancedByGrpc()
-                        && replica.readiness().isFullFollower();
-        listener.onError((tryElsewhere ? EtcdError.BEHIND : error).exception());
+                        && replica.node().isFullAlone();
+        onError((tryElsewhere ? EtcdError.BEHIND : error).exception());
     }
 
-    void fail(io.grpc.Status status) {
-        listener.onError(status.asRuntimeException());
+    final void fail(io.grpc.Status status) {
+        onError(status.asRuntimeException());
     }
 
-    /** Proposes {@code entry}, in the call's session if it has one. */
-    void submit(Caller caller, Bytes entry, StateDemand demand) {
+    /**
+     * Proposes {@code entry}, in the call's session if it has one.
+     *
+     * @param stateBytes the most that it adds to the state on the heap, apart from its session's
+     *     record of it
+     */
+    final void submit(Caller caller, Bytes entry, Use use, long stateBytes) {
         SessionRequest request = SessionRequest.attachedTo(call);
         if (request == null) {
-            submitWithoutSession(entry, demand);
-        } else if (tryGrow(demand)) {
-            submitInSession(request, caller, entry);
-        } else if (demand.use() == Use.RESPONSES
-                && state.mayFitSoon(demand.use(), demand.bytes())) {
-            // Most responses take far less than is reserved for them.
-            listener.onError(SessionErrors.busy(state.describeShortage(Use.RESPONSES)));
-        } else {
-            refuse(caller, shortageOf(demand));
+            submitWithoutSession(entry, use, stateBytes);
+            return;
         }
+        StateMemory state = executor.stateMemory();
+        growth = state.tryGrow(use, stateBytes);
+        if (growth != null) {
+            submitInSession(request, caller, entry);
+        } else if (use == Use.RESPONSES && state.mayFitSoon(use, stateBytes)) {
+            // Most responses take far less than is reserved for them.
+            onError(SessionErrors.busy(state.describeShortage(use)));
+        } else {
+            refuse(caller, shortageOf(use));
+        }
+    }
+
+    /** Has the call's session record {@code refusal}, unless an earlier attempt was applied. */
+    final void submitRefusal(Caller caller, Refusal refusal) {
+        submit(caller, RejectedRequest.encode(refusal), Use.SESSIONS, 0);
     }
 
     private void submitInSession(SessionRequest request, Caller caller, Bytes entry) {
-        Growth record = state.tryGrow(Use.SESSIONS, StateCosts.ofRequest(request.id()));
-        if (record == null) {
-            growth.close();
-            listener.onError(SessionErrors.busy(state.describeShortage(Use.SESSIONS)));
+        StateMemory state = executor.stateMemory();
+        sessionRecord = state.tryGrow(Use.SESSIONS, StateCosts.ofRequest(request.id()));
+        if (sessionRecord == null) {
+            Objects.requireNonNull(growth).close();
+            onError(SessionErrors.busy(state.describeShortage(Use.SESSIONS)));
             return;
         }
-        sessionRecord = record;
         session = request;
-        command = SessionCommand.Request.of(request.id(), entry, request.identity(caller)).encode();
-        enqueue(entry);
+        enqueue(
+                SessionCommand.Request.of(request.id(), entry, request.identity(caller)).encode(),
+                entry.size());
     }
 
-    void submitWithoutSession(Bytes entry, StateDemand demand) {
-        if (tryGrow(demand)) {
-            command = entry;
-            enqueue(entry);
+    final void submitWithoutSession(Bytes entry, Use use, long stateBytes) {
+        growth = executor.stateMemory().tryGrow(use, stateBytes);
+        if (growth != null) {
+            enqueue(entry, entry.size());
         } else {
-            fail(shortageOf(demand));
+            fail(shortageOf(use));
         }
     }
 
-    private boolean tryGrow(StateDemand demand) {
-        Growth granted = state.tryGrow(demand.use(), demand.bytes());
-        growth = granted == null ? Growth.NONE : granted;
-        return granted != null;
-    }
-
-    private void enqueue(Bytes entry) {
-        if (replica.isTooLarge(entry)) {
+    /**
+     * Proposes a command that has passed its checks.
+     *
+     * @param bytes its size without a session's header
+     */
+    protected final void enqueue(Bytes encoded, int bytes) {
+        if (bytes > replica.commandBytesMax()) {
             end(Reason.TOO_LARGE);
             return;
         }
-        entryBytes = entry.size();
-        if (entryBytes > CallMemory.INCLUDED_BYTES) {
+        command = encoded;
+        entryBytes = bytes;
+        if (bytes > CallMemory.INCLUDED_BYTES) {
             // A proposal stays pending when its client cancels the call.
             unpin = call.memory().pinRequest();
         }
         call.enter(Phase.QUEUE);
-        batcher.submit(this);
+        queues.unsubmitted().submit(this, BATCH_MAX);
     }
 
-    /** Makes one attempt for each of {@code proposals}. */
-    static void attempt(Replica replica, List<Proposal> proposals) {
+    /** Makes one attempt for each of {@code proposals}, which belong to one member. */
+    static void attempt(List<Proposal> proposals) {
         List<PendingProposal<Result>> batch = new ArrayList<>(proposals.size());
         for (Proposal each : proposals) {
             batch.add(
@@ -158,49 +184,51 @@ final class Proposal extends ProposalQueue.Write implements ProposalCompletion<R
                             each.call.timer(),
                             each));
         }
-        replica.submit(batch);
+        if (!batch.isEmpty()) {
+            proposals.getFirst().replica.node().submit(batch);
+        }
     }
 
     /**
      * Ends a write that this member has no memory for, unless it is the retry of an applied one.
      */
-    void refuse(Caller caller, io.grpc.Status error) {
+    final void refuse(Caller caller, io.grpc.Status error) {
         if (SessionRequest.attachedTo(call) == null) {
             fail(error);
         } else {
             shortage = error;
-            submit(caller, RejectedRequest.encode(Refusal.NO_SPACE), StateDemand.NONE);
+            submitRefusal(caller, Refusal.NO_SPACE);
         }
     }
 
     @Override
-    protected void refuse() {
+    protected final void refuse() {
         end(Reason.BUSY);
     }
 
-    private io.grpc.Status shortageOf(StateDemand demand) {
+    private io.grpc.Status shortageOf(Use use) {
         return io.grpc.Status.RESOURCE_EXHAUSTED.withDescription(
-                "etcdserver: " + state.describeShortage(demand.use()));
+                "etcdserver: " + executor.stateMemory().describeShortage(use));
     }
 
     @Override
-    protected CallMemory memory() {
+    protected final CallMemory memory() {
         return call.memory();
     }
 
     @Override
-    protected ScheduledExecutorService eventLoop() {
+    protected final ScheduledExecutorService eventLoop() {
         return call.eventLoop();
     }
 
     @Override
-    public boolean complete(ProposalReply<Result> reply) {
+    public final boolean complete(ProposalReply<Result> reply) {
         SessionOutcome<Result> answer = ((ProposalReply.Answered<Result>) reply).outcome();
         try {
             boolean busy =
                     answer instanceof SessionOutcome.Failed<Result>(Reason why)
                             && why == Reason.BUSY;
-            if (!busy || !queue.tryWaitAgain(this)) {
+            if (!busy || !executor.proposals.tryWaitAgain(this)) {
                 finish(answer);
             }
         } catch (RuntimeException | VirtualMachineError fault) {
@@ -210,9 +238,16 @@ final class Proposal extends ProposalQueue.Write implements ProposalCompletion<R
         return true;
     }
 
+    /** Never throws, because the node's threads call it. */
     @Override
-    public void flush() {
-        batcher.flushCompleted();
+    public final void flush() {
+        try {
+            queues.completed().flush();
+        } catch (RejectedExecutionException _) {
+            // The event loop has ended, and its calls with it.
+        } catch (RuntimeException | OutOfMemoryError fault) {
+            var _ = CallContext.logFailure(fault);
+        }
     }
 
     private void end(Reason why) {
@@ -220,63 +255,79 @@ final class Proposal extends ProposalQueue.Write implements ProposalCompletion<R
         flush();
     }
 
+    @SuppressWarnings("ReferenceEquality") // equals would compare every pair of the result.
     private void finish(SessionOutcome<Result> answer) {
-        growth.close();
-        sessionRecord.close();
-        if (unpin != null) {
-            unpin.run();
+        if (growth != null || unpin != null) {
+            releaseMemory();
         }
         command = Bytes.EMPTY; // Its memory is no longer reserved.
-        outcome = admit(answer);
-        call.enter(Phase.QUEUE);
-        batcher.addCompleted(this);
-    }
-
-    @SuppressWarnings("ReferenceEquality") // equals would compare every pair of the result.
-    private SessionOutcome<Result> admit(SessionOutcome<Result> answer) {
+        outcome = answer;
         if (answer
                 instanceof
                 SessionOutcome.Applied<Result>(
                         long index,
                         Result.Answer result,
                         boolean repeated)) {
-            Result.Answer admitted = listener.admit(result);
-            return admitted == result
-                    ? answer
-                    : new SessionOutcome.Applied<>(index, admitted, repeated);
+            Result.Answer admitted = admit(result);
+            if (admitted != result) {
+                outcome = new SessionOutcome.Applied<>(index, admitted, repeated);
+            }
         }
-        return answer;
+        call.enter(Phase.QUEUE);
+        var _ = queues.completed().add(this);
+    }
+
+    private void releaseMemory() {
+        if (growth != null) {
+            growth.close();
+        }
+        if (sessionRecord != null) {
+            sessionRecord.close();
+        }
+        if (unpin != null) {
+            unpin.run();
+        }
     }
 
     /** Responds on the event loop. */
     @Override
-    public void run() {
+    public final void run() {
         call.enter(Phase.APPLY);
-        call.runInContext(this::respond);
+        if (session == null
+                && outcome
+                        instanceof
+                        SessionOutcome.Applied<Result>(
+                                long index,
+                                Result.Answer result,
+                                boolean _)) {
+            onApplied(index, result);
+        } else {
+            report(Objects.requireNonNull(outcome));
+        }
     }
 
-    private void respond() {
-        switch (Objects.requireNonNull(outcome)) {
+    /** Reports a failure, a refusal, or the outcome of a request in a session. */
+    private void report(SessionOutcome<Result> answer) {
+        switch (answer) {
             case SessionOutcome.Applied<Result>(long index, Result result, boolean _) ->
-                    respond(index, result);
+                    report(index, result);
             case SessionOutcome.ResponseUnavailable<Result> lost when lost.summary().isEmpty() ->
-                    listener.onError(SessionErrors.outcomeLost());
+                    onError(SessionErrors.outcomeLost());
             case SessionOutcome.ResponseUnavailable<Result>(long index, Bytes summary) ->
-                    respond(index, DatabaseResultCodec.INSTANCE.decode(summary));
-            case SessionOutcome.Rejected<Result>(var error) ->
-                    listener.onError(SessionErrors.of(error));
+                    report(index, DatabaseResultCodec.INSTANCE.decode(summary));
+            case SessionOutcome.Rejected<Result>(var error) -> onError(SessionErrors.of(error));
             case SessionOutcome.Failed<Result>(Reason reason) -> fail(errorFor(reason));
         }
     }
 
-    private void respond(long index, Result result) {
+    private void report(long index, Result result) {
         if (!(result instanceof Result.Answer answer)) {
             reportRefusal((Refusal) result);
         } else if (session != null && DatabaseResultCodec.isWithoutResponse(answer)) {
             call.reportResult(answer);
-            listener.onError(session.responseUnavailable(answer));
+            onError(session.responseUnavailable(answer));
         } else {
-            listener.onApplied(index, answer);
+            onApplied(index, answer);
         }
     }
 
@@ -284,9 +335,9 @@ final class Proposal extends ProposalQueue.Write implements ProposalCompletion<R
         if (session == null) {
             fail(EtcdError.of(refusal));
         } else if (refusal == Refusal.NO_SPACE && shortage != null) {
-            listener.onError(shortage.asRuntimeException(SessionRequest.recordedTrailers()));
+            onError(shortage.asRuntimeException(SessionRequest.recordedTrailers()));
         } else {
-            listener.onError(SessionErrors.recorded(refusal));
+            onError(SessionErrors.recorded(refusal));
         }
     }
 

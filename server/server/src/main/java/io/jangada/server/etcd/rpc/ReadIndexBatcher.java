@@ -33,7 +33,13 @@ final class ReadIndexBatcher {
     /** Each event loop has its own, so that a busy one cannot delay the reads of another. */
     private final Map<Executor, LoopQueue<Read>> queues = new ConcurrentHashMap<>();
 
-    private record Read(@Nullable PhaseListener listener, Consumer<ReadOutcome> callback) {}
+    /** One read of a batch. */
+    interface Read {
+        /** Returns what follows the read through the phases of its batch. */
+        @Nullable PhaseListener listener();
+
+        void complete(ReadOutcome outcome);
+    }
 
     /**
      * @param requester requests a read index, and calls its argument with the outcome
@@ -44,16 +50,11 @@ final class ReadIndexBatcher {
         this.pendingMax = pendingMax;
     }
 
-    /**
-     * Calls {@code callback} once, in a later task of {@code eventLoop}.
-     *
-     * @param listener follows the read through the phases of its batch
-     */
-    void read(
-            Executor eventLoop, @Nullable PhaseListener listener, Consumer<ReadOutcome> callback) {
+    /** Completes {@code read} once, in a later task of {@code eventLoop}. */
+    void read(Executor eventLoop, Read read) {
         if (pending.incrementAndGet() > pendingMax) {
             pending.decrementAndGet();
-            eventLoop.execute(() -> callback.accept(new ReadOutcome.Refused(Reason.BUSY)));
+            eventLoop.execute(() -> read.complete(new ReadOutcome.Refused(Reason.BUSY)));
             return;
         }
         LoopQueue<Read> queue = queues.get(eventLoop);
@@ -63,8 +64,7 @@ final class ReadIndexBatcher {
                             eventLoop,
                             loop -> new LoopQueue<>(loop, reads -> request(loop, reads)));
         }
-        var _ = queue.add(new Read(listener, callback));
-        queue.flush();
+        queue.submit(read, Integer.MAX_VALUE);
     }
 
     private void request(Executor eventLoop, List<Read> reads) {
@@ -75,7 +75,7 @@ final class ReadIndexBatcher {
                     eventLoop.execute(() -> complete(reads, outcome));
                 };
         for (Read read : reads) {
-            if (read.listener != null) {
+            if (read.listener() != null) {
                 PhaseListeners.attach(
                         phase -> enter(reads, phase), () -> requester.accept(handBack));
                 return;
@@ -86,8 +86,9 @@ final class ReadIndexBatcher {
 
     private static void enter(List<Read> reads, Phase phase) {
         for (Read read : reads) {
-            if (read.listener != null) {
-                read.listener.enter(phase);
+            PhaseListener listener = read.listener();
+            if (listener != null) {
+                listener.enter(phase);
             }
         }
     }
@@ -95,7 +96,7 @@ final class ReadIndexBatcher {
     private static void complete(List<Read> reads, ReadOutcome outcome) {
         for (Read read : reads) {
             try {
-                read.callback.accept(outcome);
+                read.complete(outcome);
             } catch (RuntimeException | OutOfMemoryError fault) {
                 // The other reads belong to other calls.
                 var _ = CallContext.logFailure(fault);

@@ -8,6 +8,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.jangada.api.etcdserverpb.ResponseHeader;
+import io.jangada.database.Commands;
 import io.jangada.frontend.admission.ProposalQueue;
 import io.jangada.frontend.call.CallContext;
 import io.jangada.frontend.call.ServiceCall;
@@ -19,6 +20,7 @@ import io.jangada.kv.Command;
 import io.jangada.kv.LeaseGrant;
 import io.jangada.kv.LeaseRevoke;
 import io.jangada.kv.LostRevisions;
+import io.jangada.kv.Operation;
 import io.jangada.kv.Put;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.RequestValidator;
@@ -29,15 +31,13 @@ import io.jangada.kv.auth.Authorizer;
 import io.jangada.kv.auth.Caller;
 import io.jangada.kv.internal.disk.StoredPairs;
 import io.jangada.kv.store.Store;
-import io.jangada.node.ReadOutcome;
-import io.jangada.node.Reason;
-import io.jangada.node.internal.timing.Phase;
 import io.jangada.raft.Bytes;
 import io.jangada.server.etcd.state.AuthTokens;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.RejectedRequest;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.etcd.state.ResultMemory;
+import io.jangada.server.etcd.state.ServingState;
 import io.jangada.server.etcd.state.StandbyGate;
 import io.jangada.server.etcd.state.StateCosts;
 
@@ -61,9 +61,9 @@ public final class RequestExecutor {
 
     private final Replica replica;
     final ProposalQueue<Proposal> proposals;
-    final StandbySteering standby;
-    private final Map<Executor, WriteBatcher<Proposal>> writeBatchers = new ConcurrentHashMap<>();
-    private final ReadIndexBatcher readBatcher;
+    final StandbyErrors standby;
+    private final Map<Executor, Proposal.Queues> writeQueues = new ConcurrentHashMap<>();
+    final ReadIndexBatcher reads;
     private final int txnOpsMax;
     private final Authorizer authorizer;
     private final MemoryBudget budget;
@@ -86,24 +86,26 @@ public final class RequestExecutor {
         this.memory = memory;
         this.state = state;
         this.replica = replica;
-        this.standby = new StandbySteering(replica.standby());
+        this.standby = new StandbyErrors(replica.standby());
         this.proposals =
                 new ProposalQueue<>(
-                        batch -> Proposal.attempt(replica, batch),
-                        replica.readiness()::isOverloaded,
-                        System::nanoTime);
-        this.readBatcher = new ReadIndexBatcher(replica::readDirect, PENDING_READS_MAX);
+                        Proposal::attempt, replica.tracker()::isOverloaded, System::nanoTime);
+        this.reads = new ReadIndexBatcher(replica::readDirect, PENDING_READS_MAX);
         this.txnOpsMax = txnOpsMax;
         this.authorizer = authorizer;
         this.budget = budget;
     }
 
-    WriteBatcher<Proposal> writeBatcherOf(CallContext call) {
-        WriteBatcher<Proposal> known = writeBatchers.get(call.eventLoop());
+    Proposal.Queues writeQueuesOf(Executor eventLoop) {
+        Proposal.Queues known = writeQueues.get(eventLoop);
         return known != null
                 ? known
-                : writeBatchers.computeIfAbsent(
-                        call.eventLoop(), loop -> new WriteBatcher<>(loop, proposals::submit));
+                : writeQueues.computeIfAbsent(
+                        eventLoop,
+                        loop ->
+                                new Proposal.Queues(
+                                        new LoopQueue<>(loop, proposals::submit),
+                                        new LoopQueue<>(loop, LoopQueue::runEach)));
     }
 
     public Replica replica() {
@@ -132,7 +134,7 @@ public final class RequestExecutor {
 
     /** Returns whether this member is a learner, which serves only local reads. */
     public boolean isLearner() {
-        return replica.memberView().isLearner(replica.self());
+        return replica.serving().isLearner();
     }
 
     /**
@@ -145,6 +147,15 @@ public final class RequestExecutor {
                 .setRevision(revision)
                 .setRaftTerm(replica.publishedStatus().currentTerm())
                 .build();
+    }
+
+    /** Like {@link #header(long)}, for a response that is no protobuf object. */
+    public HeaderField headerField(long revision) {
+        return new HeaderField(
+                replica.clusterId(),
+                replica.self().value(),
+                revision,
+                replica.publishedStatus().currentTerm());
     }
 
     /** Returns a response header with the current revision of the store. */
@@ -178,7 +189,7 @@ public final class RequestExecutor {
             Command command, Consumer<Throwable> onError, Consumer<Result.Answer> onSuccess) {
         CallContext call = CallContext.current();
         Consumer<Status> onUnreadable = status -> onError.accept(status.asRuntimeException());
-        WriteListener.AppliedCallback loadPairs =
+        OnApplied loadPairs =
                 (_, result) -> {
                     if (ResultMemory.hasStoredPairs(result)) {
                         StoreReaders.readThen(
@@ -191,7 +202,7 @@ public final class RequestExecutor {
                         onSuccess.accept(result);
                     }
                 };
-        proposeUnloaded(call, command, WriteListener.of(onError, loadPairs));
+        propose(new Step(call, onError, loadPairs), command);
     }
 
     private static Result.Answer load(Result.Answer stored) {
@@ -202,22 +213,51 @@ public final class RequestExecutor {
         }
     }
 
-    /** Like {@link #proposeStep}, for a result whose pairs may still be on disk. */
-    public void proposeUnloaded(CallContext call, Command command, WriteListener listener) {
-        if (replica.isStandby()) {
+    private interface OnApplied {
+        void accept(long index, Result.Answer result);
+    }
+
+    /** A write whose callbacks run with its call as the current one. */
+    private final class Step extends Proposal {
+        private final Consumer<Throwable> onError;
+        private final OnApplied onApplied;
+
+        Step(CallContext call, Consumer<Throwable> onError, OnApplied onApplied) {
+            super(RequestExecutor.this, call);
+            this.onError = onError;
+            this.onApplied = onApplied;
+        }
+
+        @Override
+        protected void onApplied(long index, Result.Answer result) {
+            call.runInContext(() -> onApplied.accept(index, result));
+        }
+
+        @Override
+        protected void onError(Throwable error) {
+            call.runInContext(() -> onError.accept(error));
+        }
+    }
+
+    /**
+     * Validates and authorizes {@code command}, and submits it as the entry of {@code proposal}.
+     */
+    public void propose(Proposal proposal, Command command) {
+        CallContext call = proposal.call;
+        ServingState serving = replica.serving();
+        if (serving.isReadOnly()) {
             // The ID of a lease may be drawn anew in each attempt.
             Object request = command instanceof LeaseGrant ? LeaseGrant.class : command;
-            listener.onError(standby.refuse(call, request));
+            proposal.onError(standby.refuse(call, request));
             return;
         }
         Refusal invalid = RequestValidator.check(command, txnOpsMax);
         if (invalid != null) {
-            listener.onError(EtcdError.of(invalid).exception());
+            proposal.fail(EtcdError.of(invalid));
             return;
         }
         Caller caller = call.caller();
-        Proposal proposal = new Proposal(this, call, listener);
-        if (replica.isDiskFull() && Replica.growsStore(command)) {
+        if (serving.isFull() && replica.isDiskFull() && Replica.growsStore(command)) {
             reject(proposal, caller, Refusal.NO_SPACE);
         } else if (lostRevisions().areNamedBy(command)) {
             afterPinnedRead(
@@ -253,15 +293,20 @@ public final class RequestExecutor {
             proposal.refuse(caller, tooLong);
             return;
         }
-        boolean inSession = SessionRequest.attachedTo(proposal.call()) != null;
-        proposal.submit(
-                caller,
-                replica.encode(caller, command),
-                StateDemand.of(command, replica.store(), inSession));
+        Bytes entry = Commands.encode(caller, command, replica.serving().quotaBytes());
+        // The grant of a lease whose ID is in use adds nothing, and gets its usual error.
+        if (command instanceof LeaseGrant grant && store.lease(grant.id()) == null) {
+            proposal.submit(caller, entry, Use.LEASES, StateCosts.LEASE_BYTES);
+        } else if (command instanceof Operation operation
+                && SessionRequest.attachedTo(proposal.call) != null) {
+            proposal.submit(caller, entry, Use.RESPONSES, StateCosts.ofResponse(operation));
+        } else {
+            proposal.submit(caller, entry, Use.SESSIONS, 0);
+        }
     }
 
     private boolean lacksSpace(Command command) {
-        return replica.isFull() && Replica.growsStore(command);
+        return replica.serving().isFull() && Replica.growsStore(command);
     }
 
     /** A check of a write that gives its verdict on the call's event loop; null permits. */
@@ -282,7 +327,7 @@ public final class RequestExecutor {
             next.accept(authorizer.check(caller, command, replica.store()));
         } else {
             StoreReaders.<@Nullable Refusal>readThen(
-                    proposal.call(),
+                    proposal.call,
                     readers.executor(),
                     () -> authorizer.check(caller, command, replica.store()),
                     next,
@@ -326,9 +371,9 @@ public final class RequestExecutor {
 
     /** The linearizable read holds the request even if its client cancels the call. */
     private void afterPinnedRead(Proposal proposal, Runnable onReady) {
-        Runnable unpin = proposal.call().memory().pinRequest();
+        Runnable unpin = proposal.call.memory().pinRequest();
         afterRead(
-                proposal.call(),
+                proposal.call,
                 error -> {
                     unpin.run();
                     proposal.fail(error);
@@ -344,10 +389,10 @@ public final class RequestExecutor {
      * passed that check, so the session table decides. An anonymous client never reaches the log.
      */
     private void reject(Proposal proposal, Caller caller, Refusal refusal) {
-        if (SessionRequest.attachedTo(proposal.call()) != null
+        if (SessionRequest.attachedTo(proposal.call) != null
                 && RejectedRequest.canEncode(refusal)
                 && checkAuthenticated(caller) == null) {
-            proposal.submit(caller, RejectedRequest.encode(refusal), StateDemand.NONE);
+            proposal.submitRefusal(caller, refusal);
         } else {
             proposal.fail(EtcdError.of(refusal));
         }
@@ -367,12 +412,14 @@ public final class RequestExecutor {
         }
         Caller caller = call.caller();
         Proposal proposal = withSmallResponse(call, out, body);
-        StateDemand demand = new StateDemand(Use.USERS, StateCosts.ofChange(command));
+        long stateBytes = StateCosts.ofChange(command);
         checkAndPropose(
                 proposal,
                 caller,
                 next -> next.accept(authorizer.checkRoot(caller)),
-                () -> proposal.submit(caller, replica.encode(caller, command), demand));
+                () ->
+                        proposal.submit(
+                                caller, replica.encode(caller, command), Use.USERS, stateBytes));
     }
 
     /** Rejects a change of users or roles, unless it is the retry of one that was applied. */
@@ -383,9 +430,8 @@ public final class RequestExecutor {
 
     private <T extends Message> Proposal withSmallResponse(
             CallContext call, StreamObserver<T> out, T body) {
-        WriteListener.AppliedCallback respond =
-                (_, result) -> respond(out, result.revision(), body);
-        return new Proposal(this, call, WriteListener.of(out::onError, respond));
+        OnApplied respond = (_, result) -> respond(out, result.revision(), body);
+        return new Step(call, out::onError, respond);
     }
 
     /**
@@ -398,10 +444,9 @@ public final class RequestExecutor {
             long tokenBytes,
             StreamObserver<?> out,
             Consumer<String> onToken) {
-        WriteListener.AppliedCallback respond =
+        OnApplied respond =
                 (index, _) -> runStep(out, () -> onToken.accept(AuthTokens.token(login, index)));
-        new Proposal(this, call, WriteListener.of(out::onError, respond))
-                .submitWithoutSession(login, new StateDemand(Use.TOKENS, tokenBytes));
+        new Step(call, out::onError, respond).submitWithoutSession(login, Use.TOKENS, tokenBytes);
     }
 
     /** Continues the current call after a linearizable read. {@code step} may throw its error. */
@@ -414,16 +459,17 @@ public final class RequestExecutor {
 
     /** Makes a linearizable read, and then runs one of the callbacks on the call's event loop. */
     public void afterRead(CallContext call, Consumer<EtcdError> onError, Runnable onReady) {
-        Consumer<ReadOutcome> resume =
-                outcome -> {
-                    call.enter(Phase.APPLY);
-                    call.runInContext(
-                            outcome instanceof ReadOutcome.Refused(Reason reason)
-                                    ? () -> onError.accept(EtcdError.of(reason))
-                                    : onReady);
-                };
-        call.enter(Phase.QUEUE);
-        readBatcher.read(call.eventLoop(), call.timer(), replica.measureRead(resume));
+        new LinearizableRead(this, call) {
+            @Override
+            protected void onReady() {
+                call.runInContext(onReady);
+            }
+
+            @Override
+            protected void onRefused(EtcdError error) {
+                call.runInContext(() -> onError.accept(error));
+            }
+        }.awaitReadIndex();
     }
 
     private static void runStep(StreamObserver<?> out, Runnable step) {
@@ -448,12 +494,12 @@ public final class RequestExecutor {
      */
     public Runnable withSource(CallContext call, StreamObserver<?> out, Runnable ready) {
         return () -> {
-            if (!replica.isStandby()) {
+            ServingState state = replica.serving();
+            if (!state.isReadOnly()) {
                 ready.run();
-            } else if (replica.standby().isFenced()
-                    && call instanceof ServiceCall served
-                    && StandbySteering.isStoppedByFence(
-                            served.method().name(), call.clientKind())) {
+            } else if (call instanceof ServiceCall served
+                    && ServingTable.isStoppedByFence(
+                            state, served.method().name(), call.clientKind())) {
                 out.onError(standby.refuse(call, served.method().name()));
             } else {
                 afterSource(call, failure -> out.onError(StandbyGate.refuseRead(failure)), ready)

@@ -47,20 +47,24 @@ public final class RequestMapper {
         if (sort == null) {
             throw EtcdError.INVALID_SORT_OPTION.exception();
         }
-        Range.Filter filter =
-                new Range.Filter(
-                        request.getMinModRevision(),
-                        request.getMaxModRevision(),
-                        request.getMinCreateRevision(),
-                        request.getMaxCreateRevision());
         return new Range(
                 keyRange(request.getKey(), request.getRangeEnd()),
                 request.getRevision(),
                 request.getLimit(),
                 sort,
-                filter,
+                filter(request),
                 request.getKeysOnly(),
                 request.getCountOnly());
+    }
+
+    private static Range.Filter filter(RangeRequest request) {
+        long minMod = request.getMinModRevision();
+        long maxMod = request.getMaxModRevision();
+        long minCreate = request.getMinCreateRevision();
+        long maxCreate = request.getMaxCreateRevision();
+        return (minMod | maxMod | minCreate | maxCreate) == 0
+                ? Range.Filter.NONE
+                : new Range.Filter(minMod, maxMod, minCreate, maxCreate);
     }
 
     public static Txn txn(TxnRequest request) {

@@ -16,22 +16,22 @@ final class SessionCheck {
 
     /** Throws the call's status if its headers are malformed, or its method cannot honour them. */
     static void check(CallContext call, MethodRules rules) {
-        boolean isCheck = rules.name().equals(MethodRules.SESSION_CHECK);
+        boolean isCheck = rules.kind == MethodRules.Kind.SESSION_CHECK;
         if (!isCheck && !SessionHeaderParser.arePresent(call.headers())) {
             return;
         }
         RequestId id = SessionHeaderParser.parse(call.headers(), isCheck);
-        if (rules.refusesSession()) {
+        if (rules.refusesSession) {
             throw Failure.UNSUPPORTED_CALL
-                    .status("send " + rules.name() + " without the session headers")
+                    .status("send " + rules.name + " without the session headers")
                     .asRuntimeException();
         }
-        if (rules.isUnary()) {
+        if (rules.isUnary) {
             call.observe(
                     new CallObserver() {
                         @Override
                         public void onRequest(Object request) {
-                            call.attach(SessionRequest.of(id, rules.name(), (MessageLite) request));
+                            call.attach(SessionRequest.of(id, rules.name, (MessageLite) request));
                         }
                     });
         }

@@ -107,7 +107,7 @@ public final class UserRateLimiter {
             this.call = call;
             this.bucket = bucket;
             this.priority =
-                    call.method().name().equals(ClientSteering.KEEP_ALIVE)
+                    call.method().name().equals(MethodRules.KEEP_ALIVE)
                             ? Priority.RENEWAL
                             : Priority.STREAM;
         }

@@ -124,6 +124,11 @@ public enum EtcdError {
         return text;
     }
 
+    /** Returns the status with a reason after the text by which clients know it. */
+    public Status because(String reason) {
+        return status().withDescription(text() + ": " + reason);
+    }
+
     public Status status() {
         return exception.getStatus();
     }

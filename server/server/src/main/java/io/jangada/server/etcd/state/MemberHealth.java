@@ -12,7 +12,7 @@ import java.util.List;
  * console show. A member is healthy if it knows no reason why a write would fail: it is ready, and
  * has no alarm.
  *
- * @param readiness the {@link ServerReadiness}, and in a standby also whether it has its copy
+ * @param readiness that of the {@link ServingState}, and in a standby also whether it has its copy
  * @param electing whether the member is unready only for an election that will probably end soon
  * @param readable whether the member serves serializable reads
  * @param alarms the most serious first
@@ -24,16 +24,16 @@ public record MemberHealth(
 
     /** Any thread. */
     public static MemberHealth of(Replica replica) {
-        ServerReadiness member = replica.readiness();
-        Readiness state = member.current();
+        ServingState member = replica.serving();
+        Readiness state = member.readiness();
         String missingCopy = replica.standby().missingCopy();
         boolean hasCopy = missingCopy == null;
         return new MemberHealth(
                 state.isReady() && missingCopy != null
                         ? Readiness.notReady(Readiness.Cause.CATCHING_UP, missingCopy)
                         : state,
-                hasCopy && !state.isReady() && member.isElecting(state),
-                hasCopy && (state.isReady() || member.admitsCalls()),
+                hasCopy && member.isElecting(),
+                hasCopy && member.isReadable(),
                 alarmsOf(replica));
     }
 

@@ -1,6 +1,7 @@
 package io.jangada.server.etcd.state;
 
 import io.jangada.database.Commands;
+import io.jangada.database.DurableDatabase;
 import io.jangada.database.ForkRequest;
 import io.jangada.database.consistency.ConsistencyChecker;
 import io.jangada.database.consistency.StoreTrust;
@@ -12,6 +13,7 @@ import io.jangada.kv.LeaseGrant;
 import io.jangada.kv.Operation;
 import io.jangada.kv.Result;
 import io.jangada.kv.auth.AuthCommand;
+import io.jangada.kv.auth.AuthStore;
 import io.jangada.kv.auth.Caller;
 import io.jangada.kv.store.Store;
 import io.jangada.node.ImageOutcome;
@@ -21,7 +23,6 @@ import io.jangada.node.ReadMode;
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.Reason;
 import io.jangada.node.internal.member.NodeRuntime;
-import io.jangada.node.internal.queue.PendingProposal;
 import io.jangada.node.internal.runtime.Clock;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
@@ -30,13 +31,10 @@ import io.jangada.raft.Status;
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
-import java.util.List;
-import java.util.Objects;
 import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 
 /**
  * The services' access to the replicated database: this member's store, proposals and linearizable
@@ -45,17 +43,18 @@ import java.util.function.Supplier;
 public final class Replica implements TimerHost {
 
     private final NodeRuntime<Result> node;
-    private final Supplier<Store> store;
+    private final DurableDatabase database;
     private final MemberView memberView;
     private final ReplicaSettings settings;
     private final TimeoutClassifier timeoutClassifier;
     private final ServerCounters counters;
     private final ConsistencyChecker checker;
     private final StandbyGate standby;
-    private final ServerReadiness readiness;
+    private final ServingTracker tracker;
     private final HistoryAlarms historyAlarms;
     private final ServerId self;
     private final long clusterId;
+    private final int commandBytesMax;
 
     /**
      * This member's settings in addition to those of its {@link Node}.
@@ -76,12 +75,10 @@ public final class Replica implements TimerHost {
             Duration electionTimeout,
             Clock clock) {}
 
-    /**
-     * @param store supplies the current store, which is replaced when the node restores a snapshot
-     */
     public Replica(
             NodeRuntime<Result> node,
-            Supplier<Store> store,
+            DurableDatabase database,
+            ServerStateMachine machine,
             MemberView memberView,
             ReplicaSettings settings,
             TimeoutClassifier timeoutClassifier,
@@ -92,23 +89,18 @@ public final class Replica implements TimerHost {
         this.standby = standby;
         this.checker = checker;
         this.node = node;
-        this.store = store;
+        this.database = database;
         this.memberView = memberView;
         this.settings = settings;
         this.timeoutClassifier = timeoutClassifier;
         this.counters = counters;
         this.self = node.status().self();
         this.clusterId = clusterId;
+        this.commandBytesMax = settings.commandBytesMax();
         this.historyAlarms = new HistoryAlarms(node.bootGuard(), this::isForked, settings.clock());
-        this.readiness =
-                new ServerReadiness(
-                        node,
-                        this::trust,
-                        this::describeForkWait,
-                        counters.snapshotLoad(),
-                        () -> timeoutClassifier.isConnectedToQuorum(self, System.nanoTime()),
-                        settings.electionTimeout(),
-                        settings.clock());
+        this.tracker =
+                new ServingTracker(
+                        this, machine, checker, settings.electionTimeout(), settings.clock());
     }
 
     /**
@@ -132,20 +124,16 @@ public final class Replica implements TimerHost {
 
     /** Proposes a command that is already encoded. */
     public void proposeEncoded(Bytes bytes, Consumer<Outcome<Result>> callback) {
-        if (isTooLarge(bytes)) {
+        if (bytes.size() > commandBytesMax) {
             callback.accept(new Outcome.Refused<>(Reason.TOO_LARGE));
         } else {
             CompletableFuture<?> _ = node.propose(bytes).thenAccept(callback);
         }
     }
 
-    /** Proposes a batch, none of whose commands may be {@linkplain #isTooLarge too large}. */
-    public void submit(List<PendingProposal<Result>> batch) {
-        node.submit(batch);
-    }
-
-    public boolean isTooLarge(Bytes command) {
-        return command.size() > settings.commandBytesMax();
+    /** Returns the size of the largest command that may be proposed. */
+    public int commandBytesMax() {
+        return commandBytesMax;
     }
 
     /**
@@ -153,12 +141,17 @@ public final class Replica implements TimerHost {
      * contains every write acknowledged before this call.
      */
     public void read(Consumer<ReadOutcome> callback) {
-        Consumer<ReadOutcome> measured = measureRead(callback);
-        CompletableFuture<?> _ = node.read(settings.reads()).thenAccept(measured);
+        long startNanos = System.nanoTime();
+        CompletableFuture<?> _ =
+                node.read(settings.reads())
+                        .thenAccept(outcome -> {
+                            countRead(outcome, startNanos);
+                            callback.accept(outcome);
+                        });
     }
 
     /**
-     * Like {@link #read}, with one thread hand-off less and without {@linkplain #measureRead
+     * Like {@link #read}, with one thread hand-off less and without {@linkplain #countRead
      * metrics}. {@code callback} usually runs on the Raft thread, so it must only pass the read on
      * to another thread.
      */
@@ -166,14 +159,10 @@ public final class Replica implements TimerHost {
         CompletableFuture<?> _ = node.readDirect(settings.reads()).thenAccept(callback);
     }
 
-    /** Wraps the callback of a read that starts now, to count it if it fails or is slow. */
-    public Consumer<ReadOutcome> measureRead(Consumer<ReadOutcome> callback) {
-        long startNanos = System.nanoTime();
-        return outcome -> {
-            boolean ready = outcome instanceof ReadOutcome.Ready;
-            counters.recordReadIndex(ready, System.nanoTime() - startNanos);
-            callback.accept(outcome);
-        };
+    /** Counts a read if it has failed or was slow. */
+    public void countRead(ReadOutcome outcome, long startNanos) {
+        counters.recordReadIndex(
+                outcome instanceof ReadOutcome.Ready, System.nanoTime() - startNanos);
     }
 
     /** Whether the store has everything that was acknowledged before this member started. */
@@ -207,21 +196,16 @@ public final class Replica implements TimerHost {
                         .anyMatch(history -> history.cause() != History.Cause.FOUNDED);
     }
 
-    /** Returns null unless the member awaits a fork. */
-    private @Nullable String describeForkWait() {
-        return awaitsFork()
-                ? Objects.requireNonNullElse(
-                        historyAlarms.describeUnhealthy(),
-                        "the cluster has not begun its new history yet")
-                : null;
-    }
-
     public MemberHealth health() {
         return MemberHealth.of(this);
     }
 
-    public ServerReadiness readiness() {
-        return readiness;
+    public ServingState serving() {
+        return tracker.current();
+    }
+
+    public ServingTracker tracker() {
+        return tracker;
     }
 
     /** The member serves clients only while this is {@link StoreTrust#TRUSTED}. */
@@ -274,7 +258,12 @@ public final class Replica implements TimerHost {
 
     @Override
     public Store store() {
-        return store.get();
+        return database.store();
+    }
+
+    /** Returns the current users and roles, which a snapshot replaces together with the store. */
+    public AuthStore auth() {
+        return database.auth();
     }
 
     public MemberView memberView() {
@@ -339,7 +328,7 @@ public final class Replica implements TimerHost {
     }
 
     public boolean isDiskFull() {
-        return node.isDiskFull() || store().engine().isDiskFull();
+        return node.isDiskFull() || database.isDiskFull();
     }
 
     static boolean isOverQuota(Store store, long quotaBytes) {

@@ -96,6 +96,9 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
 
     private volatile Runnable chargeState = () -> {};
 
+    /** Written by the apply thread. */
+    private volatile long servingVersion;
+
     // The sizes that take long to compute, as of the last batch.
     private AuthStore.State measuredUsers = AuthStore.State.INITIAL;
     private volatile long usersBytes;
@@ -298,6 +301,7 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
             counters.recordApply("Authenticate", true, System.nanoTime() - startNanos);
         } else if (PublishAttributes.matches(command)) {
             publish(index, PublishAttributes.decode(command));
+            raiseServingVersion();
             counters.recordApply("ClusterMemberAttrSet", true, System.nanoTime() - startNanos);
         } else if (ConsistencyChecker.matches(command)) {
             if (checker != null) {
@@ -309,11 +313,17 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
         } else if (StandbyCodec.matches(command) || standby.isStandby()) {
             listeners.forEach(ApplyListener::applyingToStandby);
             Result result = standby.apply(index, command, budget);
+            raiseServingVersion();
             tokens.dropInvalidated();
             listeners.forEach(listener -> listener.appliedToStandby(index, command, result));
             return result;
         } else {
             Result result = database.apply(index, command, budget);
+            if (!(result instanceof Result.PutResult
+                    || result instanceof Result.TxnResult
+                    || result instanceof Result.DeleteResult)) {
+                raiseServingVersion();
+            }
             tokens.dropInvalidated();
             counters.recordApply(Commands.name(command), result, System.nanoTime() - startNanos);
             for (int i = 0; i < listeners.size(); i++) {
@@ -322,6 +332,19 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
             return result;
         }
         return EMPTY_RESULT;
+    }
+
+    /**
+     * Rises with whatever may change the {@link ServingState}, before its outcome is reported. A
+     * write of keys that succeeds never does. Any thread.
+     */
+    long servingVersion() {
+        return servingVersion;
+    }
+
+    @SuppressWarnings("NonAtomicVolatileUpdate") // Only the apply thread writes.
+    private void raiseServingVersion() {
+        servingVersion++;
     }
 
     private void publish(long index, PublishAttributes update) {
@@ -508,6 +531,7 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
             @Override
             public void end() {
                 whole.end();
+                raiseServingVersion();
                 listeners.forEach(ApplyListener::storeRestored);
                 if (checker != null) {
                     checker.restored();

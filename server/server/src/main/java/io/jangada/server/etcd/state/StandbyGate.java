@@ -60,6 +60,13 @@ public final class StandbyGate {
         return machine.isStandby() && fence().isRaised();
     }
 
+    ServingState.Access access() {
+        if (isFenced()) {
+            return ServingState.Access.FENCED;
+        }
+        return isActive() ? ServingState.Access.STANDBY : ServingState.Access.READ_WRITE;
+    }
+
     public Fence fence() {
         return machine.state().fence();
     }

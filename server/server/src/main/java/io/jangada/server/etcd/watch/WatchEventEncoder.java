@@ -3,7 +3,6 @@ package io.jangada.server.etcd.watch;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 
-import io.jangada.api.etcdserverpb.ResponseHeader;
 import io.jangada.api.etcdserverpb.WatchResponse;
 import io.jangada.frontend.encoding.MessageEncoder;
 import io.jangada.frontend.encoding.MessageLayout;
@@ -34,16 +33,16 @@ final class WatchEventEncoder {
     EncodedWatchResponse encodeCached(List<Event> events, long revision, RequestExecutor executor) {
         if (events != lastEvents || this.revision != revision) {
             clear(); // the previous response may be large
-            cached = encode(events, executor.header(revision));
+            cached = encode(events, executor.headerField(revision));
             lastEvents = events;
             this.revision = revision;
         }
         return cached;
     }
 
-    private static EncodedWatchResponse encode(List<Event> events, ResponseHeader header) {
+    private static EncodedWatchResponse encode(List<Event> events, HeaderField header) {
         return new EncodedWatchResponse(
-                encode(new MessageLayout().add(new HeaderField(header))),
+                encode(new MessageLayout().add(header)),
                 encode(
                         new MessageLayout()
                                 .addElements(events.size(), i -> new EventField(events.get(i)))),

@@ -49,7 +49,8 @@ final class ResponseEncodingTest {
             Result.Answer result = result(0);
 
             assertSameEncoding(
-                    ResultLayout.of(header, result), ProtobufResponses.of(header, result));
+                    ResultLayout.of(HeaderField.of(header), result),
+                    ProtobufResponses.of(header, result));
         }
     }
 
@@ -76,7 +77,7 @@ final class ResponseEncodingTest {
             ResponseHeader header = header();
             MessageLayout layout =
                     new MessageLayout()
-                            .add(new HeaderField(header))
+                            .add(HeaderField.of(header))
                             .addFields(whole.build())
                             .addElements(events.size(), at -> new EventField(events.get(at)));
             for (Event event : events) {

@@ -27,6 +27,7 @@ import io.jangada.kv.engine.MemoryEngineDirectory;
 import io.jangada.kv.internal.disk.StoredPairs;
 import io.jangada.kv.store.ResultBudget;
 import io.jangada.kv.store.Store;
+import io.jangada.server.etcd.rpc.HeaderField;
 import io.jangada.server.etcd.rpc.ProtobufResponses;
 import io.jangada.server.etcd.state.ResultMemory;
 import io.netty.buffer.ByteBufAllocator;
@@ -99,7 +100,8 @@ final class ResultLayoutTest {
                         none)) {
             Result.RangeResult result = (Result.RangeResult) store.range(range, streaming());
             assertSameEncoding(
-                    ResultLayout.of(HEADER, result), ProtobufResponses.range(HEADER, result));
+                    ResultLayout.of(HeaderField.of(HEADER), result),
+                    ProtobufResponses.range(HEADER, result));
         }
 
         Put withPrevious = new Put(Key.of("k41"), Value.EMPTY, 0, true, false, false);
@@ -120,15 +122,18 @@ final class ResultLayoutTest {
                                                 ALL),
                                         List.of()));
         assertThat(ResultMemory.hasStoredPairs(txn)).isTrue();
-        assertSameEncoding(ResultLayout.of(HEADER, txn), ProtobufResponses.txn(HEADER, txn));
+        assertSameEncoding(
+                ResultLayout.of(HeaderField.of(HEADER), txn), ProtobufResponses.txn(HEADER, txn));
 
         Result.PutResult put = (Result.PutResult) apply(store, withPrevious);
-        assertSameEncoding(ResultLayout.of(HEADER, put), ProtobufResponses.put(HEADER, put));
+        assertSameEncoding(
+                ResultLayout.of(HeaderField.of(HEADER), put), ProtobufResponses.put(HEADER, put));
 
         Result.DeleteResult delete =
                 (Result.DeleteResult) apply(store, new DeleteRange(KeyRange.ALL, true));
         assertSameEncoding(
-                ResultLayout.of(HEADER, delete), ProtobufResponses.delete(HEADER, delete));
+                ResultLayout.of(HeaderField.of(HEADER), delete),
+                ProtobufResponses.delete(HEADER, delete));
     }
 
     @Test
@@ -152,7 +157,7 @@ final class ResultLayoutTest {
         var whole = ProtobufResponses.range(HEADER, result);
         StoredPairs.release(result);
 
-        MessageLayout layout = ResultLayout.of(HEADER, result);
+        MessageLayout layout = ResultLayout.of(HeaderField.of(HEADER), result);
 
         assertThat(layout.bytes()).isEqualTo(whole.getSerializedSize());
         assertThat(layout.elementBytesMax())

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.Reason;
+import io.jangada.node.internal.timing.PhaseListener;
 
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayDeque;
@@ -24,9 +26,21 @@ final class ReadIndexBatcherTest {
     private final List<Consumer<ReadOutcome>> requests = new ArrayList<>();
     private final ReadIndexBatcher batcher = new ReadIndexBatcher(requests::add, PENDING_MAX);
 
+    private record Read(Consumer<ReadOutcome> callback) implements ReadIndexBatcher.Read {
+        @Override
+        public @Nullable PhaseListener listener() {
+            return null;
+        }
+
+        @Override
+        public void complete(ReadOutcome outcome) {
+            callback.accept(outcome);
+        }
+    }
+
     private List<ReadOutcome> read() {
         List<ReadOutcome> outcomes = new ArrayList<>();
-        batcher.read(executor, null, outcomes::add);
+        batcher.read(executor, new Read(outcomes::add));
         return outcomes;
     }
 
@@ -72,7 +86,7 @@ final class ReadIndexBatcherTest {
         List<ReadOutcome> onBusyLoop = read();
         List<ReadOutcome> onOtherLoop = new ArrayList<>();
 
-        batcher.read(Runnable::run, null, onOtherLoop::add);
+        batcher.read(Runnable::run, new Read(onOtherLoop::add));
 
         assertThat(requests).hasSize(1);
         requests.getFirst().accept(FIRST);
@@ -103,10 +117,9 @@ final class ReadIndexBatcherTest {
     void callbackThatThrowsDoesNotAffectTheRestOfItsBatch() {
         batcher.read(
                 executor,
-                null,
-                _ -> {
+                new Read(_ -> {
                     throw new IllegalStateException("a fault in one call");
-                });
+                }));
         List<ReadOutcome> other = read();
         runEventLoop();
 

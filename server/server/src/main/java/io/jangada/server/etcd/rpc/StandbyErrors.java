@@ -4,78 +4,47 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.jangada.frontend.call.CallContext;
 import io.jangada.frontend.call.ClientKind;
+import io.jangada.server.etcd.rpc.MethodRules.Kind;
 import io.jangada.server.etcd.state.EtcdError;
+import io.jangada.server.etcd.state.ServingState;
 import io.jangada.server.etcd.state.StandbyGate;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.Objects;
 
 /**
  * Refuses the calls that a standby or a fenced cluster does not serve, each in the form that makes
  * its client try the other cluster. See frontend/DESIGN.md. Called on the calls' event loops.
  */
-final class StandbySteering {
-    /** Only the source's leader knows how long a lease has left. */
-    private static final String TIME_TO_LIVE = "etcdserverpb.Lease/LeaseTimeToLive";
-
-    /** A fenced cluster's data is about to be stale, so it serves no read either. */
-    private static final List<String> CLIENT_SERVICES =
-            List.of(
-                    "etcdserverpb.KV/",
-                    "etcdserverpb.Watch/",
-                    "etcdserverpb.Lease/",
-                    "v3lockpb.Lock/",
-                    "v3electionpb.Election/",
-                    "jangadapb.Keys/");
-
-    private static final List<String> STORE_CALLS =
-            List.of(
-                    "etcdserverpb.KV/Range",
-                    "etcdserverpb.KV/Txn",
-                    "etcdserverpb.Watch/",
-                    "etcdserverpb.Lease/LeaseLeases",
-                    "etcdserverpb.Maintenance/Snapshot",
-                    "v3electionpb.Election/",
-                    "jangadapb.Keys/");
-
+final class StandbyErrors {
     /** Twice Patroni's default TTL, within which it has to reach the promoted cluster. */
     private static final Duration PATRONI_ARRIVAL = Duration.ofMinutes(1);
 
     private final StandbyGate gate;
     private final ReturningCalls returningCalls = new ReturningCalls(ReturningCalls.ARRIVALS);
 
-    StandbySteering(StandbyGate gate) {
+    StandbyErrors(StandbyGate gate) {
         this.gate = gate;
     }
 
-    /** Whether a fence refuses the call. The operator's calls and the standby's own pass it. */
-    static boolean isStoppedByFence(String method, ClientKind client) {
-        return client != ClientKind.STANDBY
-                && CLIENT_SERVICES.stream().anyMatch(method::startsWith);
-    }
-
-    /** Throws the status of a call that is not served, whatever its request. */
-    void check(String method, CallContext call) {
-        if (!gate.isActive()) {
-            return;
-        }
+    /** Throws the status of a call that a read-only cluster refuses, whatever its request. */
+    void check(ServingState state, MethodRules rules, CallContext call) {
         ClientKind client = call.clientKind();
-        boolean isFenced = gate.isFenced();
-        if (client == ClientKind.PATRONI && method.equals(MethodRules.MEMBER_LIST)) {
+        if (client == ClientKind.PATRONI && rules.kind == Kind.MEMBER_LIST) {
             // Patroni replaces its endpoints with the first member list that it gets.
             throw explain().asRuntimeException();
         }
-        if (method.equals(ClientSteering.KEEP_ALIVE)) {
+        if (rules.kind == Kind.KEEP_ALIVE) {
             // Its dismissal is late, so not every attempt has waited for its connection.
-            throw refuse(call, method, /* hasAwaitedConnection= */ true);
+            throw refuse(call, rules.name, /* hasAwaitedConnection= */ true);
         }
-        if ((isFenced && isStoppedByFence(method, client))
-                || (method.equals(TIME_TO_LIVE) && client != ClientKind.STANDBY)) {
-            throw refuse(call, method);
+        // Only the source's leader knows how long a lease has left.
+        if (ServingTable.isStoppedByFence(state, rules.name, client)
+                || (rules.kind == Kind.TIME_TO_LIVE && client != ClientKind.STANDBY)) {
+            throw refuse(call, rules.name);
         }
-        String missing = isFenced ? null : gate.missingCopy();
-        if (missing != null && STORE_CALLS.stream().anyMatch(method::startsWith)) {
+        String missing = rules.readsStore && !gate.isFenced() ? gate.missingCopy() : null;
+        if (missing != null) {
             throw Status.UNAVAILABLE.withDescription("jangada: " + missing).asRuntimeException();
         }
     }
@@ -121,7 +90,7 @@ final class StandbySteering {
         if (client.isBalancedByGrpc()) {
             gate.onClientSentAway();
         }
-        return EtcdError.BEHIND.status().withDescription(behindText()).asRuntimeException();
+        return behind().asRuntimeException();
     }
 
     /**
@@ -138,18 +107,17 @@ final class StandbySteering {
 
     private Status explain() {
         return gate.isFenced()
-                ? EtcdError.BEHIND.status().withDescription(behindText())
+                ? behind()
                 : Status.FAILED_PRECONDITION.withDescription(
                         "jangada: "
                                 + describeStandby()
                                 + "; send the request there, or promote the standby");
     }
 
-    private String behindText() {
+    private Status behind() {
         String reason = gate.isFenced() ? gate.missingCopy() : null;
-        return EtcdError.BEHIND.text()
-                + ": "
-                + Objects.requireNonNullElseGet(reason, this::describeStandby);
+        return EtcdError.BEHIND.because(
+                Objects.requireNonNullElseGet(reason, this::describeStandby));
     }
 
     private String describeStandby() {

@@ -1,6 +1,7 @@
 package io.jangada.server.etcd.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.Test;
 
@@ -10,13 +11,17 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.RejectedExecutionException;
 
-final class WriteBatcherTest {
+final class LoopQueueTest {
+    private static final int BATCH_MAX = 64;
+
     private final Queue<Runnable> eventLoop = new ArrayDeque<>();
     private final List<Integer> batchSizes = new ArrayList<>();
     private final List<String> responses = new ArrayList<>();
     private boolean rejecting;
-    private final WriteBatcher<Runnable> batcher =
-            new WriteBatcher<>(this::execute, batch -> batchSizes.add(batch.size()));
+    private final LoopQueue<String> unsubmitted =
+            new LoopQueue<>(this::execute, batch -> batchSizes.add(batch.size()));
+    private final LoopQueue<Runnable> completed =
+            new LoopQueue<>(this::execute, LoopQueue::runEach);
 
     private void execute(Runnable task) {
         if (rejecting) {
@@ -33,27 +38,27 @@ final class WriteBatcherTest {
 
     @Test
     void submitsAFullBatchAtOnceAndTheRestAfterThePass() {
-        for (int i = 0; i < WriteBatcher.WRITES_MAX + 2; i++) {
-            batcher.submit(() -> {});
+        for (int i = 0; i < BATCH_MAX + 2; i++) {
+            unsubmitted.submit("write", BATCH_MAX);
         }
-        assertThat(batchSizes).containsExactly(WriteBatcher.WRITES_MAX);
+        assertThat(batchSizes).containsExactly(BATCH_MAX);
 
         runEventLoop();
 
-        assertThat(batchSizes).containsExactly(WriteBatcher.WRITES_MAX, 2);
+        assertThat(batchSizes).containsExactly(BATCH_MAX, 2);
     }
 
     @Test
     void respondsToABatchInOneTaskEvenIfAWriteThrows() {
-        batcher.addCompleted(() -> responses.add("a"));
-        batcher.addCompleted(() -> {
+        completed.add(() -> responses.add("a"));
+        completed.add(() -> {
             throw new IllegalStateException("a fault in one call");
         });
-        batcher.addCompleted(() -> responses.add("b"));
+        completed.add(() -> responses.add("b"));
         assertThat(eventLoop).isEmpty();
 
-        batcher.flushCompleted();
-        batcher.flushCompleted();
+        completed.flush();
+        completed.flush();
         assertThat(eventLoop).hasSize(1);
         runEventLoop();
 
@@ -62,12 +67,12 @@ final class WriteBatcherTest {
 
     @Test
     void triesAgainAfterTheEventLoopHasRejectedATask() {
-        batcher.addCompleted(() -> responses.add("a"));
+        completed.add(() -> responses.add("a"));
         rejecting = true;
-        batcher.flushCompleted();
+        assertThatThrownBy(completed::flush).isInstanceOf(RejectedExecutionException.class);
 
         rejecting = false;
-        batcher.flushCompleted();
+        completed.flush();
         runEventLoop();
 
         assertThat(responses).containsExactly("a");
