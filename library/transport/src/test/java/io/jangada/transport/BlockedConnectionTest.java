@@ -3,9 +3,9 @@ package io.jangada.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.node.Frame;
+import io.jangada.node.internal.wire.ConnectionType;
 import io.jangada.testing.Await;
 import io.jangada.testing.FreePorts;
-import io.jangada.transport.internal.codec.ConnectionType;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -2,10 +2,10 @@ package io.jangada.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.node.internal.wire.ConnectionType;
 import io.jangada.raft.Message;
 import io.jangada.testing.Await;
 import io.jangada.testing.FreePorts;
-import io.jangada.transport.internal.codec.ConnectionType;
 import io.jangada.transport.internal.connection.OutboundConnection;
 
 import org.junit.jupiter.api.AfterEach;

@@ -2,10 +2,10 @@ package io.jangada.transport;
 
 import io.grpc.Status;
 import io.jangada.node.Frame;
+import io.jangada.node.internal.wire.ConnectionType;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Malformed;
 import io.jangada.raft.ServerId;
-import io.jangada.transport.internal.codec.ConnectionType;
 import io.jangada.transport.internal.codec.FrameReader;
 import io.jangada.transport.internal.handshake.HelloExchange;
 import io.jangada.transport.internal.protocol.PeerProtocol;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.node.Frame;
+import io.jangada.node.internal.wire.ConnectionType;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Message;
@@ -11,7 +12,6 @@ import io.jangada.raft.ServerId;
 import io.jangada.raft.Sizes;
 import io.jangada.testing.Await;
 import io.jangada.testing.FreePorts;
-import io.jangada.transport.internal.codec.ConnectionType;
 import io.jangada.transport.internal.codec.EncodedFrame;
 import io.jangada.transport.internal.connection.OutboundConnection;
 import io.jangada.transport.internal.connection.TransportLoops;

@@ -3,11 +3,11 @@ package io.jangada.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.node.internal.wire.ConnectionType;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.testing.Await;
 import io.jangada.testing.FreePorts;
-import io.jangada.transport.internal.codec.ConnectionType;
 import io.jangada.transport.internal.codec.JoinInfo;
 import io.jangada.transport.internal.connection.Traffic;
 import io.jangada.transport.internal.handshake.PeerDirectory;

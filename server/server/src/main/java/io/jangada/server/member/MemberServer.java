@@ -34,7 +34,6 @@ import io.jangada.server.etcd.state.MemberAttributes;
 import io.jangada.server.etcd.state.MemberView;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.etcd.state.ReportedVersions;
-import io.jangada.server.monitor.HeartbeatMonitor;
 import io.jangada.server.peer.NettyPeerSockets;
 import io.jangada.server.peer.PeerEndpoints;
 import io.jangada.transport.Address;
@@ -110,7 +109,7 @@ public final class MemberServer implements AutoCloseable {
                         lifecycle.storage(),
                         lifecycle.environment().clock());
         spool = state.spool;
-        HeartbeatMonitor timed = new HeartbeatMonitor(transport, nodeConfig.core().heartbeat());
+        transport.setHeartbeatInterval(nodeConfig.core().heartbeat());
         Stop removalMarker =
                 new RemovalMarker(config.dataDir(), lifecycle.record(), state.removed::fire, stop);
         StartSummary.log(config, budget, lifecycle.storage(), config.quotaBytes());
@@ -121,7 +120,7 @@ public final class MemberServer implements AutoCloseable {
                     lifecycle.start(
                             nodeConfig,
                             state.machine,
-                            timed,
+                            transport,
                             removalMarker,
                             attributes::name,
                             versions);
@@ -144,9 +143,7 @@ public final class MemberServer implements AutoCloseable {
                         ForkRequests.of(lifecycle.record()));
         Duration timeout = Duration.ofNanos(nodeConfig.requestTimeout());
         ForkGate forkGate = new ForkGate(lifecycle.bootGuard().rivals(), state.clock, expectsCalls);
-        services =
-                new MemberServices(
-                        config, lifecycle, state, replica, timeout, timed, forkGate, stop);
+        services = new MemberServices(config, lifecycle, state, replica, timeout, forkGate, stop);
     }
 
     /**

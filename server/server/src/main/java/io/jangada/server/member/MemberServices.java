@@ -57,7 +57,6 @@ import io.jangada.server.monitor.BackupMetrics;
 import io.jangada.server.monitor.CanStopEndpoint;
 import io.jangada.server.monitor.CertificateMetrics;
 import io.jangada.server.monitor.HealthEndpoints;
-import io.jangada.server.monitor.HeartbeatMonitor;
 import io.jangada.server.monitor.MemberMetrics;
 import io.jangada.server.monitor.MemoryMetrics;
 import io.jangada.server.monitor.PeerMetrics;
@@ -108,7 +107,6 @@ final class MemberServices implements AutoCloseable {
             MemberState state,
             Replica replica,
             Duration timeout,
-            HeartbeatMonitor heartbeats,
             ForkGate forkGate,
             Stop stop)
             throws StartupException {
@@ -155,7 +153,7 @@ final class MemberServices implements AutoCloseable {
         DurationHistogram walWriteLatency = measureWalWrites(replica.node());
         AdmissionController admission = new AdmissionController(replica.tracker()::isOverloaded);
         state.machine.readLingerFrom(admission::lingerNanos);
-        PeerMetrics peers = new PeerMetrics(replica.self(), transport, heartbeats);
+        PeerMetrics peers = new PeerMetrics(replica.self(), transport);
         MemberMetrics metrics = metrics(config, admission, walWriteLatency, peers);
         Tls clientTls = config.security().clients();
         CanStopEndpoint canStop =

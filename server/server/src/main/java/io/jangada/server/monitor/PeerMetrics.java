@@ -17,16 +17,15 @@ public final class PeerMetrics {
 
     private final ServerId self;
     private final PeerTransport transport;
-    private final HeartbeatMonitor heartbeats;
 
     /** Written by the threads of the transport. */
     private final ConcurrentSkipListMap<ServerId, DurationHistogram> roundTrips =
             new ConcurrentSkipListMap<>();
 
-    public PeerMetrics(ServerId self, PeerTransport transport, HeartbeatMonitor heartbeats) {
+    public PeerMetrics(ServerId self, PeerTransport transport) {
         this.self = self;
         this.transport = transport;
-        this.heartbeats = heartbeats;
+
         transport.setRoundTripListener((peer, nanos) ->
                 roundTrips
                         .computeIfAbsent(peer, _ -> DurationHistogram.exponential(0.0001, 16))
@@ -48,7 +47,7 @@ public final class PeerMetrics {
                 "etcd_server_heartbeat_send_failures_total",
                 "The total number of leader heartbeat send failures (likely overloaded from slow"
                         + " disk).",
-                heartbeats.lateHeartbeats());
+                transport.lateHeartbeats());
         out.beginCounter(PREFIX + "sent_bytes_total", "The total number of bytes sent to peers.");
         traffic.forEach(each -> out.sample(label("To", each), each.sentBytes()));
         out.beginCounter(

@@ -25,7 +25,6 @@ final class PeerClientStream extends PeerStream implements OutboundStream {
 
     private final PeerChannel channel;
     private final Http2Headers headers;
-    private final StreamListener listener;
 
     /** The only message of a call; null for a stream of frames. */
     private final @Nullable Bytes request;
@@ -94,11 +93,6 @@ final class PeerClientStream extends PeerStream implements OutboundStream {
                 onEndOfMessages(); // The status explains a truncated message.
             }
         }
-    }
-
-    @Override
-    boolean onMessage(Bytes message) {
-        return listener.onMessage(message);
     }
 
     @Override

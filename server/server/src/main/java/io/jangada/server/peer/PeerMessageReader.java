@@ -42,7 +42,10 @@ final class PeerMessageReader {
             }
             prefix = prefix << Byte.SIZE | data.readUnsignedByte();
         }
-        int length = checkPrefix();
+        if (prefix > messageBytesMax) {
+            throw describeInvalidPrefix().asRuntimeException();
+        }
+        int length = (int) prefix;
         int arrived = messageBytes + Math.min(data.readableBytes(), length - messageBytes);
         if (arrived > message.length) {
             message =
@@ -62,20 +65,12 @@ final class PeerMessageReader {
         return complete;
     }
 
-    private int checkPrefix() {
-        if (prefix >>> Integer.SIZE != 0) {
-            throw Status.INTERNAL
-                    .withDescription("peers do not compress messages")
-                    .asRuntimeException();
-        }
-        if (prefix > messageBytesMax) {
-            throw Status.RESOURCE_EXHAUSTED
-                    .withDescription(
-                            "a message has %s bytes, and the limit is %s"
-                                    .formatted(prefix, messageBytesMax))
-                    .asRuntimeException();
-        }
-        return (int) prefix;
+    private Status describeInvalidPrefix() {
+        return prefix >>> Integer.SIZE != 0
+                ? Status.INTERNAL.withDescription("peers do not compress messages")
+                : Status.RESOURCE_EXHAUSTED.withDescription(
+                        "a message has %s bytes, and the limit is %s"
+                                .formatted(prefix, messageBytesMax));
     }
 
     boolean isInsideMessage() {

@@ -8,7 +8,6 @@ import io.jangada.transport.internal.socket.ChunkCounter;
 import io.jangada.transport.internal.socket.GrpcSockets;
 import io.jangada.transport.internal.socket.InboundStream;
 import io.jangada.transport.internal.socket.StreamHandler;
-import io.jangada.transport.internal.socket.StreamListener;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.ssl.SslHandler;
 
@@ -25,7 +24,7 @@ final class PeerServerStream extends PeerStream implements InboundStream {
     private final StreamHandler handler;
     private final @Nullable SocketAddress callerAddress;
     private final @Nullable SSLSession session;
-    private @Nullable StreamListener listener;
+    private boolean opened;
     private boolean accepted;
 
     PeerServerStream(PeerServerHandler connection, StreamHandler handler, int messageBytesMax) {
@@ -107,29 +106,21 @@ final class PeerServerStream extends PeerStream implements InboundStream {
         executor.executeLater(() -> {
             writeHeaders(PeerHeaders.trailers(status, trailers, accepted), true);
             flush();
-            listener().onClosed(status, trailers);
+            listener.onClosed(status, trailers);
         });
-    }
-
-    private StreamListener listener() {
-        return listener == null ? StreamListener.NONE : listener;
     }
 
     @Override
     void onHeaders(Http2Headers headers, boolean endOfStream) {
-        if (listener == null) {
+        if (!opened) {
+            opened = true;
             listener = handler.onOpened(this, PeerHeaders.parse(headers));
         }
     }
 
     @Override
-    boolean onMessage(Bytes message) {
-        return listener().onMessage(message);
-    }
-
-    @Override
     void onEndOfMessages() {
-        listener().onHalfClosed();
+        listener.onHalfClosed();
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.jangada.raft.Bytes;
 import io.jangada.transport.internal.codec.StreamMessage;
+import io.jangada.transport.internal.socket.StreamListener;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
 import io.netty.handler.codec.http2.Http2Headers;
@@ -22,6 +23,7 @@ abstract sealed class PeerStream permits PeerClientStream, PeerServerStream {
     private static final int UNSENT_BYTES_MAX = 32 << 10;
 
     final ConnectionExecutor executor;
+    StreamListener listener = StreamListener.NONE;
     private final PeerMessageReader reader;
 
     /** The messages of a paused stream. The flow control window bounds them. */
@@ -44,9 +46,6 @@ abstract sealed class PeerStream permits PeerClientStream, PeerServerStream {
     }
 
     abstract void onHeaders(Http2Headers headers, boolean endOfStream);
-
-    /** Returns whether to go on reading. */
-    abstract boolean onMessage(Bytes message);
 
     /** The other end has sent all its messages, and they are delivered. */
     abstract void onEndOfMessages();
@@ -121,12 +120,19 @@ abstract sealed class PeerStream permits PeerClientStream, PeerServerStream {
         try {
             while (reading && !undelivered.isEmpty()) {
                 reading = false;
-                if (onMessage(Bytes.owned(undelivered.remove()))) {
+                if (listener.onMessage(Bytes.owned(undelivered.remove()))) {
                     reading = true;
                 }
             }
             if (undelivered.isEmpty()) {
-                onAllDelivered();
+                int bytes = unconsumedBytes;
+                unconsumedBytes = 0;
+                if (handler != null) {
+                    handler.consume(id, bytes);
+                }
+                if (remoteEnded && !ended) {
+                    onRemoteEnded();
+                }
             }
         } catch (RuntimeException failure) {
             fail(failure);
@@ -135,19 +141,12 @@ abstract sealed class PeerStream permits PeerClientStream, PeerServerStream {
         }
     }
 
-    private void onAllDelivered() {
-        int bytes = unconsumedBytes;
-        unconsumedBytes = 0;
-        if (handler != null) {
-            handler.consume(id, bytes);
-        }
-        if (remoteEnded && !ended) {
-            remoteEnded = false;
-            if (reader.isInsideMessage()) {
-                onFailure(Status.INTERNAL.withDescription("the stream ended inside a message"));
-            } else {
-                onEndOfMessages();
-            }
+    private void onRemoteEnded() {
+        remoteEnded = false;
+        if (reader.isInsideMessage()) {
+            onFailure(Status.INTERNAL.withDescription("the stream ended inside a message"));
+        } else {
+            onEndOfMessages();
         }
     }
 

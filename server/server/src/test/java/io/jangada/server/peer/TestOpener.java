@@ -1,7 +1,7 @@
 package io.jangada.server.peer;
 
 import io.grpc.Status;
-import io.jangada.transport.internal.codec.ConnectionType;
+import io.jangada.node.internal.wire.ConnectionType;
 import io.jangada.transport.internal.codec.Headers;
 import io.jangada.transport.internal.socket.StreamOpener;
 

@@ -23,13 +23,17 @@ public final class PeerCodec {
     private PeerCodec() {}
 
     public static Frame encode(long group, PeerMessage message) {
+        if (message instanceof PeerMessage.Heartbeat(var beat, boolean waived)) {
+            return new Frame(
+                    group, waived ? withRound(beat, beat.round() | LEASE_WAIVED) : beat, List.of());
+        }
+        return message instanceof PeerMessage.Plain plain
+                ? new Frame(group, plain.message(), plain.payloads())
+                : encodeCarried(group, message);
+    }
+
+    private static Frame encodeCarried(long group, PeerMessage message) {
         return switch (message) {
-            case PeerMessage.Heartbeat(var beat, boolean waived) ->
-                    new Frame(
-                            group,
-                            waived ? withRound(beat, beat.round() | LEASE_WAIVED) : beat,
-                            List.of());
-            case PeerMessage.Plain plain -> new Frame(group, plain.message(), plain.payloads());
             case PeerMessage.Repair(long term, var repair) ->
                     RepairCodec.encode(group, term, repair);
             case PeerMessage.Progress(var progress) -> ProgressCodec.encode(group, progress);
@@ -41,37 +45,37 @@ public final class PeerCodec {
                     ClockCodec.encode(group, ClockCodec.REQUEST, term, round, 0);
             case PeerMessage.ClockResponse(long term, long round, long millis) ->
                     ClockCodec.encode(group, ClockCodec.RESPONSE, term, round, millis);
-            case PeerMessage.Unknown unknown ->
-                    throw new IllegalArgumentException("cannot send " + unknown);
+            case PeerMessage.Plain _, PeerMessage.Unknown _ ->
+                    throw new IllegalArgumentException("cannot send " + message + " as a chunk");
         };
     }
 
     /** Never throws, and copies no entry, command or chunk on its way to the log or a snapshot. */
+    @SuppressWarnings("IfChainToSwitch") // A pattern switch would cost a call for each message.
     public static PeerMessage decode(Frame frame) {
+        Message message = frame.message();
         List<Payload> payloads = frame.payloads();
-        return switch (frame.message()) {
-            case Message.Heartbeat beat ->
-                    new PeerMessage.Heartbeat(beat, (beat.round() & LEASE_WAIVED) != 0);
-            case Message.HeartbeatReply reply ->
-                    new PeerMessage.Core(withLeaderRound(reply), payloads);
-            case Message.FetchSnapshot fetch ->
-                    fetch.lastIncludedIndex() == NO_SNAPSHOT
-                            ? decodeCarried(fetch, payloads)
-                            : new PeerMessage.ChunkRequest(fetch);
-            case Message.SnapshotChunk chunk ->
-                    chunk.lastIncludedIndex() == NO_SNAPSHOT
-                            ? decodeCarried(chunk, payloads)
-                            : new PeerMessage.ChunkResponse(chunk, payloads);
-            case Message.Forward forward -> {
-                ProgressMessage probe = ProgressCodec.decodeProbe(forward, payloads);
-                yield probe == null
-                        ? new PeerMessage.Core(forward, payloads)
-                        : new PeerMessage.Progress(probe);
-            }
-            case Message.ChangeMembers request -> new PeerMessage.ChangeRequest(request);
-            case Message.ChangeMembersReply reply -> new PeerMessage.ChangeResponse(reply);
-            default -> new PeerMessage.Core(frame.message(), payloads);
-        };
+        if (message instanceof Message.Heartbeat beat) {
+            return new PeerMessage.Heartbeat(beat, (beat.round() & LEASE_WAIVED) != 0);
+        } else if (message instanceof Message.HeartbeatReply reply) {
+            return new PeerMessage.Core(withoutWaiver(reply), payloads);
+        } else if (message instanceof Message.Forward forward && ProgressCodec.isProbe(payloads)) {
+            return new PeerMessage.Progress(
+                    new ProgressMessage.Probe(forward.term(), payloads.getFirst().size()));
+        } else if (message instanceof Message.FetchSnapshot fetch) {
+            return fetch.lastIncludedIndex() == NO_SNAPSHOT
+                    ? decodeCarried(fetch, payloads)
+                    : new PeerMessage.ChunkRequest(fetch);
+        } else if (message instanceof Message.SnapshotChunk chunk) {
+            return chunk.lastIncludedIndex() == NO_SNAPSHOT
+                    ? decodeCarried(chunk, payloads)
+                    : new PeerMessage.ChunkResponse(chunk, payloads);
+        } else if (message instanceof Message.ChangeMembers request) {
+            return new PeerMessage.ChangeRequest(request);
+        } else if (message instanceof Message.ChangeMembersReply reply) {
+            return new PeerMessage.ChangeResponse(reply);
+        }
+        return new PeerMessage.Core(message, payloads);
     }
 
     private static PeerMessage decodeCarried(Message carrier, List<Payload> payloads) {
@@ -100,10 +104,14 @@ public final class PeerCodec {
     public static Message withLeaderRound(Message message) {
         return switch (message) {
             case Message.Heartbeat beat -> withRound(beat, beat.round() & ~LEASE_WAIVED);
-            case Message.HeartbeatReply(long term, long round, long match) ->
-                    new Message.HeartbeatReply(term, round & ~LEASE_WAIVED, match);
+            case Message.HeartbeatReply reply -> withoutWaiver(reply);
             default -> message;
         };
+    }
+
+    private static Message withoutWaiver(Message.HeartbeatReply reply) {
+        return new Message.HeartbeatReply(
+                reply.term(), reply.round() & ~LEASE_WAIVED, reply.matchIndex());
     }
 
     private static Message withRound(Message.Heartbeat beat, long round) {

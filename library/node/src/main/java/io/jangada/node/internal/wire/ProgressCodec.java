@@ -94,13 +94,11 @@ final class ProgressCodec {
                 group, carrier, List.of(new Payload(Payload.Kind.COMMAND, Bytes.owned(body))));
     }
 
-    /** Returns null for a forward of commands, which begin with a member's id. */
-    static @Nullable Probe decodeProbe(Message.Forward forward, List<Payload> payloads) {
-        if (payloads.size() != 1 || payloads.getFirst().size() < Probe.BYTES_MIN) {
-            return null;
-        }
-        Bytes body = payloads.getFirst().bytes();
-        return body.longAt(0) == 0 ? new Probe(forward.term(), body.size()) : null;
+    /** Whether a Forward with these payloads is a probe. */
+    static boolean isProbe(List<Payload> payloads) {
+        return payloads.size() == 1
+                && payloads.getFirst().size() >= Probe.BYTES_MIN
+                && payloads.getFirst().bytes().longAt(0) == 0;
     }
 
     /** Returns null for any other message, and for a malformed one. */

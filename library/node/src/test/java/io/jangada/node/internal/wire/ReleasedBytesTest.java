@@ -89,7 +89,7 @@ class ReleasedBytesTest {
     @Test
     void leaseWaiverReachesTheFollowerAndNotTheLeadersCore() {
         var beat = new Message.Heartbeat(5, 3, 2, 7);
-        assertFrame(new PeerMessage.Heartbeat(beat, false), frame(beat), TrafficClass.CONTROL);
+        assertFrame(new PeerMessage.Heartbeat(beat, false), frame(beat), ConnectionType.CONTROL);
         var marked = new Message.Heartbeat(5, 3, 2, 0x80_0000_0000_0007L);
         assertThat(PeerCodec.encode(1, new PeerMessage.Heartbeat(beat, true)))
                 .isEqualTo(frame(marked));
@@ -104,7 +104,7 @@ class ReleasedBytesTest {
         assertFrame(
                 new PeerMessage.Progress(new ProgressMessage.Request(5, 7)),
                 frame(new Message.FetchSnapshot(5, 0, 5, 7)),
-                TrafficClass.CONTROL);
+                ConnectionType.CONTROL);
 
         assertFrame(
                 new PeerMessage.Progress(
@@ -112,7 +112,7 @@ class ReleasedBytesTest {
                 frame(
                         new Message.SnapshotChunk(5, 0, 5, 7, Sizes.of(11)),
                         payload("20" + longs(9) + "0002")),
-                TrafficClass.CONTROL);
+                ConnectionType.CONTROL);
         assertFrame(
                 new PeerMessage.Progress(
                         new ProgressMessage.LeaderReport(
@@ -126,11 +126,11 @@ class ReleasedBytesTest {
                 frame(
                         new Message.SnapshotChunk(5, 0, 5, 7, Sizes.of(22)),
                         payload("23" + longs(9) + "010001" + longs(3) + "0100")),
-                TrafficClass.CONTROL);
+                ConnectionType.CONTROL);
         assertFrame(
                 new PeerMessage.Progress(new ProgressMessage.Probe(5, 16)),
                 frame(new Message.Forward(5, Sizes.of(16)), payload(longs(0) + longs(0))),
-                TrafficClass.APPEND);
+                ConnectionType.APPEND);
     }
 
     @Test
@@ -138,11 +138,11 @@ class ReleasedBytesTest {
         assertFrame(
                 new PeerMessage.Quiesce(5, 7),
                 frame(new Message.SnapshotChunk(5, 0, 5, 7, Sizes.of(1)), payload("21")),
-                TrafficClass.CONTROL);
+                ConnectionType.CONTROL);
         assertFrame(
                 new PeerMessage.Wake(5),
                 frame(new Message.SnapshotChunk(5, 0, 5, 0, Sizes.of(1)), payload("22")),
-                TrafficClass.CONTROL);
+                ConnectionType.CONTROL);
     }
 
     @Test
@@ -164,12 +164,12 @@ class ReleasedBytesTest {
     @Test
     void chunksOfARealSnapshot() {
         var request = new Message.FetchSnapshot(5, 1, 5, 0);
-        assertFrame(new PeerMessage.ChunkRequest(request), frame(request), TrafficClass.BULK);
+        assertFrame(new PeerMessage.ChunkRequest(request), frame(request), ConnectionType.SNAPSHOT);
         var chunk = new Message.SnapshotChunk(5, 1, 5, 0, Sizes.of(1));
         assertFrame(
                 new PeerMessage.ChunkResponse(chunk, List.of(payload("10"))),
                 frame(chunk, payload("10")),
-                TrafficClass.BULK);
+                ConnectionType.SNAPSHOT);
     }
 
     private static void assertEntry(EntryContent content, Payload encoded, String hex) {
@@ -179,13 +179,13 @@ class ReleasedBytesTest {
     }
 
     private static void assertRepair(RepairMessage message, String hex) {
-        assertFrame(new PeerMessage.Repair(5, message), repairFrame(hex), TrafficClass.BULK);
+        assertFrame(new PeerMessage.Repair(5, message), repairFrame(hex), ConnectionType.SNAPSHOT);
     }
 
-    private static void assertFrame(PeerMessage message, Frame frame, TrafficClass traffic) {
+    private static void assertFrame(PeerMessage message, Frame frame, ConnectionType traffic) {
         assertThat(PeerCodec.encode(1, message)).isEqualTo(frame);
         assertThat(PeerCodec.decode(frame)).isEqualTo(message);
-        assertThat(TrafficClass.of(frame.message())).isEqualTo(traffic);
+        assertThat(ConnectionType.of(frame.message())).isEqualTo(traffic);
     }
 
     private static Frame repairFrame(String hex) {

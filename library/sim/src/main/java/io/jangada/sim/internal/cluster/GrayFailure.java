@@ -1,6 +1,6 @@
 package io.jangada.sim.internal.cluster;
 
-import io.jangada.node.internal.wire.TrafficClass;
+import io.jangada.node.internal.wire.ConnectionType;
 import io.jangada.raft.ServerId;
 
 /** A fault under which a member keeps running, and no operation or connection reports an error. */
@@ -101,10 +101,10 @@ public enum GrayFailure {
                 network.slowDown(sick, other, until);
                 network.slowDown(other, sick, until);
             }
-            case APPEND_OUT_LOST -> network.stick(sick, other, TrafficClass.APPEND, until);
-            case APPEND_IN_LOST -> network.stick(other, sick, TrafficClass.APPEND, until);
-            case CONTROL_OUT_LOST -> network.stick(sick, other, TrafficClass.CONTROL, until);
-            case CONTROL_IN_LOST -> network.stick(other, sick, TrafficClass.CONTROL, until);
+            case APPEND_OUT_LOST -> network.stick(sick, other, ConnectionType.APPEND, until);
+            case APPEND_IN_LOST -> network.stick(other, sick, ConnectionType.APPEND, until);
+            case CONTROL_OUT_LOST -> network.stick(sick, other, ConnectionType.CONTROL, until);
+            case CONTROL_IN_LOST -> network.stick(other, sick, ConnectionType.CONTROL, until);
             case ALL_OUT_LOST -> world.faultInjector.cut(host, peer, until - world.now());
             case ALL_IN_LOST -> world.faultInjector.cut(peer, host, until - world.now());
             default -> throw new IllegalStateException(this + " is no fault of a link");

@@ -5,7 +5,7 @@ import io.jangada.node.ReadOutcome;
 import io.jangada.node.Readiness;
 import io.jangada.node.Reason;
 import io.jangada.node.internal.member.Member;
-import io.jangada.node.internal.wire.TrafficClass;
+import io.jangada.node.internal.wire.ConnectionType;
 import io.jangada.raft.Message;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Standing;
@@ -262,7 +262,7 @@ final class GrayFailureCheck {
                     && message instanceof Message.Forward) {
                 seen.forwardIsStuck |=
                         world.network()
-                                .isStuck(host.number, world.host(to).number, TrafficClass.APPEND);
+                                .isStuck(host.number, world.host(to).number, ConnectionType.APPEND);
             } else if (output instanceof Output.Changed changed) {
                 seen.forwardIsStuck = false;
                 boolean wins = changed.role() == Standing.LEADER && world.now() < untilNanos;

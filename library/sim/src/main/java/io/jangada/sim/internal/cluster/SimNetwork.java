@@ -1,7 +1,7 @@
 package io.jangada.sim.internal.cluster;
 
 import io.jangada.node.Frame;
-import io.jangada.node.internal.wire.TrafficClass;
+import io.jangada.node.internal.wire.ConnectionType;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.world.Fault;
 
@@ -29,7 +29,7 @@ public final class SimNetwork {
         long clogUntil;
 
         /** Until when each connection delivers nothing, and reports no loss. */
-        final EnumMap<TrafficClass, Long> stuckUntil = new EnumMap<>(TrafficClass.class);
+        final EnumMap<ConnectionType, Long> stuckUntil = new EnumMap<>(ConnectionType.class);
 
         long largePacketsLostUntil;
         long slowUntil;
@@ -43,7 +43,7 @@ public final class SimNetwork {
         int generation;
 
         /** The arrival time of the last message of each connection, to keep messages in order. */
-        final EnumMap<TrafficClass, Long> lastArrival = new EnumMap<>(TrafficClass.class);
+        final EnumMap<ConnectionType, Long> lastArrival = new EnumMap<>(ConnectionType.class);
 
         DirectedLink(Choice random) {
             this.random = random;
@@ -77,7 +77,7 @@ public final class SimNetwork {
     public void sendOnStream(int from, int to, Runnable arrival) {
         DirectedLink link = links[from][to];
         long time = world.now() + link.random.spread(latencyMin, latencyMax);
-        world.at(link.lastArrival.merge(TrafficClass.CONTROL, time, Math::max), arrival);
+        world.at(link.lastArrival.merge(ConnectionType.CONTROL, time, Math::max), arrival);
     }
 
     /** Sends a frame. Machines are numbered from 0 in this class. */
@@ -101,7 +101,7 @@ public final class SimNetwork {
         boolean late = inStorm && storm.delays() > 0;
         long time = Math.max(Math.max(now + delay, link.clogUntil), heldUntil(link, frame));
         if (ordered && !late) {
-            time = link.lastArrival.merge(TrafficClass.of(frame.message()), time, Math::max);
+            time = link.lastArrival.merge(ConnectionType.of(frame.message()), time, Math::max);
         }
         deliver(link, time, from, to, arrival);
         if (inStorm && link.random.happens(storm.duplicates())) {
@@ -113,14 +113,14 @@ public final class SimNetwork {
 
     /** As with TCP, a packet that is lost again and again holds up all that follows it. */
     private long heldUntil(DirectedLink link, Frame frame) {
-        TrafficClass type = TrafficClass.of(frame.message());
+        ConnectionType type = ConnectionType.of(frame.message());
         long now = world.now();
-        if (type != TrafficClass.CONTROL
+        if (type != ConnectionType.CONTROL
                 && link.largePacketsLostUntil > now
                 && frame.payloads().stream().anyMatch(one -> one.size() >= LARGE_PACKET_BYTES)) {
             link.stuckUntil.put(type, link.largePacketsLostUntil);
         }
-        if (type == TrafficClass.APPEND && link.slowUntil > now) {
+        if (type == ConnectionType.APPEND && link.slowUntil > now) {
             link.trickleUntil =
                     Math.min(link.slowUntil, (now / SLOW_FRAME_NANOS + 1) * SLOW_FRAME_NANOS);
             return link.trickleUntil;
@@ -134,11 +134,11 @@ public final class SimNetwork {
         return link.trickleUntil > world.now() ? ++link.chunks : link.chunks;
     }
 
-    void stick(int from, int to, TrafficClass type, long until) {
+    void stick(int from, int to, ConnectionType type, long until) {
         links[from][to].stuckUntil.put(type, until);
     }
 
-    boolean isStuck(int from, int to, TrafficClass type) {
+    boolean isStuck(int from, int to, ConnectionType type) {
         return links[from][to].stuckUntil.getOrDefault(type, 0L) > world.now();
     }
 

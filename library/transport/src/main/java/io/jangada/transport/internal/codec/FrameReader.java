@@ -19,47 +19,56 @@ import java.util.List;
  * bytes and against its limit before it is used. Payloads share the batch's array.
  */
 public final class FrameReader {
-    private static final Payload.Kind[] KINDS = Payload.Kind.values();
+    /** In the order of their codes, from 1. */
+    private static final Payload.Kind[] KINDS = {
+        Payload.Kind.NO_OP, Payload.Kind.COMMAND, Payload.Kind.CONFIGURATION
+    };
 
-    private final TransportLimits limits;
-    private final Bytes bytes;
-    private int position;
-    private int payloadsLeft;
-
-    private FrameReader(TransportLimits limits, Bytes bytes) {
-        this.limits = limits;
-        this.bytes = bytes;
-        this.payloadsLeft = limits.batchPayloadsMax();
-    }
+    private FrameReader() {}
 
     /**
      * Returns all frames in order, or throws, so that a batch with one bad frame delivers nothing.
      */
     public static List<Frame> read(Bytes bytes, ServerId from, TransportLimits limits)
             throws Malformed {
-        FrameReader reader = new FrameReader(limits, bytes);
-        reader.readHeader(from);
+        checkHeader(bytes, from);
         List<Frame> frames = new ArrayList<>(1);
-        while (reader.remaining() > 0) {
+        int payloadsLeft = limits.batchPayloadsMax();
+        for (int at = PeerProtocol.BATCH_HEADER_BYTES; at < bytes.size(); ) {
             if (frames.size() == limits.batchFramesMax()) {
                 throw new Malformed(
                         "the batch has more than " + limits.batchFramesMax() + " frames");
             }
-            frames.add(reader.readFrame());
+            if (bytes.size() - at < PeerProtocol.FRAME_HEADER_BYTES) {
+                throw new Malformed("a frame header is truncated");
+            }
+            int length = (int) (bytes.longAt(at) >> Integer.SIZE);
+            at += Integer.BYTES;
+            if (length < PeerProtocol.FRAME_HEADER_BYTES - Integer.BYTES
+                    || length > bytes.size() - at
+                    || length > limits.frameBytesMax() - Integer.BYTES) {
+                throw new Malformed(
+                        "a frame has an invalid length of %s bytes, with %s bytes left in the batch"
+                                .formatted(length, bytes.size() - at));
+            }
+            Frame frame = readFrame(bytes, at, at + length, payloadsLeft);
+            frames.add(frame);
+            payloadsLeft -= frame.payloads().size();
+            at += length;
         }
         return frames;
     }
 
-    private void readHeader(ServerId from) throws Malformed {
-        if (remaining() < PeerProtocol.BATCH_HEADER_BYTES) {
+    private static void checkHeader(Bytes bytes, ServerId from) throws Malformed {
+        if (bytes.size() < PeerProtocol.BATCH_HEADER_BYTES) {
             throw new Malformed(
-                    "the batch has only " + remaining() + " bytes, too few for its header");
+                    "the batch has only " + bytes.size() + " bytes, too few for its header");
         }
-        int version = (int) readNumber(Byte.BYTES);
+        int version = Byte.toUnsignedInt(bytes.at(0));
         if (version != PeerProtocol.PROTOCOL_VERSION) {
             throw new Malformed("the batch has the unsupported format version " + version);
         }
-        long sender = readNumber(Long.BYTES);
+        long sender = bytes.longAt(1);
         if (sender != from.value()) {
             throw new Malformed(
                     "the batch names sender %x, but the stream's hello named %s"
@@ -67,74 +76,39 @@ public final class FrameReader {
         }
     }
 
-    private Frame readFrame() throws Malformed {
-        if (remaining() < PeerProtocol.FRAME_HEADER_BYTES) {
-            throw new Malformed("a frame header is truncated");
-        }
-        int length = (int) readNumber(Integer.BYTES);
-        if (length < PeerProtocol.FRAME_HEADER_BYTES - 4
-                || length > remaining()
-                || length > limits.frameBytesMax() - 4) {
-            throw new Malformed(
-                    "a frame has an invalid length of %s bytes, with %s bytes left in the batch"
-                            .formatted(length, remaining()));
-        }
-        int end = position + length;
-        long group = readNumber(Long.BYTES);
-        int messageLength = (int) readNumber(Integer.BYTES);
-        if (messageLength < 0 || messageLength > end - position) {
+    /** Reads the frame whose group is at {@code at}. */
+    private static Frame readFrame(Bytes bytes, int at, int end, int payloadsLeft)
+            throws Malformed {
+        int messageAt = at + Long.BYTES + Integer.BYTES;
+        int messageLength = (int) bytes.longAt(messageAt - Long.BYTES);
+        if (messageLength < 0 || messageLength > end - messageAt) {
             throw new Malformed("a message has an invalid length of " + messageLength + " bytes");
         }
-        Bytes encoded = readBytes(messageLength);
+        int payloadsAt = messageAt + messageLength;
         // Each payload takes at least one byte, which bounds how many a message may declare.
-        int payloadsMax = Math.min(payloadsLeft, end - position);
-        Message message = Codec.decodeMessage(encoded, payloadsMax);
-        return new Frame(group, message, readPayloads(end, message.sizes()));
-    }
-
-    private List<Payload> readPayloads(int end, Sizes sizes) throws Malformed {
-        int rest = end - position;
+        int payloadsMax = Math.min(payloadsLeft, end - payloadsAt);
+        Message message = Codec.decodeMessage(bytes.slice(messageAt, payloadsAt), payloadsMax);
+        Sizes sizes = message.sizes();
+        int rest = end - payloadsAt;
         if (sizes.total() + (long) sizes.count() * PeerProtocol.PAYLOAD_HEADER_BYTES != rest) {
             throw new Malformed(
                     "a message declares %s payloads of %s bytes, but its frame has %s bytes left"
                             .formatted(sizes.count(), sizes.total(), rest));
         }
-        if (sizes.count() == 0) {
-            return List.of();
-        }
-        payloadsLeft -= sizes.count();
-        List<Payload> payloads = new ArrayList<>(sizes.count());
-        for (int i = 0; i < sizes.count(); i++) {
-            Payload.Kind kind = kind((int) readNumber(Byte.BYTES));
+        List<Payload> payloads = rest == 0 ? List.of() : readPayloads(bytes, payloadsAt, sizes);
+        return new Frame(bytes.longAt(at), message, payloads);
+    }
 
-            payloads.add(new Payload(kind, readBytes(sizes.at(i))));
+    private static List<Payload> readPayloads(Bytes bytes, int from, Sizes sizes) throws Malformed {
+        List<Payload> payloads = new ArrayList<>(sizes.count());
+        for (int i = 0, at = from; i < sizes.count(); i++) {
+            int code = Byte.toUnsignedInt(bytes.at(at++));
+            if (code < 1 || code > KINDS.length) {
+                throw new Malformed("payload kind " + code + " is unknown");
+            }
+            payloads.add(new Payload(KINDS[code - 1], bytes.slice(at, at + sizes.at(i))));
+            at += sizes.at(i);
         }
         return payloads;
-    }
-
-    private int remaining() {
-        return bytes.size() - position;
-    }
-
-    private long readNumber(int size) {
-        long value = 0;
-        for (int i = 0; i < size; i++) {
-            value = value << Byte.SIZE | Byte.toUnsignedLong(bytes.at(position++));
-        }
-        return value;
-    }
-
-    private Bytes readBytes(int size) {
-        position += size;
-        return bytes.slice(position - size, position);
-    }
-
-    private static Payload.Kind kind(int code) throws Malformed {
-        for (Payload.Kind kind : KINDS) {
-            if (kind.code() == code) {
-                return kind;
-            }
-        }
-        throw new Malformed("payload kind " + code + " is unknown");
     }
 }

@@ -7,13 +7,13 @@ import io.jangada.node.internal.advice.LogText;
 import io.jangada.node.internal.handshake.Handshake;
 import io.jangada.node.internal.handshake.HandshakeErrors;
 import io.jangada.node.internal.handshake.HelloRefusal;
+import io.jangada.node.internal.wire.ConnectionType;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Malformed;
 import io.jangada.raft.ServerId;
 import io.jangada.transport.Address;
 import io.jangada.transport.TransportLimits;
 import io.jangada.transport.TransportSettings;
-import io.jangada.transport.internal.codec.ConnectionType;
 import io.jangada.transport.internal.codec.EncodedFrame;
 import io.jangada.transport.internal.codec.FrameBatch;
 import io.jangada.transport.internal.codec.Headers;
@@ -39,6 +39,7 @@ import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -64,12 +65,12 @@ public final class OutboundConnection {
 
     private final TransportSettings settings;
     private final TransportLimits limits;
-    private final ServerId peer;
-    private final ConnectionType type;
+    final ServerId peer;
+    final ConnectionType type;
     private final HelloExchange helloExchange;
     private final Handshake handshake;
     private final Receiver receiver;
-    private final PeerCounters counters;
+    final PeerCounters counters;
     private final RateLimitedLog warnings;
     private final TransportHost host;
     private final TransportLoops loops;
@@ -125,7 +126,7 @@ public final class OutboundConnection {
         this.host = host;
         this.loops = loops;
         this.socketLoop = loops.socketLoop(type);
-        this.queue = new SendQueue(limits);
+        this.queue = new SendQueue(settings.self(), limits);
         this.shared = loops.sockets().isShared();
         this.createdNanos = host.clock().now();
         this.awaitedByFounder = type == ConnectionType.CONTROL;
@@ -137,15 +138,36 @@ public final class OutboundConnection {
 
     /** Queues a frame, and returns false if it was dropped. May be called on any thread. */
     boolean send(Frame frame) {
-        activate();
+        if (dormant) {
+            activate();
+        }
+        SendQueue.OfferResult result = SendQueue.OfferResult.DROPPED;
+        if (queue.isOpen()) {
+            EncodedFrame encoded = EncodedFrame.of(frame);
+            if (encoded.bytes() <= limits.frameBytesMax()
+                    && frame.payloads().size() <= limits.batchPayloadsMax()) {
+                result = queue.offer(encoded);
+            } else {
+                warnOfLargeFrame(encoded);
+            }
+        }
         boolean queued =
-                queue.isOpen()
-                        && fits(frame.payloads().size(), "payloads", limits.batchPayloadsMax())
-                        && offer(EncodedFrame.of(frame));
+                result == SendQueue.OfferResult.QUEUED
+                        || (result == SendQueue.OfferResult.NEEDS_DRAIN
+                                && runOnSocketLoop(this::drain));
         if (!queued) {
             counters.droppedFrames.increment();
         }
         return queued;
+    }
+
+    private void warnOfLargeFrame(EncodedFrame encoded) {
+        String line = "dropped a frame for peer %s: it has %s %s, and the limit is %s";
+        int payloads = encoded.frame().payloads().size();
+        warnings.warn(
+                payloads > limits.batchPayloadsMax()
+                        ? line.formatted(peer, payloads, "payloads", limits.batchPayloadsMax())
+                        : line.formatted(peer, encoded.bytes(), "bytes", limits.frameBytesMax()));
     }
 
     /**
@@ -165,32 +187,20 @@ public final class OutboundConnection {
         }
     }
 
-    /**
-     * Returns true if frames are queued and no drain is scheduled; the caller must then schedule
-     * one. May be called on any thread.
-     */
-    boolean flush() {
-        return queue.flush();
-    }
-
-    private boolean fits(long count, String unit, int limit) {
-        if (count > limit) {
-            warnings.warn(
-                    "dropped a frame for peer %s: it has %s %s, and the limit is %s"
-                            .formatted(peer, count, unit, limit));
+    /** Sends the queued frames: at once on the socket's loop, and else in a task of that loop. */
+    void flush() {
+        if (queue.queuedBytes() == 0 || !queue.flush()) {
+            return;
         }
-        return count <= limit;
-    }
-
-    private boolean offer(EncodedFrame encoded) {
-        if (!fits(encoded.bytes(), "bytes", limits.frameBytesMax())) {
-            return false;
+        try {
+            if (loops.sockets().isInEventLoop(socketLoop)) {
+                drain();
+            } else {
+                socketLoop.execute(this::drain);
+            }
+        } catch (RejectedExecutionException _) {
+            // The transport was closed meanwhile.
         }
-        return switch (queue.offer(encoded)) {
-            case QUEUED -> true;
-            case NEEDS_DRAIN -> runOnSocketLoop(this::drain);
-            case DROPPED -> false;
-        };
     }
 
     /**
@@ -328,14 +338,14 @@ public final class OutboundConnection {
     }
 
     /** Sends queued frames for as long as flow control allows. Runs on the socket's loop. */
-    void drain() {
+    private void drain() {
         Attempt current = attempt;
         if (current == null || !current.accepted) {
             return;
         }
         // If the stream is not ready, the drain stays scheduled and onReady resumes it.
         while (queue.queuedBytes() > 0 && current.stream.isReady()) {
-            FrameBatch batch = FrameBatch.of(settings.self(), queue.pollBatch());
+            FrameBatch batch = queue.pollBatch();
             if (batch.frames().isEmpty()) {
                 return; // The handshake loop has closed the queue.
             }

@@ -35,6 +35,10 @@ public final class PeerCounters {
     private ChunkCounter appendChunks = new ChunkCounter();
     private long chunkOffset;
 
+    // The last heartbeat for the peer. Owned by the sending thread.
+    private long heartbeatTerm = -1;
+    private long heartbeatNanos;
+
     public PeerCounters(Clock clock, LongConsumer roundTripListener) {
         this.clock = clock;
         this.roundTripListener = roundTripListener;
@@ -42,6 +46,15 @@ public final class PeerCounters {
 
     /** See {@link io.jangada.node.Transport#electionTimeoutMillis}. */
     public volatile long electionTimeoutMillis = Long.MAX_VALUE;
+
+    /** Notes a heartbeat, and returns the nanoseconds since the previous one of its term, or 0. */
+    long recordHeartbeat(long term) {
+        long now = clock.now();
+        long gapNanos = term == heartbeatTerm ? now - heartbeatNanos : 0;
+        heartbeatTerm = term;
+        heartbeatNanos = now;
+        return gapNanos;
+    }
 
     void countInboundStream() {
         lastHelloNanos = clock.now();

@@ -8,13 +8,13 @@ import io.jangada.node.internal.handshake.Hello;
 import io.jangada.node.internal.handshake.HelloRefusal;
 import io.jangada.node.internal.handshake.InboundConnection;
 import io.jangada.node.internal.lineage.Ruling;
+import io.jangada.node.internal.wire.ConnectionType;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Malformed;
 import io.jangada.raft.Members;
 import io.jangada.raft.Message;
 import io.jangada.raft.ServerId;
 import io.jangada.transport.TransportLimits;
-import io.jangada.transport.internal.codec.ConnectionType;
 import io.jangada.transport.internal.codec.FrameBatch;
 import io.jangada.transport.internal.codec.FrameReader;
 import io.jangada.transport.internal.codec.Headers;
@@ -370,7 +370,7 @@ public final class PeerService {
         }
 
         private synchronized boolean deliver(List<Frame> frames, boolean mutual) {
-            if (!isOpen()) {
+            if (ended || closed) {
                 return false;
             }
             if (header.type() == ConnectionType.CONTROL) {

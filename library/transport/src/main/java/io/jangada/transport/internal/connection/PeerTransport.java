@@ -2,6 +2,7 @@ package io.jangada.transport.internal.connection;
 
 import io.jangada.node.Frame;
 import io.jangada.node.Transport;
+import io.jangada.node.internal.wire.ConnectionType;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Members;
 import io.jangada.raft.Message;
@@ -10,7 +11,6 @@ import io.jangada.raft.internal.check.Check;
 import io.jangada.transport.Address;
 import io.jangada.transport.Incarnations;
 import io.jangada.transport.TransportSettings;
-import io.jangada.transport.internal.codec.ConnectionType;
 import io.jangada.transport.internal.handshake.HelloExchange;
 import io.jangada.transport.internal.handshake.PeerDirectory;
 import io.jangada.transport.internal.handshake.RateLimitedLog;
@@ -24,12 +24,15 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 import java.util.stream.Stream;
@@ -54,8 +57,21 @@ public final class PeerTransport implements Transport {
     private final TransportHost host;
     private final TransportSockets sockets;
     private final TransportLoops loops;
-    // In the order of the connection types. Written once by start, read by every sender.
-    private volatile List<ConnectionGroup> groups = List.of();
+    // Replaced under connectionsLock, read by every sender.
+    private volatile List<OutboundConnection> connections = List.of();
+
+    /** Whether a frame was queued since the last flush. Most turns of the driver queue none. */
+    private volatile boolean unflushed;
+
+    private volatile long heartbeatLateNanos = Long.MAX_VALUE;
+    private final LongAdder lateHeartbeats = new LongAdder();
+
+    /** The peers of {@link #connections}. */
+    private SortedMap<ServerId, List<Address>> connectedPeers = new TreeMap<>();
+
+    /** Null until {@link #start}, like the service. */
+    private @Nullable BiFunction<ServerId, ConnectionType, OutboundConnection> connector;
+
     private @Nullable PeerService service;
     private volatile PeerRpcHandler requestHandler =
             (member, bytes, callback) -> callback.accept(null);
@@ -115,13 +131,20 @@ public final class PeerTransport implements Transport {
                         (from, request, callback) -> requestHandler.answer(from, request, callback),
                         loops::queueOnHandshakeLoop);
         server = listen(inbound);
-        List<ConnectionGroup> all =
-                Stream.of(ConnectionType.values())
-                        .map(type -> newGroup(type, helloExchange, receiver))
-                        .toList();
         synchronized (connectionsLock) {
             service = inbound;
-            groups = all;
+            connector =
+                    (peer, type) ->
+                            new OutboundConnection(
+                                    settings,
+                                    peer,
+                                    type,
+                                    helloExchange,
+                                    receiver,
+                                    counters(peer),
+                                    warnings,
+                                    host,
+                                    loops);
         }
         updateConnections();
     }
@@ -141,37 +164,15 @@ public final class PeerTransport implements Transport {
         }
     }
 
-    private ConnectionGroup newGroup(
-            ConnectionType type, HelloExchange helloExchange, Receiver receiver) {
-        return new ConnectionGroup(
-                peer ->
-                        new OutboundConnection(
-                                settings,
-                                peer,
-                                type,
-                                helloExchange,
-                                receiver,
-                                counters(peer),
-                                warnings,
-                                host,
-                                loops),
-                loops.socketLoop(type));
-    }
-
     /**
      * A peer that calls this member is running and knows it, for example after a restart or a join.
      */
     private void reconnectEarly(ServerId peer) {
-        for (ConnectionGroup group : groups) {
-            OutboundConnection connection = group.get(peer);
-            if (connection != null) {
-                connection.reconnectEarly();
-            }
-        }
+        connections(peer).forEach(OutboundConnection::reconnectEarly);
     }
 
     private Stream<OutboundConnection> connections(ServerId peer) {
-        return groups.stream().map(group -> group.get(peer)).filter(Objects::nonNull);
+        return connections.stream().filter(connection -> connection.peer.equals(peer));
     }
 
     private PeerCounters counters(ServerId peer) {
@@ -225,12 +226,33 @@ public final class PeerTransport implements Transport {
                 return;
             }
             SortedMap<ServerId, List<Address>> all = peers.all();
-            groups.forEach(group -> group.updatePeers(all));
+            if (connector != null && !all.equals(connectedPeers)) {
+                connectTo(all, connector);
+            }
             if (service != null) {
                 service.endOutdatedStreams();
             }
             counters.keySet().retainAll(all.keySet());
         }
+    }
+
+    private void connectTo(
+            SortedMap<ServerId, List<Address>> all,
+            BiFunction<ServerId, ConnectionType, OutboundConnection> connect) {
+        List<OutboundConnection> next = new ArrayList<>();
+        for (ConnectionType type : ConnectionType.values()) {
+            all.forEach((peer, addresses) -> {
+                OutboundConnection known = connection(type, peer);
+                next.add(known == null ? connect.apply(peer, type) : known);
+                next.getLast().updateAddresses(addresses);
+            });
+        }
+        List<OutboundConnection> before = connections;
+        connections = next;
+        connectedPeers = all;
+        before.stream()
+                .filter(old -> !all.containsKey(old.peer))
+                .forEach(OutboundConnection::close);
     }
 
     @Override
@@ -246,14 +268,29 @@ public final class PeerTransport implements Transport {
 
     @Override
     public boolean send(ServerId to, Frame frame) {
-        if (frame.message() instanceof Message.InstallSnapshot) {
-            OutboundConnection chunks = connection(ConnectionType.SNAPSHOT, to);
-            if (chunks != null) {
-                chunks.activate(); // The peer is about to ask for them.
-            }
+        OutboundConnection connection = connection(ConnectionType.of(frame.message()), to);
+        if (connection == null) {
+            return false;
         }
-        ConnectionGroup group = group(ConnectionType.of(frame.message()));
-        return group != null && group.send(to, frame);
+        if (frame.message() instanceof Message.Heartbeat heartbeat
+                && connection.counters.recordHeartbeat(heartbeat.term()) > heartbeatLateNanos) {
+            lateHeartbeats.increment();
+        } else if (frame.message() instanceof Message.InstallSnapshot) {
+            connections(to).forEach(OutboundConnection::activate); // The peer will ask for chunks.
+        }
+        boolean queued = connection.send(frame);
+        unflushed = true;
+        return queued;
+    }
+
+    /** Starts to count {@link #lateHeartbeats}: as in etcd, those after twice this interval. */
+    public void setHeartbeatInterval(long nanos) {
+        heartbeatLateNanos = 2 * nanos;
+    }
+
+    /** The heartbeats that this member sent late as a leader, a sign of overload or a slow disk. */
+    public long lateHeartbeats() {
+        return lateHeartbeats.sum();
     }
 
     /**
@@ -291,21 +328,25 @@ public final class PeerTransport implements Transport {
 
     @Override
     public void flush() {
-        List<ConnectionGroup> all = groups;
-        for (int i = 0; i < all.size(); i++) {
-            all.get(i).flush();
+        if (unflushed) {
+            unflushed = false;
+            List<OutboundConnection> all = connections;
+            for (int i = 0; i < all.size(); i++) {
+                all.get(i).flush();
+            }
         }
     }
 
-    @SuppressWarnings("EnumOrdinal") // The list is built from the same enum.
-    private @Nullable ConnectionGroup group(ConnectionType type) {
-        List<ConnectionGroup> all = groups;
-        return all.isEmpty() ? null : all.get(type.ordinal());
-    }
-
+    /** A member has few connections, so a search is faster than a map. */
     private @Nullable OutboundConnection connection(ConnectionType type, ServerId to) {
-        ConnectionGroup group = group(type);
-        return group == null ? null : group.get(to);
+        List<OutboundConnection> all = connections;
+        for (int i = 0; i < all.size(); i++) {
+            OutboundConnection connection = all.get(i);
+            if (connection.type == type && connection.peer.value() == to.value()) {
+                return connection;
+            }
+        }
+        return null;
     }
 
     @Override
@@ -341,11 +382,10 @@ public final class PeerTransport implements Transport {
                 service.close();
             }
         }
-        groups.forEach(ConnectionGroup::close);
+        connections.forEach(OutboundConnection::close);
         // The handshake loop closes the channels, for which their own loops must still run.
         boolean closedInTime =
-                groups.isEmpty()
-                        || loops.awaitHandshakeLoop(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+                server == null || loops.awaitHandshakeLoop(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
         if (server != null) {
             server.close();
         }
@@ -374,8 +414,8 @@ public final class PeerTransport implements Transport {
         long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(CLOSE_TIMEOUT_SECONDS);
         try {
             boolean ended = server == null || server.awaitClosed(deadlineNanos - System.nanoTime());
-            for (ConnectionGroup group : groups) {
-                ended &= group.awaitClosed(deadlineNanos);
+            for (OutboundConnection connection : connections) {
+                ended &= connection.awaitClosed(deadlineNanos - System.nanoTime());
             }
             return ended;
         } catch (InterruptedException ignored) {

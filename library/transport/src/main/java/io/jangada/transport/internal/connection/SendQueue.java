@@ -1,7 +1,10 @@
 package io.jangada.transport.internal.connection;
 
+import io.jangada.raft.ServerId;
 import io.jangada.transport.TransportLimits;
 import io.jangada.transport.internal.codec.EncodedFrame;
+import io.jangada.transport.internal.codec.FrameBatch;
+import io.jangada.transport.internal.protocol.PeerProtocol;
 import io.jangada.transport.internal.socket.QueueBudget;
 
 import org.jspecify.annotations.Nullable;
@@ -22,6 +25,7 @@ final class SendQueue {
      */
     static final int AUTO_FLUSH_FRAMES = 256;
 
+    private final ServerId self;
     private final TransportLimits limits;
     private final ArrayDeque<EncodedFrame> frames = new ArrayDeque<>();
 
@@ -39,7 +43,8 @@ final class SendQueue {
     /** Lower than the limits only between {@link #openEarly} and {@link #open}. */
     private long earlyBytesMax = Long.MAX_VALUE;
 
-    SendQueue(TransportLimits limits) {
+    SendQueue(ServerId self, TransportLimits limits) {
+        this.self = self;
         this.limits = limits;
     }
 
@@ -83,7 +88,7 @@ final class SendQueue {
     }
 
     /** Removes the oldest frames, as many as fit into one batch. */
-    synchronized List<EncodedFrame> pollBatch() {
+    synchronized FrameBatch pollBatch() {
         List<EncodedFrame> batch =
                 new ArrayList<>(Math.min(frames.size(), limits.batchFramesMax()));
         long batchBytes = 0;
@@ -103,20 +108,17 @@ final class SendQueue {
             batch.add(next);
             batchBytes += next.bytes();
         }
-        release(batchBytes);
+        queuedBytes -= batchBytes;
+        if (budget != null) {
+            budget.release(batchBytes);
+        }
         drainScheduled = !frames.isEmpty();
-        return batch;
+        return new FrameBatch(
+                self, batch, Math.toIntExact(PeerProtocol.BATCH_HEADER_BYTES + batchBytes));
     }
 
     boolean isOpen() {
         return open;
-    }
-
-    private synchronized void release(long bytes) {
-        queuedBytes -= bytes;
-        if (budget != null) {
-            budget.release(bytes);
-        }
     }
 
     /** Also charges the frames to {@code shared}. The queue must be closed, or open early. */
@@ -145,7 +147,10 @@ final class SendQueue {
     synchronized int close() {
         int dropped = frames.size();
         frames.clear();
-        release(queuedBytes);
+        if (budget != null) {
+            budget.release(queuedBytes);
+        }
+        queuedBytes = 0;
         open = false;
         drainScheduled = false;
         return dropped;

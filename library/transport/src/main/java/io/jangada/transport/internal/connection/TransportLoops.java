@@ -1,6 +1,6 @@
 package io.jangada.transport.internal.connection;
 
-import io.jangada.transport.internal.codec.ConnectionType;
+import io.jangada.node.internal.wire.ConnectionType;
 import io.jangada.transport.internal.socket.TransportSockets;
 
 import java.util.concurrent.CountDownLatch;

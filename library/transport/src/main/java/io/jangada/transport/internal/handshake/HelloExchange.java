@@ -5,6 +5,7 @@ import io.jangada.node.internal.handshake.Handshake;
 import io.jangada.node.internal.handshake.HandshakeErrors;
 import io.jangada.node.internal.handshake.HandshakeLog;
 import io.jangada.node.internal.handshake.HelloRefusal;
+import io.jangada.node.internal.wire.ConnectionType;
 import io.jangada.node.storage.Identity;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Malformed;
@@ -15,7 +16,6 @@ import io.jangada.transport.Addresses;
 import io.jangada.transport.Incarnations;
 import io.jangada.transport.PeerTls;
 import io.jangada.transport.TransportSettings;
-import io.jangada.transport.internal.codec.ConnectionType;
 import io.jangada.transport.internal.codec.Headers;
 import io.jangada.transport.internal.codec.PeerMessages;
 

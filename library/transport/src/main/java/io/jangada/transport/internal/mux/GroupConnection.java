@@ -1,8 +1,8 @@
 package io.jangada.transport.internal.mux;
 
+import io.jangada.node.internal.wire.ConnectionType;
 import io.jangada.raft.Bytes;
 import io.jangada.transport.Address;
-import io.jangada.transport.internal.codec.ConnectionType;
 import io.jangada.transport.internal.codec.Headers;
 import io.jangada.transport.internal.socket.OutboundStream;
 import io.jangada.transport.internal.socket.PeerConnection;

@@ -1,10 +1,10 @@
 package io.jangada.transport.internal.mux;
 
 import io.grpc.netty.shaded.io.netty.util.concurrent.EventExecutor;
+import io.jangada.node.internal.wire.ConnectionType;
 import io.jangada.transport.Address;
 import io.jangada.transport.PeerTls;
 import io.jangada.transport.TransportSettings;
-import io.jangada.transport.internal.codec.ConnectionType;
 import io.jangada.transport.internal.socket.PeerConnection;
 import io.jangada.transport.internal.socket.SocketHandle;
 import io.jangada.transport.internal.socket.StreamHandler;

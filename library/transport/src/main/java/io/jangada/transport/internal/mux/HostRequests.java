@@ -2,9 +2,9 @@ package io.jangada.transport.internal.mux;
 
 import io.grpc.Status;
 import io.jangada.node.internal.advice.LogText;
+import io.jangada.node.internal.wire.ConnectionType;
 import io.jangada.raft.Bytes;
 import io.jangada.transport.Address;
-import io.jangada.transport.internal.codec.ConnectionType;
 import io.jangada.transport.internal.codec.Headers;
 import io.jangada.transport.internal.socket.InboundStream;
 import io.jangada.transport.internal.socket.StreamHandler;

@@ -2,9 +2,9 @@ package io.jangada.transport.internal.mux;
 
 import io.grpc.Metadata;
 import io.jangada.node.internal.advice.LogText;
+import io.jangada.node.internal.wire.ConnectionType;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Malformed;
-import io.jangada.transport.internal.codec.ConnectionType;
 import io.jangada.transport.internal.codec.ProtoReader;
 import io.jangada.transport.internal.codec.ProtoWriter;
 

@@ -2,10 +2,10 @@ package io.jangada.transport.internal.mux;
 
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
+import io.jangada.node.internal.wire.ConnectionType;
 import io.jangada.raft.Malformed;
 import io.jangada.transport.Address;
 import io.jangada.transport.TransportLimits;
-import io.jangada.transport.internal.codec.ConnectionType;
 import io.jangada.transport.internal.connection.OutboundConnection;
 import io.jangada.transport.internal.socket.GrpcVersions;
 import io.jangada.transport.internal.socket.QueueBudget;

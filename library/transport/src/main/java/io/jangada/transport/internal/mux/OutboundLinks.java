@@ -2,8 +2,8 @@ package io.jangada.transport.internal.mux;
 
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
+import io.jangada.node.internal.wire.ConnectionType;
 import io.jangada.transport.Address;
-import io.jangada.transport.internal.codec.ConnectionType;
 
 import org.jspecify.annotations.Nullable;
 

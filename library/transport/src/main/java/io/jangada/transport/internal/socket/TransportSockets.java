@@ -1,9 +1,9 @@
 package io.jangada.transport.internal.socket;
 
+import io.jangada.node.internal.wire.ConnectionType;
 import io.jangada.transport.Address;
 import io.jangada.transport.PeerTls;
 import io.jangada.transport.TransportSettings;
-import io.jangada.transport.internal.codec.ConnectionType;
 
 import org.jspecify.annotations.Nullable;
 

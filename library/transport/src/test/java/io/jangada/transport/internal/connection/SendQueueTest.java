@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** Tests the bounds, batching and drain scheduling of a connection's send queue. */
 class SendQueueTest {
-    private final SendQueue queue = new SendQueue(TestTransport.LIMITS);
+    private final SendQueue queue = new SendQueue(TestTransport.id(1), TestTransport.LIMITS);
 
     private SendQueue.OfferResult offer(int bytes) {
         return queue.offer(EncodedFrame.of(TestTransport.append(1, bytes)));
@@ -29,7 +29,7 @@ class SendQueueTest {
         assertThat(queue.flush()).isFalse();
         assertThat(offer(1)).isEqualTo(SendQueue.OfferResult.DROPPED);
         queue.open();
-        assertThat(queue.pollBatch()).isEmpty();
+        assertThat(queue.pollBatch().frames()).isEmpty();
     }
 
     @Test
@@ -42,7 +42,7 @@ class SendQueueTest {
         queue.setBudget(new QueueBudget(freeBytes));
         queue.open();
         assertThat(offer(600)).isEqualTo(SendQueue.OfferResult.QUEUED);
-        assertThat(queue.pollBatch()).hasSize(2);
+        assertThat(queue.pollBatch().frames()).hasSize(2);
         assertThat(freeBytes).hasValue(1 << 20);
     }
 
@@ -75,15 +75,15 @@ class SendQueueTest {
         for (int i = 0; i < 3000; i++) {
             offer(20);
         }
-        assertThat(queue.pollBatch()).hasSize(1);
-        assertThat(queue.pollBatch()).hasSize(TestTransport.LIMITS.batchFramesMax());
+        assertThat(queue.pollBatch().frames()).hasSize(1);
+        assertThat(queue.pollBatch().frames()).hasSize(TestTransport.LIMITS.batchFramesMax());
         queue.close();
 
         queue.open();
         for (int i = 0; i < 100; i++) {
             offer(1000);
         }
-        assertThat(queue.pollBatch().stream().mapToLong(EncodedFrame::bytes).sum())
+        assertThat(queue.pollBatch().frames().stream().mapToLong(EncodedFrame::bytes).sum())
                 .isBetween(60_000L, (long) TestTransport.LIMITS.batchBytesMax());
         assertThat(queue.queuedBytes()).isPositive();
         queue.pollBatch();
@@ -97,9 +97,9 @@ class SendQueueTest {
         for (int payloads : new int[] {most, 1, most - 1, 1}) {
             queue.offer(EncodedFrame.of(TestTransport.noOps(payloads)));
         }
-        assertThat(queue.pollBatch()).hasSize(1);
-        assertThat(queue.pollBatch()).hasSize(2);
-        assertThat(queue.pollBatch()).hasSize(1);
+        assertThat(queue.pollBatch().frames()).hasSize(1);
+        assertThat(queue.pollBatch().frames()).hasSize(2);
+        assertThat(queue.pollBatch().frames()).hasSize(1);
     }
 
     @Test
@@ -112,7 +112,7 @@ class SendQueueTest {
         assertThat(queue.flush()).isFalse();
         offer(1);
         assertThat(queue.flush()).isFalse();
-        assertThat(queue.pollBatch()).hasSize(3);
+        assertThat(queue.pollBatch().frames()).hasSize(3);
         offer(1);
         assertThat(queue.flush()).isTrue();
     }
@@ -122,7 +122,7 @@ class SendQueueTest {
         queue.open();
         offer(50_000);
         offer(50_000);
-        assertThat(queue.pollBatch()).hasSize(1);
+        assertThat(queue.pollBatch().frames()).hasSize(1);
         assertThat(offer(1)).isEqualTo(SendQueue.OfferResult.QUEUED);
         assertThat(queue.flush()).isFalse();
     }
@@ -142,7 +142,8 @@ class SendQueueTest {
 
     @Test
     void queuesAFrameAboveTheLimitAlone() {
-        SendQueue small = new SendQueue(TestTransport.LIMITS.withBufferBytes(100));
+        SendQueue small =
+                new SendQueue(TestTransport.id(1), TestTransport.LIMITS.withBufferBytes(100));
         EncodedFrame frame = EncodedFrame.of(TestTransport.append(1, 200));
         small.open();
         assertThat(small.offer(frame)).isEqualTo(SendQueue.OfferResult.QUEUED);

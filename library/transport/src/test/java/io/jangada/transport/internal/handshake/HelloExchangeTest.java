@@ -2,9 +2,9 @@ package io.jangada.transport.internal.handshake;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.node.internal.wire.ConnectionType;
 import io.jangada.testing.Fuzz;
 import io.jangada.transport.TestTransport;
-import io.jangada.transport.internal.codec.ConnectionType;
 import io.jangada.transport.internal.codec.Headers;
 import io.jangada.transport.internal.wire.Hello;
 

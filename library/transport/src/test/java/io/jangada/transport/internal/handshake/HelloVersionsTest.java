@@ -9,9 +9,9 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.jangada.node.VersionSupport;
 import io.jangada.node.internal.advice.ServerWording;
 import io.jangada.node.internal.handshake.HandshakeErrors;
+import io.jangada.node.internal.wire.ConnectionType;
 import io.jangada.testing.FreePorts;
 import io.jangada.transport.TestTransport;
-import io.jangada.transport.internal.codec.ConnectionType;
 import io.jangada.transport.internal.codec.Headers;
 import io.jangada.transport.internal.wire.Hello;
 

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.grpc.Drainable;
 import io.grpc.Metadata;
 import io.grpc.Status;
+import io.jangada.node.internal.wire.ConnectionType;
 import io.jangada.raft.Malformed;
-import io.jangada.transport.internal.codec.ConnectionType;
 import io.jangada.transport.internal.codec.Headers;
 
 import org.junit.jupiter.api.Test;

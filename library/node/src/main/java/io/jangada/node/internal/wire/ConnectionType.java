@@ -1,6 +1,5 @@
-package io.jangada.transport.internal.codec;
+package io.jangada.node.internal.wire;
 
-import io.jangada.node.internal.wire.TrafficClass;
 import io.jangada.raft.Message;
 
 import org.jspecify.annotations.Nullable;
@@ -11,12 +10,13 @@ import org.jspecify.annotations.Nullable;
  */
 public enum ConnectionType {
     /**
-     * Small messages: votes, heartbeats, acknowledgements, read index requests and snapshot offers.
+     * Small messages: votes, heartbeats, acknowledgements, read index requests, snapshot offers and
+     * progress messages, for which a leadership transfer waits.
      */
     CONTROL(1),
     /** Messages with entries or commands. */
     APPEND(2),
-    /** Snapshot chunks and the requests for them. */
+    /** Snapshot chunks, the requests for them, and repairs. */
     SNAPSHOT(3);
 
     private final int code;
@@ -47,12 +47,21 @@ public enum ConnectionType {
         return this != SNAPSHOT;
     }
 
-    /** Returns the connection that carries {@code message}. */
+    /** Returns the connection that carries {@code message}, without decoding its payloads. */
     public static ConnectionType of(Message message) {
-        return switch (TrafficClass.of(message)) {
-            case CONTROL -> CONTROL;
-            case APPEND -> APPEND;
-            case BULK -> SNAPSHOT;
-        };
+        if (message instanceof Message.AppendEntries || message instanceof Message.Forward) {
+            return APPEND;
+        }
+        if (message instanceof Message.FetchSnapshot fetch) {
+            return ofChunk(fetch.lastIncludedIndex(), fetch.lastIncludedTerm());
+        }
+        return message instanceof Message.SnapshotChunk chunk
+                ? ofChunk(chunk.lastIncludedIndex(), chunk.lastIncludedTerm())
+                : CONTROL;
+    }
+
+    /** A progress message names the leader's term, and a repair message names none. */
+    private static ConnectionType ofChunk(long index, long term) {
+        return index == PeerCodec.NO_SNAPSHOT && term > 0 ? CONTROL : SNAPSHOT;
     }
 }
