@@ -4,7 +4,7 @@ import io.jangada.embedded.FailureReason;
 import io.jangada.embedded.RaftException;
 import io.jangada.embedded.RaftOutcome;
 import io.jangada.embedded.internal.host.RetryLoop;
-import io.jangada.node.internal.proposal.BurstDelay;
+import io.jangada.node.internal.proposal.ProposalBatcher;
 import io.jangada.node.session.RequestId;
 import io.jangada.node.session.SessionId;
 import io.jangada.node.session.SessionLimits;
@@ -104,7 +104,7 @@ public final class CommandPipeline<T> {
     /** The most commands that were pending since the last batch was sent. */
     private int peakCommands;
 
-    /** How many commands the next batch waits for, during a {@link BurstDelay}. */
+    /** How many commands the next batch waits for, after a burst; see {@link ProposalBatcher}. */
     private int awaitedCommands;
 
     /** True from a failure until the pause after the last attempt in flight is over. */
@@ -346,7 +346,7 @@ public final class CommandPipeline<T> {
             }
         }
         isGoingBack |= outcomes.size() < batch.size();
-        if (numbered.isEmpty() && batch.size() >= BurstDelay.COMMANDS_MIN) {
+        if (numbered.isEmpty() && batch.size() >= ProposalBatcher.BURST_COMMANDS_MIN) {
             delayNextBatch();
         }
         onAttemptEnded();
@@ -354,11 +354,14 @@ public final class CommandPipeline<T> {
 
     /** Callers that propose again when they get their result would just miss the next batch. */
     private void delayNextBatch() {
-        awaitedCommands = Math.min(peakCommands, BurstDelay.COMMANDS_MAX);
+        awaitedCommands = Math.min(peakCommands, ProposalBatcher.BURST_COMMANDS_MAX);
         var _ =
                 gate.environment()
                         .timer()
-                        .schedule(this::endDelay, BurstDelay.NANOS_MAX, TimeUnit.NANOSECONDS);
+                        .schedule(
+                                this::endDelay,
+                                ProposalBatcher.BURST_NANOS_MAX,
+                                TimeUnit.NANOSECONDS);
     }
 
     private void endDelay() {

@@ -295,7 +295,8 @@ public final class BootGuard {
         return founding;
     }
 
-    BootState state() {
+    /** Each change replaces the object. */
+    public BootState state() {
         return state;
     }
 

@@ -34,13 +34,14 @@ public final class MemoryShare {
 
     /** The bytes that the member may still take; negative if it holds more than its share. */
     public long roomBytes() {
-        if (pool == null) {
-            return Long.MAX_VALUE;
-        }
+        return pool == null ? Long.MAX_VALUE : roomIn(pool);
+    }
+
+    private long roomIn(MemoryPool shared) {
         long room = held.slackBytes() / 2;
         return Math.max(
                 MINIMUM_BYTES - held.heldBytes(),
-                stalled ? Math.min(room, pool.unreservedBytes()) : room);
+                stalled ? Math.min(room, shared.unreservedBytes()) : room);
     }
 
     void setStalled(boolean stalled) {
@@ -60,20 +61,25 @@ public final class MemoryShare {
      * member is stalled.
      */
     public boolean hasRoomFor(long bytes) {
-        return pool == null
-                || (!closed
-                        && (bytes <= roomBytes()
-                                || (held.heldBytes() == 0 && !stalled && pool.freeBytes() > 0)));
+        return pool == null || hasRoomIn(pool, bytes);
+    }
+
+    private boolean hasRoomIn(MemoryPool shared, long bytes) {
+        return !closed
+                && (bytes <= roomBytes()
+                        || (held.heldBytes() == 0 && !stalled && shared.freeBytes() > 0));
     }
 
     /** Counts bytes that the member holds, whether or not they fit. */
     public void charge(long bytes) {
         if (pool != null && bytes != 0) {
-            synchronized (this) {
-                if (!closed) {
-                    held.take(bytes);
-                }
-            }
+            take(bytes);
+        }
+    }
+
+    private synchronized void take(long bytes) {
+        if (!closed) {
+            held.take(bytes);
         }
     }
 

@@ -40,6 +40,11 @@ public final class KnownLeader {
         return isSelf() && appliedIndex >= termStartIndex;
     }
 
+    /** Whether a leader is known, and this member has applied an entry that came after it. */
+    public boolean isEstablished(long appliedIndex) {
+        return current != null && appliedIndex > termStartIndex;
+    }
+
     /** Any thread. */
     public long changes() {
         return changes;

@@ -3,6 +3,7 @@ package io.jangada.node.internal.context;
 import io.jangada.node.internal.protocol.Facts;
 import io.jangada.node.internal.protocol.Protocol;
 import io.jangada.node.internal.protocol.ProtocolInput;
+import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.raft.internal.Input;
 
 /** The driver as its parts see it. Raft thread only. */
@@ -13,6 +14,9 @@ public interface ProtocolRunner {
     default void stepCore(Input input) {
         step(new ProtocolInput.Core(input));
     }
+
+    /** Handles a frame that was held for a batch. */
+    void receive(DriverInbox.FrameReceived received);
 
     /** The protocol, for reading only. */
     Protocol protocol();

@@ -5,6 +5,7 @@ import io.jangada.node.internal.advice.Advice;
 import io.jangada.node.internal.boot.BootGuard;
 import io.jangada.node.internal.boot.FoundingGuard;
 import io.jangada.node.internal.protocol.admission.Admission;
+import io.jangada.node.internal.protocol.admission.BootState;
 import io.jangada.node.internal.protocol.admission.Divergence;
 import io.jangada.raft.Members;
 import io.jangada.raft.Standing;
@@ -24,15 +25,26 @@ final class BootGuardLink {
     private final Raft raft;
     private @Nullable Members committed;
 
+    /** The state that the last admission was derived from. */
+    private BootState admitted;
+
     BootGuardLink(BootGuard guard, Raft raft, Runnable wakeDriver) {
         this.guard = guard;
         this.raft = raft;
+        this.admitted = guard.state();
         guard.onDiskFailure(wakeDriver);
         onReconfigured(raft.members());
         update(raft.status());
     }
 
+    /** Whether a member with a log may have another admission than before, or has to stop. */
+    @SuppressWarnings("ReferenceEquality")
+    boolean hasChanged() {
+        return guard.state() != admitted || guard.diskFailure() != null;
+    }
+
     Admission admission() {
+        admitted = guard.state();
         FoundingGuard founding = guard.founding();
         Admission.Founding stage =
                 founding.isSilent()
@@ -76,7 +88,7 @@ final class BootGuardLink {
         guard.updateLatest(latest);
     }
 
-    /** Called after each turn of the driver. */
+    /** Called at each review of the driver. */
     void update(Status status) {
         guard.updateStatus(status.lastLogIndex() == 0, status.role() == Standing.LEADER);
         guard.updateLeaderKnown(status.leader() != null);

@@ -104,6 +104,21 @@ final class CommittedLogGuard {
     }
 
     /**
+     * Whether {@code message} has to pass {@link #admit}. Entries that continue this member's whole
+     * log replace nothing, and a leader whose commit index lies within it hides nothing.
+     */
+    boolean mayConflict(Message message) {
+        if (!(message instanceof Message.AppendEntries append)) {
+            return message instanceof Message.InstallSnapshot;
+        }
+        long last = raft.status().lastLogIndex();
+        return pending != null
+                || append.prevLogIndex() != last
+                || append.prevLogTerm() != raft.term(last)
+                || append.leaderCommit() > last;
+    }
+
+    /**
      * Returns whether the core may see {@code message}, and reports a divergence that it proves.
      *
      * @param retry delivers the message again, once a message that had to wait can be judged

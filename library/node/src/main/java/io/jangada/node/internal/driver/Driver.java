@@ -64,6 +64,10 @@ import java.util.Objects;
  * The event loop around the {@link Protocol}: drains the inbox, steps the protocol, and executes
  * its outputs in order. It routes each event and output to the agent that it concerns, and decides
  * nothing. It runs on the Raft thread; all other threads reach the protocol through the inbox.
+ *
+ * <p>A <em>steady</em> turn only replicates: inbox, batch, step, outputs. Everything else, such as
+ * repair, membership and the listeners, runs in the <em>review</em> that ends any other turn. A
+ * tick, an occasional event or output, and a feature with work in progress each ask for one.
  */
 public final class Driver<R> implements Agent, ProtocolRunner {
     private static final System.Logger LOG = System.getLogger(Protocol.class.getName());
@@ -96,10 +100,20 @@ public final class Driver<R> implements Agent, ProtocolRunner {
     private final QuiescenceCoordinator quiescence;
     private final List<RequestQueue<?>> requestQueues;
 
-    // Read once in each turn, after the arrival of all its events.
+    /** Read once in each turn, after the arrival of all its events. */
     private long turnNanos;
+
     private Admission admission;
-    private boolean diskFull;
+
+    /** Those of the last step, which the further steps of a steady turn share. */
+    private @Nullable Facts facts;
+
+    /** Whether the last review has left nothing to do, and nothing has asked for another. */
+    private boolean steady;
+
+    // Published by each review.
+    private volatile boolean behind;
+    private volatile boolean sound;
 
     private long lastTickNanos;
     private volatile boolean stopped;
@@ -152,9 +166,8 @@ public final class Driver<R> implements Agent, ProtocolRunner {
             published.localState().setHint(divergence.committed());
         }
         this.versions = new VersionTracker(config, member.applier().state());
-        this.proposals =
-                new ProposalCoordinator<>(member, this, versions::isSettled, this::receive);
-        this.reads = new ReadDispatcher(member, this, versions::isSettled);
+        this.proposals = new ProposalCoordinator<>(member, this, versions);
+        this.reads = new ReadDispatcher(member, this, versions);
         this.commits =
                 new CommitDispatcher<>(
                         wal,
@@ -234,27 +247,26 @@ public final class Driver<R> implements Agent, ProtocolRunner {
         }
     }
 
+    @Override
+    public long patience(long defaultNanos) {
+        long now = member.clock().now();
+        long next = steady && pacer.isActive(now) ? member.config().tick() : nanosUntilReview(now);
+        next = Math.max(0, Math.min(next, proposals.nanosUntilDue(now)));
+        monitor.raftThread().expectTurn(now, stopped ? Long.MAX_VALUE : next);
+        return stopped ? defaultNanos : Math.min(next, defaultNanos);
+    }
+
     /**
      * Wakes the driver exactly at its election deadline. Two members that only checked the time at
      * the same ticks would campaign together and split the vote.
      */
-    @Override
-    public long patience(long defaultNanos) {
-        long now = member.clock().now();
+    private long nanosUntilReview(long now) {
         long next =
-                Math.min(
-                        protocol.nanosUntilElection(admission, now),
-                        proposals.batcher().nanosUntilDue(now));
-        next = Math.min(next, proposals.time().nanosUntilDue(now));
-        next = protocol.awaitsApplier() ? Math.min(next, APPLIER_POLL_NANOS) : next;
-        next =
-                Math.min(
-                        next,
-                        protocol.isQuiet()
-                                ? nanosUntilQuietTick(now)
-                                : pacer.sleepNanosMax(protocol, now) * protocol.slowdown());
-        monitor.raftThread().expectTurn(now, stopped ? Long.MAX_VALUE : Math.max(next, 0));
-        return stopped ? defaultNanos : Math.clamp(next, 0, defaultNanos);
+                protocol.isQuiet()
+                        ? nanosUntilQuietTick(now)
+                        : pacer.sleepNanosMax(protocol, now) * protocol.slowdown();
+        next = Math.min(next, protocol.nanosUntilElection(admission, now));
+        return protocol.awaitsApplier() ? Math.min(next, APPLIER_POLL_NANOS) : next;
     }
 
     /** A quiet member ticks only for its own deadlines. */
@@ -273,6 +285,39 @@ public final class Driver<R> implements Agent, ProtocolRunner {
     }
 
     private boolean work() {
+        if (steady && boots.hasChanged()) {
+            requestReview();
+        }
+        if (!steady && !prepareReview()) {
+            return false;
+        }
+        List<DriverInbox.Event> events = member.inbox().drain();
+        boolean ticked = handleAll(events);
+        if (stopped) {
+            return false;
+        }
+        boolean dispatched = !steady && reviewRequests(ticked);
+        dispatched |= proposals.dispatch(turnNanos, ticked);
+        dispatched |= reads.dispatch(turnNanos);
+        if (dispatched || (ticked && hasUnfinishedWork())) {
+            pacer.onWork(turnNanos);
+        }
+        boolean worked = dispatched || !events.isEmpty();
+        if (!steady && (worked || ticked)) {
+            review(turnNanos, ticked);
+        } else if (worked) {
+            published.localState().update(protocol.core());
+            published.publish(flush());
+        }
+        return worked;
+    }
+
+    private void requestReview() {
+        steady = false;
+    }
+
+    /** Returns false if the member has stopped. */
+    private boolean prepareReview() {
         UncheckedIOException unwritten = boots.diskFailure();
         if (unwritten != null) {
             failStop(String.valueOf(unwritten.getMessage()), unwritten.getCause());
@@ -282,39 +327,23 @@ public final class Driver<R> implements Agent, ProtocolRunner {
             turnNanos = member.clock().now();
             step(new ProtocolInput.ApplierPolled());
         }
-        List<DriverInbox.Event> events = member.inbox().drain();
-        boolean ticked;
+        return true;
+    }
+
+    /** Returns whether the turn is a tick. */
+    private boolean handleAll(List<DriverInbox.Event> events) {
         int handled = 0;
         try {
-            ticked = startTurn(!events.isEmpty());
+            boolean ticked = startTurn(!events.isEmpty());
             while (!stopped && handled < events.size()) {
                 handle(events.get(handled++));
             }
+            return ticked;
         } finally {
             if (handled < events.size()) {
                 DriverInbox.failRequests(events.subList(handled, events.size()));
             }
         }
-        if (stopped) {
-            return false;
-        }
-        if (ticked) {
-            step(new ProtocolInput.TimersPolled());
-        }
-        versions.update(turnNanos, protocol.core().members(), leader().id() != null);
-        boolean proposed = proposals.dispatch(turnNanos, ticked);
-        boolean dispatched = reads.dispatch(turnNanos, ticked) || proposed;
-        if (dispatched || (ticked && hasUnfinishedWork())) {
-            pacer.onWork(turnNanos);
-        }
-        boolean worked = dispatched || !events.isEmpty();
-        if (ticked) {
-            tick(turnNanos);
-        }
-        if (worked || ticked) {
-            finishTurn(turnNanos, ticked);
-        }
-        return worked;
     }
 
     private boolean hasUnfinishedWork() {
@@ -326,14 +355,24 @@ public final class Driver<R> implements Agent, ProtocolRunner {
                 || protocol.isRepairing();
     }
 
-    /** Returns whether the turn is a tick. */
     private boolean startTurn(boolean hasEvents) {
         // Read the clock after draining. Otherwise a message could be dated before it was sent, and
         // a member that paused in between could elect a new leader during the old leader's lease.
         turnNanos = member.clock().now();
         monitor.raftThread().expectTurn(turnNanos, 0);
+        facts = null;
+        if (!steady || boots.hasChanged() || turnNanos - lastTickNanos >= member.config().tick()) {
+            return startReview(hasEvents);
+        }
+        if (hasEvents) {
+            step(TURN_WITH_TICK);
+        }
+        return false;
+    }
+
+    private boolean startReview(boolean hasEvents) {
+        requestReview();
         admission = boots.admission();
-        diskFull = member.isDiskFull();
         quiescence.followHostLoad();
         boolean ticked =
                 turnNanos - lastTickNanos >= pacer.tickNanos(protocol)
@@ -343,6 +382,16 @@ public final class Driver<R> implements Agent, ProtocolRunner {
         }
         step(ticked || hasEvents ? TURN_WITH_TICK : TURN_WITHOUT_TICK);
         return ticked;
+    }
+
+    /** Precedes the dispatch of proposals and reads. Returns whether it has sent anything. */
+    private boolean reviewRequests(boolean ticked) {
+        if (ticked) {
+            step(new ProtocolInput.TimersPolled());
+        }
+        versions.update(turnNanos, protocol.core().members(), leader().id() != null);
+        boolean proposed = proposals.review(turnNanos, ticked);
+        return reads.review(turnNanos, ticked) || proposed;
     }
 
     private void tick(long now) {
@@ -358,11 +407,28 @@ public final class Driver<R> implements Agent, ProtocolRunner {
         snapshots.tick(now);
         commits.releaseCached(published.followers().view().matchIndexMin());
         if (monitor.updateLag(now) || monitor.isCutOff() || repairs.state().stage().isPaused()) {
+            publishHealth(published.status()); // A caller may try again from its callback.
             reads.failAll(Reason.BEHIND);
         }
     }
 
-    private void finishTurn(long now, boolean ticked) {
+    /** Sends the turn's messages, and passes its commits to the applier. */
+    private Status flush() {
+        member.sender().flush();
+        Status status = protocol.core().status();
+        commits.dispatch(status.durableIndex());
+        member.inbox()
+                .setAwaitsApplier(
+                        commits.holdsEntriesBack()
+                                || proposals.forwarder().isWindowFull()
+                                || !versions.isSettled());
+        return status;
+    }
+
+    private void review(long now, boolean ticked) {
+        if (ticked) {
+            tick(now);
+        }
         Raft raft = protocol.core();
         if (membership.mayRaiseVersion()) {
             membership
@@ -377,54 +443,89 @@ public final class Driver<R> implements Agent, ProtocolRunner {
                     .restoreCommit(raft, index -> step(new ProtocolInput.CommitRestored(index)));
         }
         quiescence.review(ticked);
-        member.sender().flush();
-        Status status = raft.status();
-        commits.dispatch(status.durableIndex());
-        member.inbox()
-                .setAwaitsApplier(
-                        commits.holdsEntriesBack()
-                                || proposals.forwarder().isWindowFull()
-                                || !versions.isSettled());
-        membership.tracker().update(raft, status.commitIndex(), now);
+        Status status = flush();
+        publish(now, status, ticked);
+        steady = isSteady(now, status);
+    }
+
+    private void publish(long now, Status status, boolean ticked) {
+        membership.tracker().update(protocol.core(), status.commitIndex(), now);
         boots.update(status);
         published.followers().update(protocol, status, ticked);
+        publishHealth(status);
         published.publish(status);
         snapshots.serveRequests(now, status);
         published.notifyListeners(membership.tracker());
-        if (ticked && ReadinessRules.isImpaired(this)) {
+        if (ticked && !sound) {
             published.listeners().announceNotReady();
         }
     }
 
+    private void publishHealth(Status status) {
+        behind =
+                monitor.lag().isLagging()
+                        || monitor.isCutOff()
+                        || repairs.state().stage().isOutOfService();
+        sound =
+                status.leader() != null
+                        && !isBehind()
+                        && !repairs.state().isHalted()
+                        && !repairs.awaitsSnapshot()
+                        && !monitor.isStalled();
+    }
+
+    /** Whether every feature can wait for the next tick, or for an event of its own. */
+    private boolean isSteady(long now, Status status) {
+        return !quiescence.isEnabled()
+                && sound
+                && leader().isEstablished(status.lastApplied())
+                && protocol.isSteady()
+                && protocol.nanosUntilElection(admission, now) > pacer.intervalNanosMax()
+                && !membership.isActive()
+                && !repairs.isActive()
+                && !proposals.needsReview()
+                && snapshots.saver().requests().queue().size() == 0;
+    }
+
     private void handle(DriverInbox.Event event) {
-        if (!(event instanceof DriverInbox.FrameReceived)) {
-            pacer.onWork(turnNanos);
-        }
-        switch (event) {
-            case DriverInbox.FrameReceived received -> {
-                if (!proposals.batcher().tryHold(received)) {
-                    receive(received);
-                }
+        if (event instanceof DriverInbox.FrameReceived received) {
+            if (!proposals.tryHold(received)) {
+                receive(received);
             }
+            return;
+        }
+        pacer.onWork(turnNanos);
+        if (event instanceof DriverInbox.EntriesPersisted(long write)) {
+            proposals.phases().onPersisted(write);
+            stepCore(new Input.LogPersisted(write));
+        } else if (event instanceof DriverInbox.EntriesApplied(long index, long bytes)) {
+            stepCore(new Input.Applied(index));
+            commits.onApplied(bytes);
+            snapshots.onApplied(index, bytes);
+        } else {
+            handleOccasional(event);
+        }
+    }
+
+    private void handleOccasional(DriverInbox.Event event) {
+        requestReview();
+        switch (event) {
+            case DriverInbox.FrameReceived _,
+                    DriverInbox.EntriesPersisted _,
+                    DriverInbox.EntriesApplied _ ->
+                    throw notOccasional(event);
             case DriverInbox.ConnectionLost(var peer) -> onConnectionLost(peer);
             case DriverInbox.VersionsAdvertised(var peer, var support) ->
                     onConnected(peer, support);
             case DriverInbox.RemovalReported(var by) -> membership.tracker().onRemovalReported(by);
             case DriverInbox.IncarnationRefused(var by) ->
                     failStop(boots.advice().incarnationRefused(member.config().self(), by), null);
-            case DriverInbox.EntriesPersisted(var write) -> {
-                proposals.phases().onPersisted(write);
-                stepCore(new Input.LogPersisted(write));
-            }
+
             case DriverInbox.HardStateSaved(var hard) -> {
                 stepCore(new Input.HardStatePersisted(hard));
                 snapshots.saver().writeIfDurable();
             }
-            case DriverInbox.EntriesApplied(var index, var bytes) -> {
-                stepCore(new Input.Applied(index));
-                commits.onApplied(bytes);
-                snapshots.onApplied(index, bytes);
-            }
+
             case DriverInbox.SnapshotCaptured taken ->
                     snapshots.saver().onCaptured(taken, member.clock().now());
             case DriverInbox.SnapshotFailed failed -> {
@@ -456,6 +557,10 @@ public final class Driver<R> implements Agent, ProtocolRunner {
         }
     }
 
+    private static IllegalStateException notOccasional(Object routine) {
+        return new IllegalStateException(routine + " has left the steady path");
+    }
+
     private void onConnectionLost(ServerId peer) {
         if (peer.equals(leader().id())) {
             proposals.forwarder().resendAll();
@@ -472,31 +577,52 @@ public final class Driver<R> implements Agent, ProtocolRunner {
         membership.versionRaiser().onConnectionChanged(peer);
     }
 
-    private void receive(DriverInbox.FrameReceived received) {
-        ServerId from = received.from();
+    @Override
+    public void receive(DriverInbox.FrameReceived received) {
         PeerMessage message = PeerCodec.decode(received.frame());
-        pacer.onReceived(message, turnNanos);
+        pacer.onHeard(turnNanos);
         if (!protocol.accepts(admission, message)) {
             return;
         }
-        switch (message) {
-            case PeerMessage.Core core -> receiveCore(from, core, received.frame());
-            case PeerMessage.Heartbeat beat -> {
-                monitor.onControlMessage(from);
-                step(new ProtocolInput.Received(from, beat));
+        if (message instanceof PeerMessage.Core core) {
+            receiveCore(received, core);
+        } else {
+            receiveControl(received.from(), message);
+        }
+    }
+
+    /** Heartbeats and progress reports concern only the protocol and the monitor. */
+    private void receiveControl(ServerId from, PeerMessage message) {
+        if (message instanceof PeerMessage.Heartbeat) {
+            monitor.onControlMessage(from);
+            step(new ProtocolInput.Received(from, message));
+        } else if (message instanceof PeerMessage.Progress(var progress)) {
+            if (!monitor.tryReceive(from, progress)) {
+                step(new ProtocolInput.Received(from, message));
             }
+        } else if (message instanceof PeerMessage.Quiesce || message instanceof PeerMessage.Wake) {
+            step(new ProtocolInput.Received(from, message));
+        } else {
+            pacer.onWork(turnNanos);
+            requestReview();
+            receiveOccasional(from, message);
+        }
+    }
+
+    private void receiveOccasional(ServerId from, PeerMessage message) {
+        switch (message) {
+            case PeerMessage.Core _,
+                    PeerMessage.Heartbeat _,
+                    PeerMessage.Progress _,
+                    PeerMessage.Quiesce _,
+                    PeerMessage.Wake _ ->
+                    throw notOccasional(message);
             case PeerMessage.Repair repair -> {
                 if (committedLog.admit(from, repair.message())) {
                     repairs.onMessage(from, repair, turnNanos);
                 }
             }
-            case PeerMessage.Progress progress -> {
-                if (!monitor.tryReceive(from, progress.message())) {
-                    step(new ProtocolInput.Received(from, progress));
-                }
-            }
-            case PeerMessage.Quiesce quiesce -> step(new ProtocolInput.Received(from, quiesce));
-            case PeerMessage.Wake wake -> step(new ProtocolInput.Received(from, wake));
+
             case PeerMessage.ChunkRequest(var request) ->
                     snapshots.onChunkRequest(from, request, lastTickNanos);
             case PeerMessage.ChunkResponse(var chunk, var payloads) ->
@@ -510,35 +636,48 @@ public final class Driver<R> implements Agent, ProtocolRunner {
         }
     }
 
+    private void receiveCore(DriverInbox.FrameReceived received, PeerMessage.Core core) {
+        ServerId from = received.from();
+        Message message = core.message();
+        if (message instanceof Message.HeartbeatReply reply) {
+            monitor.onHeartbeatAnswered(from);
+            membership.versionRaiser().onReceived(from, reply);
+        } else {
+            pacer.onWork(turnNanos);
+        }
+        if (!Protocol.isRoutine(message)) {
+            requestReview();
+        }
+        if (admitPayloads(core)
+                && (!committedLog.mayConflict(message) || admitConflicting(received, core))) {
+            step(
+                    new ProtocolInput.Received(
+                            from,
+                            message instanceof Message.Forward ? proposals.stamp(core) : core));
+        }
+    }
+
     /** The core never sees payloads, so they are checked before it takes their message. */
-    private void receiveCore(ServerId from, PeerMessage.Core core, Frame frame) {
-        boolean storable = true;
-        switch (core.message()) {
-            case Message.AppendEntries append -> {
-                monitor.lag().observeLeaderCommit(append.leaderCommit());
-                monitor.lag().observeTraffic(protocol.coreTime(turnNanos), core.payloads());
-                storable = MembershipChanges.configurationsMatch(append, core.payloads());
-            }
-            case Message.Forward ignored -> {
-                storable = proposals.admitsForward(core.payloads());
-                core = proposals.stamp(core);
-            }
-            case Message.HeartbeatReply reply -> {
-                monitor.onHeartbeatAnswered(from);
-                membership.versionRaiser().onReceived(from, reply);
-            }
-            default -> {}
+    private boolean admitPayloads(PeerMessage.Core core) {
+        if (core.message() instanceof Message.AppendEntries append) {
+            monitor.lag().observeLeaderCommit(append.leaderCommit());
+            monitor.lag().observeTraffic(protocol.coreTime(turnNanos), core.payloads());
+            return MembershipChanges.configurationsMatch(append, core.payloads());
         }
-        Runnable retry = () -> member.inbox().receive(from, List.of(frame));
-        if (storable && committedLog.admit(from, core.message(), core.payloads(), retry)) {
-            step(new ProtocolInput.Received(from, core));
-        }
+        return !(core.message() instanceof Message.Forward)
+                || proposals.admitsForward(core.payloads());
+    }
+
+    private boolean admitConflicting(DriverInbox.FrameReceived received, PeerMessage.Core core) {
+        Runnable retry = () -> member.inbox().receive(received.from(), List.of(received.frame()));
+        return committedLog.admit(received.from(), core.message(), core.payloads(), retry);
     }
 
     private void onDiverged(Divergence divergence) {
         if (boots.isRefused()) {
             return; // One step may confirm many reads.
         }
+        requestReview();
         boots.onDiverged(divergence);
         admission = boots.admission(); // For the other messages of this turn.
         published.localState().setHint(divergence.committed());
@@ -554,18 +693,22 @@ public final class Driver<R> implements Agent, ProtocolRunner {
 
     @Override
     public Facts facts() {
-        return new Facts(
-                turnNanos,
-                admission,
-                diskFull,
-                monitor.disk().isSlow(),
-                member.wal().suspects().first(),
-                snapshots.installer().isStateLost(),
-                monitor.apply().isBehind(),
-                member.applier().lastApplied(),
-                commits.dispatchedIndex(),
-                monitor.activity(),
-                monitor.isStalled());
+        if (facts == null || !steady) {
+            facts =
+                    new Facts(
+                            turnNanos,
+                            admission,
+                            member.isDiskFull(),
+                            monitor.disk().isSlow(),
+                            member.wal().suspects().first(),
+                            snapshots.installer().isStateLost(),
+                            monitor.apply().isBehind(),
+                            member.applier().lastApplied(),
+                            commits.dispatchedIndex(),
+                            monitor.activity(),
+                            monitor.isStalled());
+        }
+        return facts;
     }
 
     @Override
@@ -578,52 +721,68 @@ public final class Driver<R> implements Agent, ProtocolRunner {
             throw broken;
         }
         for (int i = 0; i < outputs.size(); i++) {
-            switch (outputs.get(i)) {
-                case ProtocolOutput.Send(var to, var message) -> send(to, message);
-                case ProtocolOutput.Core(var core) -> execute(core, input);
-                case ProtocolOutput.Repair repair -> repairs.execute(repair, turnNanos);
-                case ProtocolOutput.TransferAnswered(long id, var outcome) ->
-                        leadership.complete(id, outcome);
-                case ProtocolOutput.ChangeReviewed(var change, boolean admitted) ->
-                        membership.onReviewed(change, admitted);
-                case ProtocolOutput.GaveWay() -> monitor.onGaveWay();
-                case ProtocolOutput.Promote(var next) -> membership.promote(next);
-                case ProtocolOutput.MachineMismatched(long index, long term, String evidence) -> {
-                    var cause = new MachineMismatchException(new Position(index, term), evidence);
-                    String what = String.valueOf(cause.getMessage());
-                    member.inbox().report(new DriverInbox.FatalError(what, cause));
-                }
-                case ProtocolOutput.Redeliver(var from, var message) -> {
-                    Frame frame = new Frame(member.config().group(), message, List.of());
-                    member.inbox().receive(from, List.of(frame));
-                }
-                case ProtocolOutput.Notice(boolean warning, String text) ->
-                        member.log().log(LOG, warning ? Level.WARNING : Level.INFO, text);
+            ProtocolOutput output = outputs.get(i);
+            if (output instanceof ProtocolOutput.Send(var to, var message)) {
+                send(to, message);
+            } else if (output instanceof ProtocolOutput.Core(var core)) {
+                execute(core, input);
+            } else {
+                executeRule(output);
             }
         }
     }
 
+    private void executeRule(ProtocolOutput output) {
+        requestReview();
+        switch (output) {
+            case ProtocolOutput.Send _, ProtocolOutput.Core _ -> throw notOccasional(output);
+            case ProtocolOutput.Repair repair -> repairs.execute(repair, turnNanos);
+            case ProtocolOutput.TransferAnswered(long id, var outcome) ->
+                    leadership.complete(id, outcome);
+            case ProtocolOutput.ChangeReviewed(var change, boolean admitted) ->
+                    membership.onReviewed(change, admitted);
+            case ProtocolOutput.GaveWay() -> monitor.onGaveWay();
+            case ProtocolOutput.Promote(var next) -> membership.promote(next);
+            case ProtocolOutput.MachineMismatched(long index, long term, String evidence) -> {
+                var cause = new MachineMismatchException(new Position(index, term), evidence);
+                String what = String.valueOf(cause.getMessage());
+                member.inbox().report(new DriverInbox.FatalError(what, cause));
+            }
+            case ProtocolOutput.Redeliver(var from, var message) -> {
+                Frame frame = new Frame(member.config().group(), message, List.of());
+                member.inbox().receive(from, List.of(frame));
+            }
+            case ProtocolOutput.Notice(boolean warning, String text) ->
+                    member.log().log(LOG, warning ? Level.WARNING : Level.INFO, text);
+        }
+    }
+
     private void execute(Output output, ProtocolInput input) {
+        if (output instanceof Output.Append append) {
+            List<Payload> payloads = input.payloadsFor(append);
+            member.wal().append(append.write(), append.entries(), payloads, append.truncates());
+            proposals.onAppended(append, payloads);
+            published.latencies().onAppended(append.entries().last(), protocol.core());
+        } else if (output instanceof Output.Commit(long index)) {
+            commits.commit(index);
+            published.latencies().onCommitted(index, protocol.core());
+            proposals.phases().onCommitted(index);
+        } else if (output instanceof Output.ReadReady(long ticket, long index)) {
+            if (committedLog.admitReadIndex(index)) {
+                reads.onReadReady(ticket, index);
+            }
+        } else {
+            executeOccasional(output);
+        }
+    }
+
+    private void executeOccasional(Output output) {
+        requestReview();
         Raft raft = protocol.core();
         switch (output) {
+            case Output.Append _, Output.Commit _, Output.ReadReady _, Output.Send _ ->
+                    throw notOccasional(output);
             case Output.SaveHardState(var hardState) -> member.wal().save(hardState);
-            case Output.Append append -> {
-                List<Payload> payloads = input.payloadsFor(append);
-                member.wal().append(append.write(), append.entries(), payloads, append.truncates());
-                proposals.forwarder().onAppended();
-                published.latencies().onAppended(append.entries().last(), raft);
-                proposals.phases().onAppended(append, payloads);
-            }
-            case Output.Commit(var index) -> {
-                commits.commit(index);
-                published.latencies().onCommitted(index, raft);
-                proposals.phases().onCommitted(index);
-            }
-            case Output.ReadReady(var ticket, var index) -> {
-                if (committedLog.admitReadIndex(index)) {
-                    reads.onReadReady(ticket, index);
-                }
-            }
             case Output.Refuse(var ticket, var why) -> {
                 proposals.forwarder().onRejected(why);
                 reads.onRejected(ticket);
@@ -644,40 +803,40 @@ public final class Driver<R> implements Agent, ProtocolRunner {
                 reads.retryRejected();
             }
             // The caller may ask for the leader as soon as its future completes.
-            case Output.TransferEnded ignored -> published.publish(raft.status());
+            case Output.TransferEnded ignored -> {
+                publishHealth(raft.status());
+                published.publish(raft.status());
+            }
             case Output.FetchSnapshot fetch -> snapshots.installer().fetch(fetch);
             case Output.Restore restore -> snapshots.installer().restore(restore);
-            case Output.Send send -> throw new IllegalStateException(send + " bypassed the rules");
         }
     }
 
     private void send(ServerId to, PeerMessage message) {
         MessageSender sender = member.sender();
-        if (!(message instanceof PeerMessage.Plain plain)) {
+        Message core = message instanceof PeerMessage.Plain plain ? plain.message() : null;
+        if (core instanceof Message.AppendEntries append) {
+            if (!sender.send(to, append)) {
+                member.inbox().lost(to);
+            }
+        } else if (core instanceof Message.InstallSnapshot offer) {
+            offerSnapshot(to, offer);
+        } else if (message instanceof PeerMessage.Core(Message.Forward _, var payloads)) {
+            monitor.lag().observeTraffic(protocol.coreTime(turnNanos), payloads);
+            proposals.forwarder().onForwarded(sender.send(to, message));
+        } else {
+            membership.versionRaiser().onSent(core);
             sender.send(to, message);
-            return;
         }
-        membership.versionRaiser().onSent(plain.message());
-        switch (plain.message()) {
-            case Message.AppendEntries append -> {
-                if (!sender.send(to, append)) {
-                    member.inbox().lost(to);
-                }
-            }
-            case Message.Forward ignored -> {
-                monitor.lag().observeTraffic(protocol.coreTime(turnNanos), plain.payloads());
-                proposals.forwarder().onForwarded(sender.send(to, message));
-            }
-            case Message.InstallSnapshot offer -> {
-                Message full =
-                        membership.checkSnapshotReader(to)
-                                ? snapshots.toOffer(to, offer, lastTickNanos)
-                                : null;
-                if (full != null) {
-                    sender.send(to, full, List.of());
-                }
-            }
-            default -> sender.send(to, message);
+    }
+
+    private void offerSnapshot(ServerId to, Message.InstallSnapshot offer) {
+        Message full =
+                membership.checkSnapshotReader(to)
+                        ? snapshots.toOffer(to, offer, lastTickNanos)
+                        : null;
+        if (full != null) {
+            member.sender().send(to, full, List.of());
         }
     }
 
@@ -786,12 +945,14 @@ public final class Driver<R> implements Agent, ProtocolRunner {
         return proposals.forwarder().unsentCount();
     }
 
-    /** Whether this member lags so far that clients should use another one. */
+    /** Whether this member lags so far that clients should use another one. Any thread. */
     public boolean isBehind() {
-        return monitor.lag().isLagging()
-                || monitor.isCutOff()
-                || repairs.state().stage().isOutOfService()
-                || isRefused();
+        return behind || isRefused();
+    }
+
+    /** Whether this member runs, has a leader, and neither lags, stalls nor repairs. Any thread. */
+    boolean isSound() {
+        return sound && !stopped && !isRefused() && !repairs.state().isHalted();
     }
 
     /** Whether this member's data directory is refused, or has diverged. Any thread. */

@@ -91,7 +91,7 @@ public final class ListenerNotifier {
     }
 
     /**
-     * Called after each turn of the driver.
+     * Called at each review of the driver.
      *
      * @param leader null if there is none, or if it is this member and has not caught up
      */

@@ -1,6 +1,5 @@
 package io.jangada.node.internal.driver;
 
-import io.jangada.node.ClusterVersion;
 import io.jangada.node.DurableStateMachine.Position;
 import io.jangada.node.Readiness;
 import io.jangada.node.Readiness.Cause;
@@ -118,10 +117,6 @@ public final class LocalStateLoader {
                     Cause.UNVERIFIED,
                     "this member cannot tell from its own data directory which entries are"
                             + " committed, so its state may be empty or incomplete");
-        }
-        if (applied >= target && applier.state().clusterVersion() < ClusterVersion.MINIMUM) {
-            return Readiness.notReady(
-                    Cause.UNVERIFIED, "a leader has yet to raise the cluster version of this data");
         }
         return applied >= target
                 ? Readiness.READY

@@ -46,6 +46,11 @@ final class QuiescenceCoordinator {
         return member.transport().detectsSilentPeers();
     }
 
+    /** If so, the member follows its host's load and reviews its idleness in each turn. */
+    boolean isEnabled() {
+        return enabled;
+    }
+
     /** Called in each turn that has done anything, before its messages are flushed. */
     void review(boolean ticked) {
         if (!enabled) {

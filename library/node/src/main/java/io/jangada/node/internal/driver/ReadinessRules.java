@@ -31,19 +31,13 @@ public record ReadinessRules(
         Supplier<Stats> stats,
         Handshake.Source codecs) {
 
-    /**
-     * Whether a cause applies that can end the readiness of a running member. Unlike {@link
-     * #current} it never locks, so the Raft thread may ask.
-     */
-    static boolean isImpaired(Driver<?> driver) {
-        return driver.published().status().leader() == null
-                || driver.isBehind()
-                || driver.repairs().state().isHalted()
-                || driver.repairs().awaitsSnapshot()
-                || driver.monitor().isStalled();
+    public Readiness current() {
+        return driver.isSound() && startup.isOpen() && driver.monitor().stall() == null
+                ? Readiness.READY
+                : findCause();
     }
 
-    public Readiness current() {
+    private Readiness findCause() {
         Status status = driver.published().status();
         if (driver.isStopped()) {
             return Readiness.notReady(Cause.STOPPED, "this member has stopped");

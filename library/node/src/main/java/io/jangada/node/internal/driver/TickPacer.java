@@ -2,8 +2,6 @@ package io.jangada.node.internal.driver;
 
 import io.jangada.node.Config;
 import io.jangada.node.internal.protocol.Protocol;
-import io.jangada.node.internal.wire.PeerMessage;
-import io.jangada.raft.Message;
 import io.jangada.raft.Standing;
 import io.jangada.raft.internal.Raft;
 
@@ -39,18 +37,19 @@ final class TickPacer {
         workedAtNanos = now;
     }
 
-    void onReceived(PeerMessage message, long now) {
+    /** Notes that a peer has sent a message of any kind. */
+    void onHeard(long now) {
         heardAtNanos = now;
-        boolean routine =
-                message instanceof PeerMessage.Heartbeat
-                        || message instanceof PeerMessage.Progress
-                        || message instanceof PeerMessage.Quiesce
-                        || message instanceof PeerMessage.Wake
-                        || (message instanceof PeerMessage.Core core
-                                && core.message() instanceof Message.HeartbeatReply);
-        if (!routine) {
-            onWork(now);
-        }
+    }
+
+    /** Whether the member has had work lately, so that it sleeps for one tick at most. */
+    boolean isActive(long now) {
+        return now - workedAtNanos < idleAfterNanos;
+    }
+
+    /** The longest time from one tick to the next on a host that slows no timers. */
+    long intervalNanosMax() {
+        return heartbeatNanos + 2 * tickNanos;
     }
 
     /**
@@ -65,7 +64,7 @@ final class TickPacer {
     /** Returns at least one tick. */
     long sleepNanosMax(Protocol protocol, long now) {
         Raft raft = protocol.core();
-        if (now - workedAtNanos < idleAfterNanos
+        if (isActive(now)
                 || (now - heardAtNanos >= heartbeatNanos + tickNanos
                         && raft.members().all().size() > 1)) {
             return tickNanos;

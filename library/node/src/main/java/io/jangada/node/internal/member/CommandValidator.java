@@ -18,6 +18,7 @@ import java.util.Objects;
 /** Keeps commands out of the log that this member or a peer cannot decode. Thread-safe. */
 final class CommandValidator {
     private final @Nullable RaftCodec<?> codec;
+    private final boolean hasVersions;
     private final int commandBytesMax;
     private final PeerCodecs peers;
 
@@ -25,6 +26,7 @@ final class CommandValidator {
         this.codec = codecOf(machine);
         this.commandBytesMax = config.commandBytesMax();
         this.peers = peers;
+        this.hasVersions = codec != null && codec.version() > 1;
     }
 
     /**
@@ -51,13 +53,16 @@ final class CommandValidator {
         return peers.admit(version);
     }
 
+    /** Whether a command may need a later version of the codec than the first. */
+    boolean hasVersions() {
+        return hasVersions;
+    }
+
     /** Returns the version of the codec that an admitted command needs. */
     int versionOf(PendingProposal<?> pending) {
-        if (codec == null || codec.version() == 1) {
-            return 1;
-        }
+
         Bytes command = commandOf(pending);
-        return command == null ? 1 : codec.versionOf(command);
+        return command == null || codec == null ? 1 : codec.versionOf(command);
     }
 
     /** Returns the application's command, or null if the proposal opens or closes a session. */

@@ -84,7 +84,6 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -127,6 +126,7 @@ public final class Member<R> {
     final CommandValidator commands;
 
     private final Config config;
+    private final int unsplitBytesMax;
     private final Clock clock;
     private final Wakes wakes;
     private final WriteAheadLog wal;
@@ -171,6 +171,8 @@ public final class Member<R> {
         this.clock = clock;
         this.wakes = wakes;
         this.wal = storage.wal();
+        this.unsplitBytesMax =
+                Math.min(UNSPLIT_BYTES_MAX, wal.limits().payloadBytesMax() - ProposalId.BYTES);
         this.inbox =
                 new DriverInbox(
                         config.framesMax(),
@@ -371,35 +373,34 @@ public final class Member<R> {
     /** Queues the proposals, or fails them at once. All proposals enter the member here. */
     void submit(List<PendingProposal<R>> batch) {
         long deadline = clock.now() + config.requestTimeout();
-        boolean diskFull = isDiskFull();
-        Reason refused = rejectionReason();
-        List<PendingProposal<R>> admitted = new ArrayList<>(batch.size());
-        for (PendingProposal<R> pending : batch) {
-            if (pending.inSession && !sessions.tryAdmit(pending)) {
-                continue;
-            }
-            pending.deadline = deadline;
-            pending.fragmented =
-                    pending.command.size() > Math.min(UNSPLIT_BYTES_MAX, entryCommandBytesMax());
-            if (pending.applicationBytes > config.commandBytesMax()) {
-                pending.fail(Reason.TOO_LARGE);
-            } else if (diskFull && !mayUseReserve(pending)) {
-                pending.fail(Reason.NO_SPACE);
-            } else if (refused != null) {
-                pending.fail(refused);
-            } else {
-                pending.codecVersion = commands.versionOf(pending);
-                admitted.add(pending);
-            }
+        boolean diskFull = context.isDiskFull();
+        Reason refused = driver.isBehind() ? Reason.BEHIND : isOverloaded() ? Reason.BUSY : null;
+        for (int i = 0; i < batch.size(); i++) {
+            batch.get(i).deadline = deadline;
+            admit(batch.get(i), diskFull, refused);
         }
-        if (proposals.offerAll(admitted)) {
+        if (proposals.offerAll(batch)) {
             wakes.driver().run();
         }
     }
 
-    /** The largest command that fits into one log entry. */
-    private int entryCommandBytesMax() {
-        return wal.limits().payloadBytesMax() - ProposalId.BYTES;
+    /** Prepares a proposal for the log, or answers it. */
+    private void admit(PendingProposal<R> pending, boolean diskFull, @Nullable Reason refused) {
+        if (pending.inSession && !sessions.tryAdmit(pending)) {
+            return;
+        }
+        if (pending.applicationBytes > config.commandBytesMax()) {
+            pending.fail(Reason.TOO_LARGE);
+        } else if (diskFull && !mayUseReserve(pending)) {
+            pending.fail(Reason.NO_SPACE);
+        } else if (refused != null) {
+            pending.fail(refused);
+        } else {
+            pending.fragmented = pending.command.size() > unsplitBytesMax;
+            if (commands.hasVersions()) {
+                pending.codecVersion = commands.versionOf(pending);
+            }
+        }
     }
 
     /** Whether a proposal may use the room that the log has left on a full disk. */
@@ -415,22 +416,14 @@ public final class Member<R> {
         };
     }
 
-    /** Why this member takes no proposal now, or null if it takes them. */
-    private @Nullable Reason rejectionReason() {
-
-        if (driver.isBehind()) {
-            return Reason.BEHIND;
-        }
-        return isApplierBehind() || context.budget().isHostOverloaded() ? Reason.BUSY : null;
-    }
-
-    private boolean isApplierBehind() {
-        return driver.commits().backlogEntries() > config.applyLagMax();
+    private boolean isOverloaded() {
+        return driver.commits().backlogEntries() > config.applyLagMax()
+                || context.budget().isHostOverloaded();
     }
 
     /** See {@link Node#isBusy}. */
     public boolean isBusy() {
-        return isApplierBehind() || context.budget().isHostOverloaded() || proposals.isBusy();
+        return isOverloaded() || proposals.isBusy();
     }
 
     /** See {@link Node#read(ReadMode)}. */

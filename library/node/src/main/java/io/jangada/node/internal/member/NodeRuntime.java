@@ -183,9 +183,7 @@ public final class NodeRuntime<R> extends Node<R> {
         threads.start("apply", member.applier(), apply, idleNanos);
 
         threads.start("snapshot", member.snapshotWorker(), snapshot, idleNanos);
-        // Wake the append thread only at the end of the driver's turn. Otherwise it would fsync the
-        // turn's first append alone, costing two fsyncs, acknowledgements and commits for one
-        // batch.
+
         WakeSignal append = Objects.requireNonNull(disk.get(Lane.APPEND));
         WakeSignal watchdogSignal = new WakeSignal();
         this.watchdog =
@@ -197,9 +195,8 @@ public final class NodeRuntime<R> extends Node<R> {
                         member.driver.requestQueues(),
                         watchdogSignal);
         threads.setFailureSignal(watchdog::alert);
-        Agent raft = beforeEachTurn(member.context.applier()::wakeForMaintenance, member.driver());
-        threads.startNonBlocking(
-                "raft", append.deferDuring(watchdog.watch(raft)), driver, idleNanos);
+        Agent raft = new RaftAgent(member.driver, member.context.applier(), append, watchdog);
+        threads.startNonBlocking("raft", raft, driver, idleNanos);
         var stalls =
                 new StallLogger(
                         config.self(),
@@ -210,10 +207,7 @@ public final class NodeRuntime<R> extends Node<R> {
         member.driver.monitor().setListener(stalls);
         this.watchdogThread = scheduler.newRunner(config.self().toString(), member::fail, null);
         watchdogThread.start(
-                "watchdog",
-                beforeEachTurn(this::reportFailures, watchdog),
-                watchdogSignal,
-                idleNanos);
+                "watchdog", Agent.of(this::watch, watchdog::patience), watchdogSignal, idleNanos);
     }
 
     /**
@@ -298,20 +292,12 @@ public final class NodeRuntime<R> extends Node<R> {
         return member.driver.monitor().isFullAlone();
     }
 
-    private void reportFailures() {
+    private boolean watch() {
         if (!closing.get()) { // Closing the transport ends its event loops.
             threads.reportFailures();
             member.driver.monitor().watchRaftThread();
         }
-    }
-
-    private static Agent beforeEachTurn(Runnable action, Agent agent) {
-        return Agent.of(
-                () -> {
-                    action.run();
-                    return agent.doWork();
-                },
-                agent::patience);
+        return watchdog.doWork();
     }
 
     /** See {@link Node#open(Path, Config, StateMachine, Function, Stop, VersionSupport)}. */

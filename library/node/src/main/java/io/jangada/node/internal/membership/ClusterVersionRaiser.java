@@ -9,6 +9,8 @@ import io.jangada.raft.Members;
 import io.jangada.raft.Message;
 import io.jangada.raft.ServerId;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -79,7 +81,7 @@ public final class ClusterVersionRaiser {
         confirmed.remove(peer);
     }
 
-    public void onSent(Message message) {
+    public void onSent(@Nullable Message message) {
         if (message instanceof Message.Heartbeat heartbeat) {
             lastSent = heartbeat;
         }

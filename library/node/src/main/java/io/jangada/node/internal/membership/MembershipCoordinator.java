@@ -157,6 +157,11 @@ public final class MembershipCoordinator {
         return changes.isBusy() || !versions.isSettled();
     }
 
+    /** Whether the members or the cluster version may change with any commit or response. */
+    public boolean isActive() {
+        return isBusy() || tracker.isChanging() || versionRaiser.allowsHigherVersion();
+    }
+
     public void onLeaderChanged() {
         refusedReaders.clear();
         versionRaiser.onLeaderChanged(member.clock().now());

@@ -51,7 +51,12 @@ public final class MembershipTracker {
         return !added.stream().allMatch(member -> context.transport().hasAddress(member, next));
     }
 
-    /** Called after each turn of the driver. */
+    /** Whether a configuration has yet to commit, or this member's removal to be reported. */
+    boolean isChanging() {
+        return !settled || removed;
+    }
+
+    /** Called at each review of the driver. */
     public void update(Raft raft, long commitIndex, long now) {
         if (reportedIndex < 0) {
             committedAtStart = committedByLog(raft);

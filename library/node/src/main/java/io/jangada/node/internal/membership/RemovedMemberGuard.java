@@ -42,7 +42,7 @@ public final class RemovedMemberGuard {
         observed = observed.after(configuration.all());
     }
 
-    /** Called after each turn of the driver. */
+    /** Called at each review of the driver. */
     void update() {
         RemovedMembers applied = state.removedMembers();
         if (!(applied.equals(publishedApplied) && observed.equals(publishedObserved))) {

@@ -34,7 +34,7 @@ public final class FollowerTracker {
 
     private volatile View view = View.NONE;
 
-    /** Called after each turn of the driver. */
+    /** Called at each review of the driver. */
     public void update(Protocol protocol, Status status, boolean ticked) {
         Raft raft = protocol.core();
         View last = view;

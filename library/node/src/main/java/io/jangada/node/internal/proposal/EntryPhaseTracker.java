@@ -32,6 +32,9 @@ public final class EntryPhaseTracker {
 
     private final MemberContext<?> member;
 
+    /** Whether any entry was ever followed. Without tracing, none is. */
+    private boolean used;
+
     // In the order of the log. Every durable entry precedes every unwritten one.
     private final ArrayDeque<Entry> durable = new ArrayDeque<>(0);
     private final ArrayDeque<Entry> unwritten = new ArrayDeque<>(0);
@@ -40,10 +43,7 @@ public final class EntryPhaseTracker {
         this.member = member;
     }
 
-    public void onAppended(Output.Append append, List<Payload> payloads) {
-        if (!member.proposals().hasHadPhaseListener()) {
-            return;
-        }
+    void onAppended(Output.Append append, List<Payload> payloads) {
         long index = append.entries().first();
         truncate(unwritten, index);
         truncate(durable, index);
@@ -68,6 +68,7 @@ public final class EntryPhaseTracker {
     private void follow(ProposalId id, long index, long write, boolean completes) {
         ProposalPhases phases = member.proposals().phasesOf(id.sequence());
         if (phases != null && durable.size() + unwritten.size() < ENTRIES_MAX) {
+            used = true;
             phases.onAppended(id.sequence(), write);
             unwritten.add(new Entry(phases, id.sequence(), index, write, completes));
         }
@@ -80,6 +81,12 @@ public final class EntryPhaseTracker {
     }
 
     public void onPersisted(long write) {
+        if (used) {
+            endWrites(write);
+        }
+    }
+
+    private void endWrites(long write) {
         while (!unwritten.isEmpty() && unwritten.getFirst().write() <= write) {
             Entry entry = unwritten.removeFirst();
             entry.endWrite();
@@ -89,8 +96,10 @@ public final class EntryPhaseTracker {
 
     /** The other members can commit an entry before this member's disk has it. */
     public void onCommitted(long index) {
-        commit(durable, index);
-        commit(unwritten, index);
+        if (used) {
+            commit(durable, index);
+            commit(unwritten, index);
+        }
     }
 
     private static void commit(ArrayDeque<Entry> entries, long index) {

@@ -10,6 +10,7 @@ import io.jangada.node.internal.codec.PeerCodecs;
 import io.jangada.node.internal.context.KnownLeader;
 import io.jangada.node.internal.context.MemberContext;
 import io.jangada.node.internal.context.ProtocolRunner;
+import io.jangada.node.internal.membership.VersionTracker;
 import io.jangada.node.internal.protocol.ProtocolInput;
 import io.jangada.node.internal.queue.AdaptiveProposalLimit;
 import io.jangada.node.internal.queue.DriverInbox;
@@ -30,6 +31,7 @@ import io.jangada.raft.ServerId;
 import io.jangada.raft.Sizes;
 import io.jangada.raft.Status;
 import io.jangada.raft.internal.Input;
+import io.jangada.raft.internal.Output;
 import io.jangada.raft.internal.Raft;
 
 import org.jspecify.annotations.Nullable;
@@ -37,8 +39,6 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 
 /**
  * Decides when commands enter the protocol: this member's own, those that followers forward, and
@@ -47,9 +47,9 @@ import java.util.function.Consumer;
 public final class ProposalCoordinator<R> {
     private final MemberContext<R> member;
     private final ProtocolRunner runner;
-    private final Consumer<DriverInbox.FrameReceived> receive;
-    private final BooleanSupplier versionSettled;
+    private final VersionTracker versions;
     private final KnownLeader leader;
+    private final long ownBytesMax;
     private final WriteAheadLog wal;
     private final Applier<R> applier;
     private final PendingProposals<R> proposals;
@@ -61,6 +61,9 @@ public final class ProposalCoordinator<R> {
     private final SessionExpirer sessionExpirer;
     private final EntryPhaseTracker phases;
 
+    /** Whether the last batch could have lingered, so that forwards wait for the next. */
+    private boolean batching;
+
     // The batch that waits for a round of the clocks: forwards, and own proposals up to a number.
     private List<DriverInbox.FrameReceived> roundForwards = List.of();
     private long roundSequence;
@@ -71,26 +74,22 @@ public final class ProposalCoordinator<R> {
     /** The codecs that this leader has last recorded, or null until it has checked them. */
     private @Nullable Map<ServerId, CodecSupport> recordedCodecs;
 
-    /** {@code receive} takes the forwards that were held for a batch. */
     public ProposalCoordinator(
-            MemberContext<R> member,
-            ProtocolRunner runner,
-            BooleanSupplier versionSettled,
-            Consumer<DriverInbox.FrameReceived> receive) {
+            MemberContext<R> member, ProtocolRunner runner, VersionTracker versions) {
         Config config = member.config();
         this.member = member;
         this.runner = runner;
-        this.versionSettled = versionSettled;
-        this.receive = receive;
+        this.versions = versions;
         this.leader = runner.leader();
         this.wal = member.wal();
+        this.ownBytesMax = Math.max(ForwardWindow.BYTES_MIN, wal.limits().queueBytesMax() / 2);
         this.applier = member.applier();
         this.proposals = member.proposals();
-        this.forwarder = new ProposalForwarder<>(member, this::stepCommands, this::maySend);
+        this.forwarder = new ProposalForwarder<>(member, this);
         this.time =
                 new TimeProposer(
                         member, runner, this::proposeNodeCommand, forwarder::neededVersion);
-        batcher.setHoldsAllForwards(time::holdsForwards);
+
         this.phases = new EntryPhaseTracker(member);
         this.forwardTimeout = new ForwardTimeout(config.core().electionTimeoutMin());
         this.proposalLimit =
@@ -108,10 +107,6 @@ public final class ProposalCoordinator<R> {
         return phases;
     }
 
-    public ProposalBatcher batcher() {
-        return batcher;
-    }
-
     public TimeProposer time() {
         return time;
     }
@@ -120,8 +115,20 @@ public final class ProposalCoordinator<R> {
         return forwarder;
     }
 
-    /** Releases a batch if one is due. */
-    public boolean dispatch(long now, boolean ticked) {
+    /**
+     * Holds a Forward message for the next batch, if there is to be one. Returns whether it did.
+     */
+    public boolean tryHold(DriverInbox.FrameReceived received) {
+        if (received.frame().message() instanceof Message.Forward forward
+                && (batching || time.holdsForwards())) {
+            batcher.hold(received, forward);
+            return true;
+        }
+        return false;
+    }
+
+    /** Precedes {@link #dispatch} in a review. Returns whether it has proposed anything. */
+    public boolean review(long now, boolean ticked) {
         if (ticked
                 && forwardTimeout.checkExpired(
                         runner.protocol().coreTime(now),
@@ -129,12 +136,40 @@ public final class ProposalCoordinator<R> {
                         proposals.appliedSequence())) {
             forwarder.resendNewest();
         }
+        if (!time.isTimed()) {
+            time.updateMode();
+        }
+        return (ticked || recordedCodecs == null) && recordCodecs();
+    }
+
+    /** Whether {@link #review} has work before the next tick. */
+    public boolean needsReview() {
+        return time.mode() == TimeProposer.Mode.WAIT || (leader.isSelf() && recordedCodecs == null);
+    }
+
+    /** Releases a batch if one is due. */
+    public boolean dispatch(long now, boolean ticked) {
         forwarder.collect();
-        updateBatcher();
-        boolean due = batcher.checkDue(now, forwarder.unsentCount(), proposals.completedSingles());
-        boolean proposed = (ticked || recordedCodecs == null) && recordCodecs();
-        proposed |=
-                switch (time.updateMode()) {
+        boolean due =
+                batcher.checkDue(
+                        now, forwarder.unsentCount(), proposals.completedSingles(), chooseLinger());
+        boolean proposed =
+                time.holdsForwards()
+                        ? dispatchTimed(now, due, ticked)
+                        : due && propose(now, batcher.release(now), Long.MAX_VALUE);
+        if (due || proposed) {
+            batcher.planWait(now, chooseLinger());
+        }
+        if (batcher.wakeThreshold() != 0) { // Collecting has reset it.
+            proposals.setWakeThreshold(batcher.wakeThreshold());
+        }
+        return proposed;
+    }
+
+    private boolean dispatchTimed(long now, boolean due, boolean ticked) {
+        time.updateMode();
+        boolean proposed =
+                switch (time.mode()) {
                     case PLAIN -> due && propose(now, batcher.release(now), Long.MAX_VALUE);
                     case TIMED -> proposeWithTime(now, due);
                     case WAIT -> due && ticked && time.onCommandsWaiting();
@@ -142,25 +177,36 @@ public final class ProposalCoordinator<R> {
         if (due && time.isOverdue()) {
             var _ = batcher.release(now); // Their senders resend the forwards.
         }
-        if (proposed) {
-            updateBatcher();
-        }
-        int wakeThreshold = batcher.armTimer(now);
-        if (wakeThreshold != 0) { // Collecting has reset it.
-            proposals.setWakeThreshold(wakeThreshold);
-        }
         return proposed;
     }
 
-    private void updateBatcher() {
+    /** The time until {@link #dispatch} has work; {@link Long#MAX_VALUE} if never. */
+    public long nanosUntilDue(long now) {
+        long nanos = batcher.nanosUntilDue(now);
+        return time.isTimed() ? Math.min(nanos, time.nanosUntilDue(now)) : nanos;
+    }
+
+    public void onAppended(Output.Append append, List<Payload> payloads) {
+        forwarder.onAppended();
+        if (proposals.hasHadPhaseListener()) {
+            phases.onAppended(append, payloads);
+        }
+    }
+
+    /** Returns how long after the last batch the next one may wait for its commit. */
+    private long chooseLinger() {
         if (!leader.isSelf()) {
-            batcher.update(0, /* inFlight= */ false);
-            return;
+            batching = false;
+            return 0;
         }
         Status status = runner.protocol().core().status();
         boolean inFlight = status.commitIndex() < status.lastLogIndex();
-        long lingerNanos = Math.clamp(applier.lingerNanos(), 0, member.config().tick());
-        batcher.update(Math.max(lingerNanos, inFlight ? hostWaitNanos() : 0), inFlight);
+        long nanos = Math.clamp(applier.lingerNanos(), 0, member.config().tick());
+        if (inFlight && member.budget().isShared()) {
+            nanos = Math.max(nanos, hostWaitNanos());
+        }
+        batching = nanos > 0;
+        return inFlight ? nanos : 0;
     }
 
     /** On a host whose drivers wait for their turns, pipelining only multiplies the turns. */
@@ -179,7 +225,9 @@ public final class ProposalCoordinator<R> {
     }
 
     private boolean propose(long now, List<DriverInbox.FrameReceived> forwards, long sequenceMax) {
-        forwards.forEach(receive);
+        for (int i = 0; i < forwards.size(); i++) {
+            runner.receive(forwards.get(i));
+        }
         return forwarder.sendBatches(now, sequenceMax) || !forwards.isEmpty();
     }
 
@@ -224,9 +272,9 @@ public final class ProposalCoordinator<R> {
         return true;
     }
 
-    private boolean maySend() {
+    boolean maySend() {
         return leader.id() != null
-                && versionSettled.getAsBoolean()
+                && versions.isSettled()
                 && !wal.full()
                 && leavesRoomForForwards()
                 && time.admitsCommands();
@@ -234,9 +282,7 @@ public final class ProposalCoordinator<R> {
 
     /** A leader's own proposals can wait, whereas it drops forwarded ones at a full queue. */
     private boolean leavesRoomForForwards() {
-        return wal.queuedBytes()
-                        <= Math.max(ForwardWindow.BYTES_MIN, wal.limits().queueBytesMax() / 2)
-                || !leader.isSelf();
+        return !leader.isSelf() || wal.queuedBytes() <= ownBytesMax;
     }
 
     /** Clients cannot use their sessions while the disk is full, so that time is not idle time. */
@@ -281,8 +327,9 @@ public final class ProposalCoordinator<R> {
                         new ProposalId(member.config().self(), member.boot(), 0), content));
     }
 
-    private void stepCommands(List<Payload> commands) {
-        step(time.stamp(commands));
+    /** Gives the core a batch of this member's commands, to append or to forward. */
+    void stepCommands(List<Payload> commands) {
+        step(time.isTimed() ? time.stamp(commands) : commands);
     }
 
     private void step(List<Payload> commands) {
@@ -299,6 +346,9 @@ public final class ProposalCoordinator<R> {
 
     /** Returns a Forward message as the core should see it, with the time before its commands. */
     public PeerMessage.Core stamp(PeerMessage.Core forward) {
+        if (!time.isTimed()) {
+            return forward;
+        }
         List<Payload> stamped = time.stamp(forward.payloads());
         return stamped.size() == forward.payloads().size()
                 ? forward
@@ -311,7 +361,8 @@ public final class ProposalCoordinator<R> {
      * member if it were appended. Dropping at a full disk queue is safe, since the sender retries.
      */
     public boolean admitsForward(List<Payload> forwarded) {
-        for (Payload payload : forwarded) {
+        for (int i = 0; i < forwarded.size(); i++) {
+            Payload payload = forwarded.get(i);
             if (!EntryCodec.isForwardable(payload)
                     || payload.size() > wal.limits().payloadBytesMax()) {
                 return false;

@@ -20,10 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
-import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 
 /**
  * Sends this member's proposals to the leader in batches, and resends those that may have been
@@ -35,12 +32,14 @@ public final class ProposalForwarder<R> {
     private final long boot;
     private final NodeState state;
     private final PendingProposals<R> proposals;
-    private final Consumer<List<Payload>> propose;
-    private final BooleanSupplier condition;
+    private final ProposalCoordinator<R> coordinator;
     private final FragmentSender fragments;
     private final ForwardWindow window;
 
     private final ArrayDeque<PendingProposal<R>> unsentQueue = new ArrayDeque<>();
+
+    /** The proposals that the core is being given. Empty between two batches. */
+    private final ArrayList<PendingProposal<R>> batch = new ArrayList<>(0);
 
     /** How many of the newest sent proposals must be resent. */
     private int resendCount;
@@ -52,14 +51,12 @@ public final class ProposalForwarder<R> {
     private boolean sent;
     private boolean forwarded;
 
-    ProposalForwarder(
-            MemberContext<R> member, Consumer<List<Payload>> propose, BooleanSupplier condition) {
+    ProposalForwarder(MemberContext<R> member, ProposalCoordinator<R> coordinator) {
         this.config = member.config();
         this.boot = member.boot();
         this.state = member.applier().state();
         this.proposals = member.proposals();
-        this.propose = propose;
-        this.condition = condition;
+        this.coordinator = coordinator;
         this.fragments =
                 new FragmentSender(
                         config.core(), member.wal(), member.applier().entries()::assembledBytes);
@@ -120,12 +117,9 @@ public final class ProposalForwarder<R> {
 
     /** The highest version of the codec that an unsent proposal needs. */
     int neededVersion() {
-        return highestVersion(unsentQueue);
-    }
 
-    private int highestVersion(Collection<PendingProposal<R>> commands) {
         int version = 1;
-        for (PendingProposal<R> pending : commands) {
+        for (PendingProposal<R> pending : unsentQueue) {
             version = Math.max(version, pending.codecVersion);
         }
         return version;
@@ -139,27 +133,31 @@ public final class ProposalForwarder<R> {
     }
 
     /** Queues the new proposals and those that must be resent. */
-    public void collect() {
+    void collect() {
+        if (resendCount == 0 && !proposals.isAnyOvertaken()) {
+            proposals.drainNewTo(unsentQueue);
+        } else {
+            collectAgain();
+        }
+    }
+
+    private void collectAgain() {
         if (resendCount == 1) {
             window.allowProbe();
         } else if (resendCount > 1) {
             window.clear();
         }
-        if (resendCount > 0 || proposals.isAnyOvertaken()) {
-            unsentQueue.clear();
-            PendingProposals.UnsentProposals<R> unsent = proposals.takeUnsent(resendCount);
-            unsentQueue.addAll(unsent.pending());
-            unsent.unknown().forEach(pending -> pending.fail(Reason.TIMED_OUT));
-            resendCount = 0;
-        } else {
-            proposals.drainNewTo(unsentQueue);
-        }
+        unsentQueue.clear();
+        PendingProposals.UnsentProposals<R> unsent = proposals.takeUnsent(resendCount);
+        unsentQueue.addAll(unsent.pending());
+        unsent.unknown().forEach(pending -> pending.fail(Reason.TIMED_OUT));
+        resendCount = 0;
     }
 
     /**
-     * Sends the queued proposals while the condition holds. The driver stops sending while its own
-     * disk is far behind: the other members can commit without that disk, so nothing else would
-     * bound its queue.
+     * Sends the queued proposals while the coordinator allows it. The driver stops sending while
+     * its own disk is far behind: the other members can commit without that disk, so nothing else
+     * would bound its queue.
      *
      * @param sequenceMax later proposals stay in the queue
      */
@@ -168,36 +166,55 @@ public final class ProposalForwarder<R> {
         while (!blocked
                 && !unsentQueue.isEmpty()
                 && unsentQueue.element().sequence <= sequenceMax
-                && condition.getAsBoolean()) {
-            if (unsentQueue.element().fragmented) {
-                if (!sendFragment(now)) {
-                    break;
-                }
-                worked = true;
-                continue;
-            }
-            window.advance(proposals.appliedSequence(), now);
-            if (window.isFull()) {
+                && coordinator.maySend()) {
+            if (!(unsentQueue.element().fragmented
+                    ? sendFragment(now)
+                    : sendBatch(now, sequenceMax))) {
                 break;
             }
-            List<PendingProposal<R>> batch = nextBatch(sequenceMax);
-            if (batch.isEmpty()) {
-                break;
-            }
-            List<Payload> payloads = new ArrayList<>(batch.size());
-            for (PendingProposal<R> pending : batch) {
-                payloads.add(EntryCodec.encode(idOf(pending), pending.command));
-            }
-            rejection = null;
-            sent = false;
-            propose.accept(withVersion(highestVersion(batch), payloads));
-            if (sent && forwarded) {
-                countInWindow(batch);
-                batch.forEach(pending -> pending.enter(Phase.QUORUM));
-            }
-            worked |= finishBatch(batch);
+            worked = true;
         }
         return worked;
+    }
+
+    /** Sends the next batch, and returns whether there was progress. */
+    private boolean sendBatch(long now, long sequenceMax) {
+        window.advance(proposals.appliedSequence(), now);
+        if (window.isFull()) {
+            return false;
+        }
+        takeBatch(sequenceMax);
+        if (batch.isEmpty()) {
+            return false;
+        }
+        rejection = null;
+        sent = false;
+        coordinator.stepCommands(encodeBatch());
+        boolean worked = sent;
+        if (sent) {
+            markSent();
+        } else {
+            worked = requeueBatch();
+        }
+        batch.clear();
+        return worked;
+    }
+
+    private List<Payload> encodeBatch() {
+        List<Payload> payloads = new ArrayList<>(batch.size());
+        int version = 1;
+        for (int i = 0; i < batch.size(); i++) {
+            PendingProposal<R> pending = batch.get(i);
+            payloads.add(
+                    EntryCodec.encode(
+                            config.self(),
+                            boot,
+                            pending.sequence,
+                            pending.inSession,
+                            pending.command));
+            version = Math.max(version, pending.codecVersion);
+        }
+        return version == 1 ? payloads : withVersion(version, payloads);
     }
 
     /**
@@ -216,7 +233,8 @@ public final class ProposalForwarder<R> {
             return false;
         }
         sent = false;
-        propose.accept(withVersion(pending.codecVersion, List.of(EntryCodec.encode(fragment))));
+        coordinator.stepCommands(
+                withVersion(pending.codecVersion, List.of(EntryCodec.encode(fragment))));
         if (sent) {
             pending.everSent = true;
             fragments.onSent(fragment);
@@ -241,27 +259,28 @@ public final class ProposalForwarder<R> {
         return marked;
     }
 
-    private void countInWindow(List<PendingProposal<R>> batch) {
+    private void markSent() {
         long bytes = 0;
-        for (PendingProposal<R> pending : batch) {
+        for (int i = 0; i < batch.size(); i++) {
+            PendingProposal<R> pending = batch.get(i);
+            pending.sentToLeader = true;
+            pending.everSent = true;
             bytes += pending.command.size();
+            if (forwarded) {
+                pending.enter(Phase.QUORUM);
+            }
         }
-        window.add(batch.getLast().sequence, bytes, batch.getLast().deadline);
+        if (forwarded) {
+            window.add(batch.getLast().sequence, bytes, batch.getLast().deadline);
+        }
     }
 
     private ProposalId idOf(PendingProposal<R> pending) {
         return new ProposalId(config.self(), boot, pending.sequence, pending.inSession);
     }
 
-    /** Handles the result of proposing a batch, and returns whether there was progress. */
-    private boolean finishBatch(List<PendingProposal<R>> batch) {
-        if (sent) {
-            batch.forEach(pending -> {
-                pending.sentToLeader = true;
-                pending.everSent = true;
-            });
-            return true;
-        }
+    /** Handles a batch that was not accepted, and returns whether there was progress. */
+    private boolean requeueBatch() {
         boolean busy = rejection == Refusal.BUSY && batch.removeIf(this::failAsBusy);
         batch.reversed().forEach(unsentQueue::addFirst);
         blocked = !busy;
@@ -284,9 +303,8 @@ public final class ProposalForwarder<R> {
     }
 
     /** Takes as many commands and bytes as fit into one message, but at least one command. */
-    private List<PendingProposal<R>> nextBatch(long sequenceMax) {
-        List<PendingProposal<R>> batch =
-                new ArrayList<>(Math.min(unsentQueue.size(), config.core().appendEntriesMax()));
+    private void takeBatch(long sequenceMax) {
+
         long bytes = 0;
         while (batch.size() < config.core().appendEntriesMax()) {
             PendingProposal<R> next = unsentQueue.peek();
@@ -303,7 +321,6 @@ public final class ProposalForwarder<R> {
             }
             batch.add(unsentQueue.remove());
         }
-        return batch;
     }
 
     public void expire(long now) {

@@ -94,8 +94,18 @@ public final class TimeProposer {
                         retryNanos);
     }
 
-    /** Call it in each turn, before any command is appended. */
-    Mode updateMode() {
+    boolean isTimed() {
+        return timed;
+    }
+
+    Mode mode() {
+        return mode;
+    }
+
+    /**
+     * Call it before commands are appended: in each turn if {@link #isTimed}, or else in reviews.
+     */
+    void updateMode() {
         if (timed) {
             clock.observeLogged(table.millis(), member.clock().now());
         }
@@ -105,7 +115,6 @@ public final class TimeProposer {
             inRound = false;
             sinceNanos = member.clock().now();
         }
-        return mode;
     }
 
     private Mode chooseMode() {
@@ -229,7 +238,7 @@ public final class TimeProposer {
     }
 
     /** The time until the driver must take a turn; {@link Long#MAX_VALUE} if never. */
-    public long nanosUntilDue(long now) {
+    long nanosUntilDue(long now) {
         if (inRound) {
             return clock.nanosUntilRequest(now);
         }

@@ -17,9 +17,8 @@ final class LostFollowers {
     }
 
     /** Only a follower without its snapshot rejects the first entry of the log. */
-    void onReceived(ServerId from, Message message) {
-        if (message instanceof Message.AppendRejected rejected
-                && rejected.prevLogIndex() == 0
+    void onRejected(ServerId from, Message.AppendRejected rejected) {
+        if (rejected.prevLogIndex() == 0
                 && rejected.term() == state.raft.durableTerm()
                 && state.isLeader()) {
             followers.add(from);

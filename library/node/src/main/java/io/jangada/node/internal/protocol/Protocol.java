@@ -76,7 +76,9 @@ public final class Protocol {
     /** Processes one input, and returns the outputs. It throws what {@link Raft#step} throws. */
     public List<ProtocolOutput> step(Facts facts, ProtocolInput input) {
         state.beginStep(facts);
-        state.quiescence.onInput(input);
+        if (state.settings.quiesces()) {
+            state.quiescence.onInput(input);
+        }
         switch (input) {
             case ProtocolInput.TurnStarted(boolean tick) -> onTurnStarted(tick);
             case ProtocolInput.Core(var core, var payloads) -> onCoreInput(core, payloads);
@@ -109,9 +111,11 @@ public final class Protocol {
                 }
             }
             case ProtocolInput.HeartbeatsUnanswered() -> {
-                boolean led = state.isLeader();
-                state.stepDown("no quorum answers its heartbeats; check its links to the others");
-                quorumLosses.afterQuorumCheck(led);
+                if (state.isLeader()) {
+                    state.stepDown(
+                            "no quorum answers its heartbeats; check its links to the others");
+                    quorumLosses.onQuorumLost();
+                }
             }
             case ProtocolInput.CommitStalled stall -> state.stalledCommits.review(stall);
             case ProtocolInput.Transfer transfer ->
@@ -143,13 +147,19 @@ public final class Protocol {
     }
 
     private void onTurnStarted(boolean tick) {
-        rebase.replayLog();
-        if (tick && !holdsElectionTimer(state.facts.admission())) {
-            boolean led = state.isLeader();
-            state.step(new Input.Tick(coreTime(state.facts.now())));
-            quorumLosses.afterQuorumCheck(led);
+        boolean restricted =
+                rebase.isPending() || !state.readmission.isOpenFor(state.facts.admission());
+        if (restricted) {
+            rebase.replayLog();
         }
-        if (!state.mayVote() && state.isLeader()) {
+        if (tick && !(restricted ? holdsElectionTimer(state.facts.admission()) : isQuiet())) {
+            boolean led = state.isLeader();
+            state.step(new Input.Tick(coreTime(state.facts.now())), List.of());
+            if (led && !state.isLeader()) {
+                quorumLosses.onQuorumLost();
+            }
+        }
+        if (restricted && !state.mayVote() && state.isLeader()) {
             state.step(new Input.QuorumSilent());
         }
     }
@@ -169,7 +179,9 @@ public final class Protocol {
         if (!accepts(state.facts.admission(), message)) {
             return;
         }
-        state.quiescence.onReceived(from, message);
+        if (state.settings.quiesces()) {
+            state.quiescence.onReceived(from, message);
+        }
         if (message instanceof PeerMessage.Plain plain) {
             onCoreMessage(from, plain);
         } else if (message instanceof PeerMessage.Repair(long term, var repair)) {
@@ -191,25 +203,47 @@ public final class Protocol {
     }
 
     private void onCoreMessage(ServerId from, PeerMessage.Plain received) {
-        state.lostFollowers.onReceived(from, received.message());
-        Message message = state.readmission.sanitize(state.facts.admission(), received.message());
-        if (state.settings.readmits().getAsBoolean()
-                && state.readmission.revealsLostEntries(from, message)) {
-            state.step(new Input.Lost(from));
+        Message message = received.message();
+        if (message instanceof Message.Heartbeat) {
+            message = state.readmission.sanitize(state.facts.admission(), message);
         }
         boolean passes =
-                switch (message) {
-                    case Message.AppendEntries append ->
-                            !repairs.takeFromLeader(from, append, received.payloads());
-                    case Message.TimeoutNow(long term) -> admitTimeoutNow(from, term);
-                    default ->
-                            !state.failover.shouldDrop(message)
-                                    && seedElection.admit(from, message);
-                };
+                message instanceof Message.AppendEntries append
+                        ? state.damaged.isEmpty()
+                                || !repairs.takeFromLeader(from, append, received.payloads())
+                        : isRoutine(message) || admitOccasional(from, message);
         if (passes) {
-            state.failover.onReceived(from, received);
+            if (message instanceof Message.Heartbeat || state.failover.hasSuspect()) {
+                state.failover.onReceived(from, received);
+            }
             state.step(new Input.Receive(from, message), received.payloads());
         }
+    }
+
+    /** Whether a cluster with a stable leader and no losses exchanges such messages. */
+    public static boolean isRoutine(Message message) {
+        return message instanceof Message.AppendEntries
+                || message instanceof Message.AppendAccepted
+                || message instanceof Message.Forward
+                || message instanceof Message.Heartbeat
+                || message instanceof Message.HeartbeatReply
+                || message instanceof Message.ReadIndex
+                || message instanceof Message.ReadIndexReply;
+    }
+
+    private boolean admitOccasional(ServerId from, Message message) {
+        return switch (message) {
+            case Message.AppendRejected rejected -> {
+                state.lostFollowers.onRejected(from, rejected);
+                if (state.settings.readmits().getAsBoolean()
+                        && state.readmission.revealsLostEntries(from, rejected)) {
+                    state.step(new Input.Lost(from));
+                }
+                yield true;
+            }
+            case Message.TimeoutNow(long term) -> admitTimeoutNow(from, term);
+            default -> !state.failover.shouldDrop(message) && seedElection.admit(from, message);
+        };
     }
 
     private boolean admitTimeoutNow(ServerId from, long term) {
@@ -417,6 +451,15 @@ public final class Protocol {
     /** Whether a {@link ProtocolInput.ApplierPolled} has anything to do. */
     public boolean awaitsApplier() {
         return state.campaigns.holdsTimeoutNow();
+    }
+
+    /** Whether no rule restricts this member or waits for anything, as of the last step. */
+    public boolean isSteady() {
+        return state.readmission.isOpenFor(state.facts.admission())
+                && !rebase.isPending()
+                && !state.failover.hasSuspect()
+                && !awaitsApplier()
+                && !isRepairing();
     }
 
     /** Whether this member neither sends nor expects heartbeats. */

@@ -72,9 +72,13 @@ final class ProtocolState {
 
     void beginStep(Facts current) {
         facts = current;
-        quiescence.advance(current.now());
+        if (quiescence.isClockAltered()) {
+            quiescence.advance(current.now());
+        }
         timers.advance(current.now());
-        readmission.observe(current.admission());
+        if (!readmission.isOpenFor(current.admission())) {
+            readmission.observe(current.admission());
+        }
     }
 
     List<ProtocolOutput> finishStep() {
@@ -113,7 +117,12 @@ final class ProtocolState {
                 sendFromCore(to, message, payloads);
             } else {
                 emit(new ProtocolOutput.Core(output));
-                observe(output);
+                boolean routine =
+                        output instanceof Output.Commit
+                                || (output instanceof Output.Append && damaged.isEmpty());
+                if (!routine) {
+                    observe(output);
+                }
             }
         }
     }
@@ -146,25 +155,25 @@ final class ProtocolState {
     }
 
     private void sendFromCore(ServerId to, Message message, List<Payload> payloads) {
-        switch (message) {
-            case Message.AppendEntries append ->
-                    emit(new ProtocolOutput.Send(to, new PeerMessage.Core(append, List.of())));
-            case Message.Forward forward ->
-                    emit(new ProtocolOutput.Send(to, new PeerMessage.Core(forward, payloads)));
-            case Message.Heartbeat heartbeat -> {
-                quiescence.onHeartbeatSent(to);
-                send(to, new PeerMessage.Heartbeat(heartbeat, waiver.isWaiving()));
-            }
-            default -> {
-                PeerMessage plain = new PeerMessage.Core(message, List.of());
-                if (readmission.allows(facts.admission(), plain)
-                        && (!(message instanceof Message.PreVote)
-                                || campaigns.admitPreVote(isCaughtUp() && !declinesLeadership()))) {
-                    failover.onSent(to, message, quiescence.slowdown());
-                    emit(new ProtocolOutput.Send(to, plain));
-                }
-            }
+        if (message instanceof Message.Heartbeat heartbeat) {
+            quiescence.onHeartbeatSent(to);
+            send(to, new PeerMessage.Heartbeat(heartbeat, waiver.isWaiving()));
+            return;
         }
+        boolean forward = message instanceof Message.Forward;
+        PeerMessage plain = new PeerMessage.Core(message, forward ? payloads : List.of());
+        if (forward
+                || message instanceof Message.AppendEntries
+                || (readmission.allows(facts.admission(), plain)
+                        && (Protocol.isRoutine(message) || admitElectionMessage(to, message)))) {
+            emit(new ProtocolOutput.Send(to, plain));
+        }
+    }
+
+    private boolean admitElectionMessage(ServerId to, Message message) {
+        failover.onSent(to, message, quiescence.slowdown());
+        return !(message instanceof Message.PreVote)
+                || campaigns.admitPreVote(isCaughtUp() && !declinesLeadership());
     }
 
     void send(ServerId to, RepairMessage message) {

@@ -54,13 +54,18 @@ final class QuiescenceRules {
         return phase == Phase.QUIET;
     }
 
-    /** Called at the start of each step, before the timers advance to {@code now}. */
+    /** Whether the core's clock stands still or is slowed. */
+    boolean isClockAltered() {
+        return phase == Phase.QUIET || slowdown != 1;
+    }
+
+    /** Called at the start of a step, before the timers advance to {@code now}. */
     void advance(long now) {
         skippedNanos += isQuiet() ? state.timers.nanosUntil(now) : slowedNanos(now);
     }
 
     long coreTime(long now) {
-        return now - skippedNanos - (isQuiet() ? 0 : slowedNanos(now));
+        return now - skippedNanos - (slowdown == 1 || isQuiet() ? 0 : slowedNanos(now));
     }
 
     private long slowedNanos(long now) {
@@ -96,9 +101,6 @@ final class QuiescenceRules {
 
     /** Called before the other rules see an input. */
     void onInput(ProtocolInput input) {
-        if (!enabled) {
-            return;
-        }
         calls.onInput(input);
         if (isActivity(input)) {
             onActivity();
@@ -128,9 +130,6 @@ final class QuiescenceRules {
 
     /** Called for each accepted message, before the other rules see it. */
     void onReceived(ServerId from, PeerMessage message) {
-        if (!enabled) {
-            return;
-        }
         calls.onReceived(message);
         if (message instanceof PeerMessage.Quiesce request) {
             onQuiesce(from, request);

@@ -15,11 +15,8 @@ final class QuorumLossRule {
         this.state = state;
     }
 
-    /** A member that {@code led} before the check, and no longer does, has lost its quorum. */
-    void afterQuorumCheck(boolean led) {
-        if (!led || state.isLeader()) {
-            return;
-        }
+    /** Called when the leader has stepped down for lack of a quorum. */
+    void onQuorumLost() {
         if (state.timers.isRunning(RuleTimer.QUORUM_LOST)) {
             state.letOthersCampaignFirst();
         }

@@ -8,6 +8,8 @@ import io.jangada.raft.ServerId;
 import io.jangada.raft.Status;
 import io.jangada.raft.internal.Raft;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.SortedSet;
 
 /**
@@ -21,6 +23,9 @@ final class ReadmissionGate {
     /** The last catch-up position that the log was seen to hold. */
     private LogPosition reached = LogPosition.START;
 
+    /** The last observed admission, if it restricts nothing. It is derived, and no state. */
+    private @Nullable Admission unrestricted;
+
     ReadmissionGate(Raft raft) {
         this.raft = raft;
     }
@@ -30,6 +35,16 @@ final class ReadmissionGate {
         if (mayVote(admission)) {
             reached = admission.catchUp();
         }
+        unrestricted =
+                mayVote(admission) && admission.founding() == Admission.Founding.OPEN
+                        ? admission
+                        : null;
+    }
+
+    /** Whether this gate is known to let everything pass, so that it need not be asked. */
+    @SuppressWarnings("ReferenceEquality") // An equal admission is merely checked in full.
+    boolean isOpenFor(Admission admission) {
+        return admission == unrestricted;
     }
 
     /** Whether this member may vote, campaign and lead. */
@@ -61,6 +76,10 @@ final class ReadmissionGate {
 
     /** Whether this member may send or receive {@code message}. */
     boolean allows(Admission admission, PeerMessage message) {
+        return isOpenFor(admission) || allowsRestricted(admission, message);
+    }
+
+    private boolean allowsRestricted(Admission admission, PeerMessage message) {
         return !admission.isSilent()
                 && (!(message instanceof PeerMessage.Plain plain)
                         || allows(admission, plain.message()));
@@ -95,14 +114,13 @@ final class ReadmissionGate {
      * Whether a leader has to probe a re-admitted follower again. The core takes a rejection at or
      * below {@code matchIndex} for a stale one, and would wait for ever for the lost entries.
      */
-    boolean revealsLostEntries(ServerId from, Message message) {
-        return message instanceof Message.AppendRejected rejected
-                && raft.peers().stream()
-                        .anyMatch(peer ->
-                                peer.peer().equals(from)
-                                        && !peer.probing()
-                                        && peer.nextIndex() <= peer.matchIndex() + 1
-                                        && rejected.prevLogIndex() == peer.nextIndex() - 1);
+    boolean revealsLostEntries(ServerId from, Message.AppendRejected rejected) {
+        return raft.peers().stream()
+                .anyMatch(peer ->
+                        peer.peer().equals(from)
+                                && !peer.probing()
+                                && peer.nextIndex() <= peer.matchIndex() + 1
+                                && rejected.prevLogIndex() == peer.nextIndex() - 1);
     }
 
     void transcribe(StateCodec codec) {

@@ -73,7 +73,6 @@ public final class PendingProposal<R> {
     boolean isSingle;
 
     /** Null once it is claimed, so that a completed proposal holds nothing of its caller. */
-    @SuppressWarnings("UnusedVariable") // It is read through its handle.
     private @Nullable ProposalCompletion<R> completion;
 
     /**
@@ -115,6 +114,11 @@ public final class PendingProposal<R> {
             var _ = caller.complete(reply);
             caller.flush();
         }
+    }
+
+    /** Exact only on the thread that has created the proposal, until it is queued. */
+    boolean isAnswered() {
+        return completion == null;
     }
 
     public void fail(Reason why) {

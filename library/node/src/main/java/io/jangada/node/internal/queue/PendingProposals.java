@@ -36,6 +36,10 @@ public final class PendingProposals<R> {
     private boolean offered;
 
     private final long bytesMax;
+
+    /** The completed commands that {@code byAge} may keep beyond as many as are pending. */
+    private final long slackBytes;
+
     private ArrayDeque<PendingProposal<R>> byAge = new ArrayDeque<>();
     private final ArrayList<PendingProposal<R>> newProposals = new ArrayList<>();
 
@@ -50,8 +54,10 @@ public final class PendingProposals<R> {
 
     private long lastSequence;
 
-    /** The highest applied sequence number. */
-    private long appliedSequence;
+    /** The highest applied sequence number. Written under the lock, like the next field. */
+    private volatile long appliedSequence;
+
+    private volatile long completedSingles;
 
     /** No proposal with a lower sequence number is pending. */
     private long lowestPendingSequence = 1;
@@ -76,8 +82,6 @@ public final class PendingProposals<R> {
     /** The number of this member's proposals that were applied since the start. */
     private long completedCount;
 
-    private long completedSingles;
-
     /** The bytes of all commands in {@code byAge}, including completed ones. */
     private long byAgeBytes;
 
@@ -91,27 +95,33 @@ public final class PendingProposals<R> {
         this.slots = newSlots(slotsMin);
         this.limit = countMax;
         this.bytesMax = bytesMax;
+        this.slackBytes = account.isShared() ? 0 : 2 * bytesMax;
     }
 
     /**
-     * Adds as many of the proposals as fit, and fails the others. Returns whether more new
-     * proposals are now queued than the driver will collect by itself.
+     * Adds as many of the unanswered proposals as fit, and fails the others. Returns whether more
+     * new proposals are now queued than the driver will collect by itself.
      */
     public boolean offerAll(List<PendingProposal<R>> batch) {
-        List<PendingProposal<R>> rejected = new ArrayList<>();
+        List<PendingProposal<R>> rejected = null;
         Reason why;
         boolean wakesDriver;
         synchronized (this) {
-            for (PendingProposal<R> pending : batch) {
+            int countBefore = count;
+            for (int i = 0; i < batch.size(); i++) {
+                PendingProposal<R> pending = batch.get(i);
                 pending.isSingle = batch.size() == 1;
-                if (!tryAdd(pending)) {
+                if (!pending.isAnswered() && !tryAdd(pending)) {
+                    rejected = rejected == null ? new ArrayList<>() : rejected;
                     rejected.add(pending);
                 }
             }
             why = stopped ? Reason.STOPPED : Reason.BUSY;
-            wakesDriver = rejected.size() < batch.size() && newProposals.size() > wakeThreshold;
+            wakesDriver = count > countBefore && newProposals.size() > wakeThreshold;
         }
-        fail(rejected, why);
+        if (rejected != null) {
+            fail(rejected, why);
+        }
         return wakesDriver;
     }
 
@@ -142,7 +152,9 @@ public final class PendingProposals<R> {
         newProposals.add(pending);
         byAge.add(pending);
         byAgeBytes += size;
-        purgeCompleted();
+        if (byAge.size() > slots.length || byAgeBytes > slackBytes + 2 * bytes) {
+            purgeCompleted();
+        }
         return true;
     }
 
@@ -185,11 +197,8 @@ public final class PendingProposals<R> {
      * only after they have grown to the size of the limits, so its amortized cost is constant.
      */
     private void purgeCompleted() {
-        long slackBytes = account.isShared() ? 0 : 2 * bytesMax;
-        if (byAge.size() > slots.length || byAgeBytes > slackBytes + 2 * bytes) {
-            byAge.removeIf(pending -> pending.done);
-            byAgeBytes = bytes;
-        }
+        byAge.removeIf(pending -> pending.done);
+        byAgeBytes = bytes;
     }
 
     /** Lets this many new proposals queue without waking the driver, until it next takes them. */
@@ -280,14 +289,17 @@ public final class PendingProposals<R> {
      * has already ended.
      */
     public synchronized @Nullable PendingProposal<R> onApplied(long sequence) {
-        PendingProposal<R> pending = remove(sequence);
+        PendingProposal<R> pending = find(sequence);
         if (pending != null) {
+            markDone(pending);
             completedCount++;
-            completedSingles += pending.isSingle ? 1 : 0;
+            if (pending.isSingle) {
+                completedSingles = completedSingles() + 1;
+            }
             undelivered.add(pending);
         }
         appliedSequence = Math.max(appliedSequence, sequence);
-        while (lowestPendingSequence <= appliedSequence && !isPending(lowestPendingSequence)) {
+        while (lowestPendingSequence <= appliedSequence && find(lowestPendingSequence) == null) {
             lowestPendingSequence++;
         }
         overtaken |= lowestPendingSequence < appliedSequence;
@@ -338,17 +350,17 @@ public final class PendingProposals<R> {
 
     /** Returns null if the proposal has ended or has no listener. */
     public synchronized @Nullable ProposalPhases phasesOf(long sequence) {
-        PendingProposal<R> pending = slots[slot(sequence)];
-        return pending != null && pending.sequence == sequence ? pending.phases : null;
+        PendingProposal<R> pending = find(sequence);
+        return pending == null ? null : pending.phases;
     }
 
-    private boolean isPending(long sequence) {
+    private @Nullable PendingProposal<R> find(long sequence) {
         PendingProposal<R> pending = slots[slot(sequence)];
-        return pending != null && pending.sequence == sequence;
+        return pending != null && pending.sequence == sequence ? pending : null;
     }
 
     /** The highest sequence number of this boot that this member has applied, or 0. */
-    public synchronized long appliedSequence() {
+    public long appliedSequence() {
         return appliedSequence;
     }
 
@@ -356,11 +368,10 @@ public final class PendingProposals<R> {
      * Removes and returns the proposal with this sequence number, or null if it has already ended.
      */
     public synchronized @Nullable PendingProposal<R> remove(long sequence) {
-        PendingProposal<R> pending = slots[slot(sequence)];
-        if (pending == null || pending.sequence != sequence) {
-            return null;
+        PendingProposal<R> pending = find(sequence);
+        if (pending != null) {
+            markDone(pending);
         }
-        markDone(pending);
         return pending;
     }
 
@@ -426,7 +437,7 @@ public final class PendingProposals<R> {
     }
 
     /** The number of applied proposals that were submitted one by one. */
-    public synchronized long completedSingles() {
+    public long completedSingles() {
         return completedSingles;
     }
 

@@ -10,10 +10,8 @@ import io.jangada.node.internal.timing.PhaseListeners;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
@@ -71,7 +69,12 @@ public final class PendingReads {
     private static final int WITHOUT_APPLY_RESERVE = 256;
 
     private final int countMax;
-    private final Map<Kind, Map<ReadMode, ReadBatch>> open = new EnumMap<>(Kind.class);
+
+    /** The batches that the driver has yet to take: at most one for each mode and kind. */
+    private List<ReadBatch> open = new ArrayList<>(1);
+
+    /** Read without the lock, in each turn of the driver. */
+    private volatile boolean hasNew;
 
     /** The batches that were taken and are not complete yet. */
     private final Set<ReadBatch> taken = new LinkedHashSet<>();
@@ -100,9 +103,7 @@ public final class PendingReads {
         synchronized (this) {
             if (!stopped && count - reserve < countMax) {
                 count++;
-                var byMode = open.computeIfAbsent(kind, ignored -> new EnumMap<>(ReadMode.class));
-                byMode.computeIfAbsent(mode, ignored -> new ReadBatch(mode, kind))
-                        .add(read, listener);
+                openBatch(mode, kind).add(read, listener);
                 return read;
             }
             refused = stopped ? Reason.STOPPED : Reason.BUSY;
@@ -111,8 +112,20 @@ public final class PendingReads {
         return read;
     }
 
-    public synchronized boolean isEmpty() {
-        return open.isEmpty();
+    private ReadBatch openBatch(ReadMode mode, Kind kind) {
+        for (int i = 0; i < open.size(); i++) {
+            if (open.get(i).mode == mode && open.get(i).kind == kind) {
+                return open.get(i);
+            }
+        }
+        open.add(new ReadBatch(mode, kind));
+        hasNew = true;
+        return open.getLast();
+    }
+
+    /** Whether {@link #take} would return a batch. */
+    public boolean hasNew() {
+        return hasNew;
     }
 
     /** The number of reads that have not completed. */
@@ -122,11 +135,13 @@ public final class PendingReads {
 
     /** Returns the reads added since the last call, as one batch for each mode and kind. */
     public synchronized List<ReadBatch> take(long deadline) {
-        List<ReadBatch> batches = new ArrayList<>();
-        open.values().forEach(byMode -> batches.addAll(byMode.values()));
-        open.clear();
-        batches.forEach(batch -> batch.deadline = deadline);
-        taken.addAll(batches);
+        List<ReadBatch> batches = open;
+        open = new ArrayList<>(1);
+        hasNew = false;
+        for (ReadBatch batch : batches) {
+            batch.deadline = deadline;
+            taken.add(batch);
+        }
         return batches;
     }
 

@@ -22,6 +22,7 @@ public final class RequestWatchdog implements Agent {
 
     private final Clock clock;
     private final long requestTimeoutNanos;
+    private final long restingNanosMin;
     private final PendingProposals<?> proposals;
     private final PendingReads reads;
     private final List<RequestQueue<?>> queues;
@@ -47,33 +48,26 @@ public final class RequestWatchdog implements Agent {
         this.wake = wake;
         this.clock = clock;
         this.requestTimeoutNanos = requestTimeoutNanos;
+        this.restingNanosMin = requestTimeoutNanos / 2;
         this.proposals = proposals;
         this.reads = reads;
         this.queues = queues;
         this.driverSeenAtNanos = clock.now();
     }
 
-    /** Returns the agent to run in place of {@code driver}. */
-    public Agent watch(Agent driver) {
-        return new Agent() {
-            @Override
-            public boolean doWork() {
-                if (!driverTurned) {
-                    driverTurned = true;
-                }
-                return driver.doWork();
-            }
+    /** Raft thread. */
+    public void onDriverTurn() {
+        if (!driverTurned) {
+            driverTurned = true;
+        }
+    }
 
-            @Override
-            public long patience(long usualNanos) {
-                long nanos = driver.patience(usualNanos);
-                boolean resting = nanos >= requestTimeoutNanos / 2;
-                if (resting != driverResting) {
-                    driverResting = resting;
-                }
-                return nanos;
-            }
-        };
+    /** Raft thread. */
+    public void onDriverSleeps(long nanos) {
+        boolean resting = nanos >= restingNanosMin;
+        if (resting != driverResting) {
+            driverResting = resting;
+        }
     }
 
     /** Covers a request that only the driver holds, and returns it. Any thread. */

@@ -5,6 +5,7 @@ import io.jangada.node.ReadOutcome;
 import io.jangada.node.Reason;
 import io.jangada.node.internal.context.MemberContext;
 import io.jangada.node.internal.context.ProtocolRunner;
+import io.jangada.node.internal.membership.VersionTracker;
 import io.jangada.node.internal.protocol.ProtocolInput;
 import io.jangada.node.internal.queue.PendingReads;
 import io.jangada.node.internal.timing.Phase;
@@ -17,7 +18,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.BooleanSupplier;
 
 /**
  * Obtains read indexes from the Raft core for this member's linearizable reads (Raft thesis §6.4).
@@ -29,7 +29,7 @@ public final class ReadDispatcher {
     private final PendingReads reads;
     private final MemberContext<?> member;
     private final ProtocolRunner runner;
-    private final BooleanSupplier versionSettled;
+    private final VersionTracker versions;
 
     private final LinkedHashMap<Long, PendingReads.ReadBatch> inFlight = new LinkedHashMap<>();
     private List<PendingReads.ReadBatch> rejected = new ArrayList<>();
@@ -37,32 +37,35 @@ public final class ReadDispatcher {
     private long lastTicket;
     private boolean retryNow;
 
-    public ReadDispatcher(
-            MemberContext<?> member, ProtocolRunner runner, BooleanSupplier versionSettled) {
-        this.versionSettled = versionSettled;
+    public ReadDispatcher(MemberContext<?> member, ProtocolRunner runner, VersionTracker versions) {
+        this.versions = versions;
         this.member = member;
         this.runner = runner;
         this.reads = member.reads();
     }
 
-    /** Submits new reads. At a tick or after a leader change it also resubmits rejected ones. */
-    public boolean dispatch(long now, boolean ticked) {
-        boolean worked = false;
+    /** Submits the new reads, and returns whether there were any. */
+    public boolean dispatch(long now) {
+        if (!reads.hasNew()) {
+            return false;
+        }
+        submit(reads.take(now + member.config().requestTimeout()));
+        return true;
+    }
+
+    /** Resubmits the rejected reads at a tick or after a leader change. Returns whether it has. */
+    public boolean review(long now, boolean ticked) {
         if (ticked) {
             expire(now);
         }
-        if (retryNow || ticked) {
-            retryNow = false;
+        boolean retries = (retryNow || ticked) && !rejected.isEmpty();
+        retryNow = false;
+        if (retries) {
             List<PendingReads.ReadBatch> batches = rejected;
             rejected = new ArrayList<>();
-            worked = !batches.isEmpty();
             submit(batches);
         }
-        if (!reads.isEmpty()) {
-            submit(reads.take(now + member.config().requestTimeout()));
-            worked = true;
-        }
-        return worked;
+        return retries;
     }
 
     /**
@@ -110,7 +113,7 @@ public final class ReadDispatcher {
         }
         if (batch.kind == PendingReads.Kind.WITHOUT_APPLY) {
             reads.complete(batch, new ReadOutcome.Ready(readIndex));
-        } else if (versionSettled.getAsBoolean()) {
+        } else if (versions.isSettled()) {
             batch.enter(Phase.APPLY);
             member.applier().read(readIndex, batch);
         } else {

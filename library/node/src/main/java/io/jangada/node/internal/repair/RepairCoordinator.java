@@ -11,6 +11,7 @@ import io.jangada.node.internal.membership.VersionTracker;
 import io.jangada.node.internal.protocol.DamagedEntries;
 import io.jangada.node.internal.protocol.ProtocolInput;
 import io.jangada.node.internal.protocol.ProtocolOutput;
+import io.jangada.node.internal.protocol.StateReplacement;
 import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.internal.snapshot.SnapshotCoordinator;
 import io.jangada.node.internal.snapshot.SnapshotWorker;
@@ -210,7 +211,16 @@ public final class RepairCoordinator {
         }
     }
 
-    /** Called at the end of each turn. */
+    /** Whether {@link #update} has work in each turn. Damage that is new waits for a tick. */
+    public boolean isActive() {
+        return lostSnapshot != null
+                || wal.suspects().first() != Long.MAX_VALUE
+                || awaitsSnapshot()
+                || state.isDamaged()
+                || state.stage() != StateReplacement.Stage.INTACT;
+    }
+
+    /** Called at each review of the driver. */
     public void update(long now) {
         if (runner.protocol().pendingRebase() == null) {
             if (lostSnapshot != null) {

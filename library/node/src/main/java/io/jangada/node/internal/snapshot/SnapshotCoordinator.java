@@ -119,7 +119,7 @@ public final class SnapshotCoordinator {
         }
     }
 
-    /** Called after each turn. Completes the embedder's requests, or takes a snapshot for them. */
+    /** Called at each review. Completes the embedder's requests, or takes a snapshot for them. */
     public void serveRequests(long now, Status status) {
         if (saver.requests().queue().size() == 0) {
             return;

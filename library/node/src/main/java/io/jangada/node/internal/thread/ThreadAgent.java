@@ -32,6 +32,7 @@ final class ThreadAgent implements PlacedAgent {
 
     private void run() {
         Agent agent = spec.agent();
+
         boolean worked = false;
         while (!stopped) {
             // The embedder's code may have set the flag, and parking would then return at once.

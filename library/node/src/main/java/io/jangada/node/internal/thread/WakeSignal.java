@@ -16,6 +16,11 @@ public final class WakeSignal implements Runnable {
     private volatile boolean deferred;
     private volatile @Nullable Runnable waiter;
 
+    /** Published by the write of {@code waiter}. */
+    private @Nullable Thread parked;
+
+    private final Runnable unpark = this::unpark;
+
     /**
      * Raises the signal. The agent's next turn sees everything that was queued before this call.
      */
@@ -27,6 +32,10 @@ public final class WakeSignal implements Runnable {
         }
     }
 
+    private void unpark() {
+        LockSupport.unpark(parked);
+    }
+
     private void wake() {
         Runnable idle = waiter;
         if (raised && !deferred && idle != null) {
@@ -34,22 +43,14 @@ public final class WakeSignal implements Runnable {
         }
     }
 
-    /**
-     * Wraps {@code agent} so that this signal's wake-ups are deferred to the end of each of its
-     * turns. Use it for one agent only.
-     */
-    public Agent deferDuring(Agent agent) {
-        return Agent.of(
-                () -> {
-                    deferred = true;
-                    try {
-                        return agent.doWork();
-                    } finally {
-                        deferred = false;
-                        wake();
-                    }
-                },
-                agent::patience);
+    /** Holds wake-ups back until {@link #resume}. For one thread only. */
+    public void defer() {
+        deferred = true;
+    }
+
+    public void resume() {
+        deferred = false;
+        wake();
     }
 
     /** With all cores busy, a producer often queues more work meanwhile, which saves a park. */
@@ -62,8 +63,8 @@ public final class WakeSignal implements Runnable {
 
     /** Waits until the signal is raised or {@code nanos} have passed, then clears it. */
     void await(long nanos) {
-        Thread thread = Thread.currentThread();
-        if (arm(() -> LockSupport.unpark(thread))) {
+        parked = Thread.currentThread();
+        if (arm(unpark)) {
             LockSupport.parkNanos(this, nanos);
         }
         clear();

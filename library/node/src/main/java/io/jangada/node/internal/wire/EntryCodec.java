@@ -38,7 +38,18 @@ public final class EntryCodec {
 
     /** Returns the payload of a whole proposal, with a copy of {@code command}. */
     public static Payload encode(ProposalId id, Bytes command) {
-        ByteBuffer to = start(id.member().value(), id.boot(), sequenceOf(id), command.size());
+        return encode(id.member(), id.boot(), id.sequence(), id.session(), command);
+    }
+
+    /** Takes the parts of the id, which saves an object for each proposal. */
+    public static Payload encode(
+            ServerId member, long boot, long sequence, boolean session, Bytes command) {
+        ByteBuffer to =
+                start(
+                        member.value(),
+                        boot,
+                        session ? sequence | IN_SESSION : sequence,
+                        command.size());
         command.writeTo(to);
         return finish(to);
     }

@@ -58,7 +58,8 @@ final class RequestWatchdogTest {
 
     @Test
     void givesAQuietDriverAWholeTimeoutFromTheRequest() {
-        assertThat(watchdog.watch(() -> false).patience(FOREVER)).isEqualTo(FOREVER);
+        watchdog.onDriverTurn();
+        watchdog.onDriverSleeps(FOREVER);
         watchdog.doWork();
         now += 100 * PERIOD_NANOS;
         var read = watchdog.cover(reads.offerWithoutApply());

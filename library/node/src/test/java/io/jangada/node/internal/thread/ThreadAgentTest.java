@@ -31,10 +31,11 @@ class ThreadAgentTest {
         }
         Agent stopping =
                 () -> {
+                    signal.defer();
                     threads.stop(Thread.currentThread());
                     return true;
                 };
-        assertThat(CompletableFuture.supplyAsync(signal.deferDuring(stopping)::doWork))
+        assertThat(CompletableFuture.supplyAsync(stopping::doWork))
                 .succeedsWithin(10, TimeUnit.SECONDS);
     }
 
@@ -82,11 +83,7 @@ class ThreadAgentTest {
                     }
                 };
         AgentRunner threads = scheduler.newRunner("test", (_, _) -> {}, null);
-        threads.start(
-                "impatient",
-                new WakeSignal().deferDuring(impatient),
-                new WakeSignal(),
-                TimeUnit.HOURS.toNanos(1));
+        threads.start("impatient", impatient, new WakeSignal(), TimeUnit.HOURS.toNanos(1));
 
         assertThat(turns.await(1, TimeUnit.MINUTES)).isTrue();
         threads.stop(Thread.currentThread());

@@ -1,9 +1,6 @@
 package io.jangada.node.internal.thread;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
-import io.jangada.node.internal.runtime.Agent;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -36,32 +33,19 @@ final class WakeSignalTest {
 
     @Test
     void defersWakeUpToEndOfTurn() {
-        Agent raising =
-                () -> {
-                    signal.run();
-                    assertThat(woken).failsWithin(A_WHILE);
-                    return true;
-                };
-        assertThat(signal.deferDuring(raising).doWork()).isTrue();
+        signal.defer();
+        signal.run();
+        assertThat(woken).failsWithin(A_WHILE);
+        signal.resume();
         assertThat(woken).succeedsWithin(LONG);
     }
 
     @Test
     void turnWithoutSignalWakesNothingAndEndsDeferral() {
-        assertThat(signal.deferDuring(() -> false).doWork()).isFalse();
+        signal.defer();
+        signal.resume();
         assertThat(woken).failsWithin(A_WHILE);
         signal.run();
-        assertThat(woken).succeedsWithin(LONG);
-    }
-
-    @Test
-    void wakesAfterTurnThatThrows() {
-        Agent failing =
-                () -> {
-                    signal.run();
-                    throw new IllegalStateException("on purpose");
-                };
-        assertThatThrownBy(signal.deferDuring(failing)::doWork).hasMessage("on purpose");
         assertThat(woken).succeedsWithin(LONG);
     }
 }

@@ -1,0 +1,34 @@
+package io.jangada.node.internal.member;
+
+import io.jangada.node.internal.apply.Applier;
+import io.jangada.node.internal.driver.Driver;
+import io.jangada.node.internal.queue.RequestWatchdog;
+import io.jangada.node.internal.runtime.Agent;
+import io.jangada.node.internal.thread.WakeSignal;
+
+/**
+ * The driver's turn beside real threads. It wakes the append thread only at its end. That thread
+ * would otherwise fsync the turn's first append alone, costing two fsyncs, acknowledgements and
+ * commits for one batch.
+ */
+record RaftAgent(Driver<?> driver, Applier<?> applier, WakeSignal append, RequestWatchdog watchdog)
+        implements Agent {
+    @Override
+    public boolean doWork() {
+        watchdog.onDriverTurn();
+        applier.wakeForMaintenance();
+        append.defer();
+        try {
+            return driver.doWork();
+        } finally {
+            append.resume();
+        }
+    }
+
+    @Override
+    public long patience(long usualNanos) {
+        long nanos = driver.patience(usualNanos);
+        watchdog.onDriverSleeps(nanos);
+        return nanos;
+    }
+}
