@@ -8,9 +8,14 @@ import java.nio.charset.StandardCharsets;
 
 /** A field of a protobuf message, with what its encodings need at hand. Immutable. */
 public final class Field {
+    private static final int WIRE_TYPE_BITS = 3;
+
     final FieldDescriptor descriptor;
     final FieldDescriptor.Type type;
-    final int number;
+
+    /** The field's number, shifted as in a tag, whose lowest bits are the wire type. */
+    final int tagBase;
+
     final boolean repeated;
 
     /** The JSON text that precedes the field's first value. */
@@ -21,7 +26,7 @@ public final class Field {
     public Field(Descriptor message, int number) {
         this.descriptor = message.findFieldByNumber(number);
         this.type = descriptor.getType();
-        this.number = number;
+        this.tagBase = number << WIRE_TYPE_BITS;
         this.repeated = descriptor.isRepeated();
         this.jsonOpening =
                 ('"' + descriptor.getName() + (repeated ? "\":[" : "\":"))

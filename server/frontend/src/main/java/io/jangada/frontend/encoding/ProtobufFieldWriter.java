@@ -5,12 +5,10 @@ import com.google.protobuf.WireFormat;
 
 /** Writes protobuf's binary encoding. */
 final class ProtobufFieldWriter extends FieldWriter {
-    private static final int WIRE_TYPE_BITS = 3;
-
     @Override
     public void writeNumber(Field field, long value) {
         if (value != 0) {
-            writeTag(field, WireFormat.WIRETYPE_VARINT);
+            writeVarint(field.tagBase | WireFormat.WIRETYPE_VARINT);
             writeVarint(value);
         }
     }
@@ -30,16 +28,12 @@ final class ProtobufFieldWriter extends FieldWriter {
 
     @Override
     public void beginMessage(Field field, long contentBytes) {
-        writeTag(field, WireFormat.WIRETYPE_LENGTH_DELIMITED);
+        writeVarint(field.tagBase | WireFormat.WIRETYPE_LENGTH_DELIMITED);
         writeVarint(contentBytes);
     }
 
     @Override
     public void endMessage(Field field) {}
-
-    private void writeTag(Field field, int wireType) {
-        writeVarint((long) field.number << WIRE_TYPE_BITS | wireType);
-    }
 
     private void writeVarint(long value) {
         long rest = value;

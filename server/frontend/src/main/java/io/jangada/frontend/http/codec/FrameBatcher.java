@@ -8,7 +8,6 @@ import static io.netty.handler.codec.http2.Http2FrameTypes.HEADERS;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
@@ -17,6 +16,8 @@ import io.netty.channel.DefaultChannelPromise;
 import io.netty.handler.codec.http2.DefaultHttp2FrameWriter;
 import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2FrameWriter;
+import io.netty.util.concurrent.Future;
+import io.netty.util.concurrent.GenericFutureListener;
 import io.netty.util.concurrent.PromiseNotifier;
 
 import org.jspecify.annotations.Nullable;
@@ -53,7 +54,8 @@ public final class FrameBatcher extends ChannelOutboundHandlerAdapter {
     private boolean needsFlush = true;
 
     /** Frames in one buffer. As a promise, it completes when the socket has taken them. */
-    private final class Batch extends DefaultChannelPromise implements ChannelFutureListener {
+    private final class Batch extends DefaultChannelPromise
+            implements GenericFutureListener<Future<? super Void>> {
         final ByteBuf frames;
         int frameCount;
 
@@ -69,7 +71,7 @@ public final class FrameBatcher extends ChannelOutboundHandlerAdapter {
         }
 
         @Override
-        public void operationComplete(ChannelFuture sent) {
+        public void operationComplete(Future<? super Void> sent) {
             unsentFrames -= frameCount;
         }
     }

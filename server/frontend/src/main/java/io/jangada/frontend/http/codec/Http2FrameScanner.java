@@ -23,6 +23,7 @@ public final class Http2FrameScanner {
     private int missingBytes = PREFACE_BYTES;
     private int headerBlockBytes;
     private boolean expectsContinuation;
+    private boolean partial = true;
 
     public Http2FrameScanner(Listener listener) {
         this.listener = listener;
@@ -38,6 +39,11 @@ public final class Http2FrameScanner {
             } else if (!header.put(data.getByte(at++)).hasRemaining()) {
                 readHeader();
             }
+        }
+        boolean insidePayload = missingBytes > 0 || expectsContinuation;
+        partial = insidePayload || header.position() > 0;
+        if (!insidePayload) {
+            headerBlockBytes = 0;
         }
     }
 
@@ -59,11 +65,11 @@ public final class Http2FrameScanner {
 
     /** Returns whether the client owes the rest of a frame or of a header block. */
     public boolean isPartial() {
-        return missingBytes > 0 || header.position() > 0 || expectsContinuation;
+        return partial;
     }
 
     /** Returns the size of the fragments that wait for the end of their header block. */
     public int headerBlockBytes() {
-        return missingBytes > 0 || expectsContinuation ? headerBlockBytes : 0;
+        return headerBlockBytes;
     }
 }

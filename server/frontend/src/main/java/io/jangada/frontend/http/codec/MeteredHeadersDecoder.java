@@ -22,9 +22,13 @@ public final class MeteredHeadersDecoder extends DefaultHttp2HeadersDecoder {
     /** Netty's array has a slot for each entry that the table could hold. */
     private static final int SLOT_HEAP_BYTES = 4;
 
+    /** The estimate has steps, so that a full table does not change its charge with every call. */
+    private static final int STEP_BYTES = 64;
+
     private int tableSizeMax = Http2CodecUtil.DEFAULT_HEADER_TABLE_SIZE;
     private long tableSize;
-    private long tableHeapBytes;
+    private long entriesHeapBytes;
+    private long tableHeapBytes = (long) SLOT_HEAP_BYTES * (tableSizeMax / ENTRY_SIZE);
 
     /** The position in the block that is being scanned. */
     private int position;
@@ -46,7 +50,7 @@ public final class MeteredHeadersDecoder extends DefaultHttp2HeadersDecoder {
     public void maxHeaderTableSize(long acknowledged) {}
 
     public long tableHeapBytes() {
-        return tableHeapBytes + (long) SLOT_HEAP_BYTES * (tableSizeMax / ENTRY_SIZE);
+        return tableHeapBytes;
     }
 
     @Override
@@ -71,29 +75,30 @@ public final class MeteredHeadersDecoder extends DefaultHttp2HeadersDecoder {
         } else if (first >= 0x20 && first < 0x40) { // a new size of the table
             tableSizeMax =
                     Math.min(readInteger(block, 0x1f), Http2CodecUtil.DEFAULT_HEADER_TABLE_SIZE);
-            evict();
+            resize(0, 0);
         } else {
             boolean inserted = first >= 0x40;
             int strings = readInteger(block, inserted ? 0x3f : 0x0f) == 0 ? 2 : 1;
             long textBytes = skipString(block) + (strings == 2 ? skipString(block) : 0);
             if (inserted) {
-                insert(strings, textBytes);
+                resize(
+                        ENTRY_SIZE + textBytes,
+                        ENTRY_HEAP_BYTES + (long) STRING_HEAP_BYTES * strings + textBytes);
             }
         }
     }
 
-    private void insert(int strings, long textBytes) {
-        tableSize += ENTRY_SIZE + textBytes;
-        tableHeapBytes += ENTRY_HEAP_BYTES + (long) STRING_HEAP_BYTES * strings + textBytes;
-        evict();
-    }
-
-    /** A full table evicts entries, which are taken to be average ones. */
-    private void evict() {
+    /** Adds to the table. A full table evicts entries, which are taken to be average ones. */
+    private void resize(long addedSize, long addedHeapBytes) {
+        tableSize += addedSize;
+        entriesHeapBytes += addedHeapBytes;
         if (tableSize > tableSizeMax) {
-            tableHeapBytes = tableHeapBytes * tableSizeMax / tableSize;
+            entriesHeapBytes = entriesHeapBytes * tableSizeMax / tableSize;
             tableSize = tableSizeMax;
         }
+        tableHeapBytes =
+                Math.ceilDiv(entriesHeapBytes, STEP_BYTES) * STEP_BYTES
+                        + (long) SLOT_HEAP_BYTES * (tableSizeMax / ENTRY_SIZE);
     }
 
     /** Returns the most that the string takes when decoded. No Huffman code is below five bits. */
