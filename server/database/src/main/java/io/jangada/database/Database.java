@@ -26,24 +26,22 @@ import org.jspecify.annotations.Nullable;
  * thread is the store's only writer. Any thread may read {@link #store()} at any time; for a
  * linearizable read, it first waits for the node's read barrier.
  *
- * <p>By itself it keeps the store in memory, for tools and tests. {@link DurableDatabase} gives it
- * one on disk.
+ * <p>By itself it keeps the store in memory, for tools and tests. {@link DurableDatabase} keeps it
+ * on disk.
  */
-public final class Database implements StateMachine<Result> {
+public sealed class Database implements StateMachine<Result> permits DurableDatabase {
     /**
      * From this cluster version on, the events of a revision keep the order in which they were
      * written. Snapshots of version 1 cannot hold that order, so there they are in key order.
      */
     public static final int WRITE_ORDER_CLUSTER_VERSION = 2;
 
-    /** Replaced when a snapshot is restored. Written by the apply thread. */
-    private volatile Stores stores =
-            new Stores(emptyStore(), new AuthStore(AuthStore.State.INITIAL));
+    // Both are replaced when a snapshot is restored. Written by the apply thread.
+    private volatile Store store = emptyStore();
+    private volatile AuthStore auth = new AuthStore(AuthStore.State.INITIAL);
 
     private final Authorizer authorizer = new Authorizer(this::auth);
-
-    /** The state that a snapshot restore replaces atomically. */
-    private record Stores(Store store, AuthStore auth) {}
+    private final ResultBudget noResult = ResultBudget.none();
 
     /** Receives the commands that reach the store while it is copied. Apply thread only. */
     private @Nullable StoreCopy copy;
@@ -68,7 +66,7 @@ public final class Database implements StateMachine<Result> {
     /** Validates and applies the command, but reads no range and collects no previous value. */
     @Override
     public void applyWithoutResult(long index, Bytes command) {
-        apply(index, command, ResultBudget.none());
+        Result _ = apply(index, command, noResult);
     }
 
     /**
@@ -76,33 +74,45 @@ public final class Database implements StateMachine<Result> {
      * {@code budget}. The result is incomplete if the budget is exceeded afterwards.
      */
     public Result apply(long index, Bytes command, ResultBudget budget) {
+        if (AuthCodec.isPlain(command)) {
+            return applyToStore(Caller.ANONYMOUS, command, budget);
+        }
         Caller caller = AuthCodec.callerOf(command);
         Bytes encoded = AuthCodec.commandOf(command);
-        Stores current = stores;
-        if (AuthCodec.isAuth(encoded)) {
-            Refusal denied = current.auth.checkRoot(caller);
-            Refusal refusal =
-                    denied != null ? denied : current.auth.apply(AuthCodec.decode(encoded));
-            return refusal != null ? refusal : new Result.Done(current.store.revision());
+        if (!AuthCodec.isAuth(encoded)) {
+            return applyToStore(caller, encoded, budget);
         }
+        Refusal denied = auth.checkRoot(caller);
+        Refusal refusal = denied != null ? denied : auth.apply(AuthCodec.decode(encoded));
+        return refusal != null ? refusal : new Result.Done(store.revision());
+    }
+
+    private Result applyToStore(Caller caller, Bytes encoded, ResultBudget budget) {
         DecodedCommand proposed = Commands.decode(encoded);
-        Refusal denied = authorizer.check(caller, proposed.command(), current.store);
+        Refusal denied =
+                auth.isEnabled() ? authorizer.check(caller, proposed.command(), store) : null;
         if (denied != null) {
             return denied;
         }
         if (copy != null) {
             copy.enqueue(proposed, encoded.size());
         }
-        return CommandApplier.applyTo(current.store, proposed, encoded.size(), budget);
+        return CommandApplier.applyTo(store, proposed, encoded.size(), budget);
     }
 
-    void forwardCommandsTo(@Nullable StoreCopy target) {
+    /** Null unless the store is being copied. */
+    final @Nullable StoreCopy copy() {
+        return copy;
+    }
+
+    final void forwardCommandsTo(@Nullable StoreCopy target) {
         copy = target;
     }
 
-    /** Replaces the whole state. */
-    void replace(Store store, AuthStore auth) {
-        stores = new Stores(store, auth);
+    /** Replaces the whole state. A reader that sees the new store also sees the new users. */
+    final void replace(Store nextStore, AuthStore nextAuth) {
+        auth = nextAuth;
+        store = nextStore;
     }
 
     /** Returns the codec with which the node answers the retries of client sessions. */
@@ -139,9 +149,7 @@ public final class Database implements StateMachine<Result> {
     /** Takes a snapshot without copying any keys. The thread that reads the snapshot encodes it. */
     @Override
     public StoreImage snapshot() {
-        Stores current = stores;
-        return new StoreImage(
-                current.store.snapshot(), current.auth.state(), !current.store.sortsEventsByKey());
+        return new StoreImage(store.snapshot(), auth.state(), !store.sortsEventsByKey());
     }
 
     @Override
@@ -155,11 +163,11 @@ public final class Database implements StateMachine<Result> {
         return new StoreRestorer(
                 new MemoryEngineDirectory().create(),
                 Store.MEMORY_CACHE_BYTES,
-                (store, auth, hasEventOrders) -> {
-                    if (store().sortsEventsByKey() && !hasEventOrders) {
-                        store.sortEventsByKey();
+                (restored, users, hasEventOrders) -> {
+                    if (store.sortsEventsByKey() && !hasEventOrders) {
+                        restored.sortEventsByKey();
                     }
-                    replace(store, auth);
+                    replace(restored, users);
                 });
     }
 
@@ -168,14 +176,14 @@ public final class Database implements StateMachine<Result> {
      * replaces the store. Only this class may call {@link Store#apply} and {@link
      * Store#collectGarbage}.
      */
-    public Store store() {
-        return stores.store;
+    public final Store store() {
+        return store;
     }
 
     /**
      * Returns the users and roles, for reading. As with {@link #store}, do not keep the reference.
      */
-    public AuthStore auth() {
-        return stores.auth;
+    public final AuthStore auth() {
+        return auth;
     }
 }

@@ -15,13 +15,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DatabaseMirror {
     private final DurableDatabase owner;
-    private final Database database;
     private final CopyContext context;
     private @Nullable EngineRestorer copy;
 
-    DatabaseMirror(DurableDatabase owner, Database database, CopyContext context) {
+    DatabaseMirror(DurableDatabase owner, CopyContext context) {
         this.owner = owner;
-        this.database = database;
         this.context = context;
     }
 
@@ -66,6 +64,6 @@ public final class DatabaseMirror {
     }
 
     public void replaceAuth(AuthStore.State state) {
-        database.replace(owner.store(), new AuthStore(state));
+        owner.replace(owner.store(), new AuthStore(state));
     }
 }

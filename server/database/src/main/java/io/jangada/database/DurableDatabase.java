@@ -46,7 +46,8 @@ import java.util.function.LongSupplier;
  * thread has met it. Corruption fails only the calls that read it: the database then copies what is
  * intact into a new engine, or else reports {@link #damage}.
  */
-public final class DurableDatabase implements DurableStateMachine<Result>, AutoCloseable {
+public final class DurableDatabase extends Database
+        implements DurableStateMachine<Result>, AutoCloseable {
 
     private static final System.Logger LOG = System.getLogger(DurableDatabase.class.getName());
     private static final String CORRUPT = "the store is corrupt: ";
@@ -54,8 +55,6 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
     /** How much of a store one step of its salvage or its migration copies. */
     private static final int STEP_BYTES = 256 << 10;
 
-    private final Database database = new Database();
-    private final ResultBudget noResult = ResultBudget.none();
     private final EngineDirectory directory;
     private final long cacheBytes;
     private final StoreMigrator migrator;
@@ -76,7 +75,10 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
     private Position committed = Position.NONE;
     private long discardedResultsUpTo;
 
-    /** Whether the last {@link #maintain} left nothing to do. Any thread may read it. */
+    /**
+     * Whether {@link #maintain} has left nothing to do, and no commit has added any. Any thread may
+     * read it.
+     */
     private volatile boolean maintained;
 
     /**
@@ -110,14 +112,14 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
         this.migrator = new StoreMigrator(stepBytes);
         CopyContext copies =
                 new CopyContext(
-                        database::store,
-                        database::forwardCommandsTo,
+                        this::store,
+                        this::forwardCommandsTo,
                         directory,
                         cacheBytes,
                         usableBytes,
                         stepBytes);
         this.salvager = new StoreSalvager(copies);
-        this.mirror = new DatabaseMirror(this, database, copies);
+        this.mirror = new DatabaseMirror(this, copies);
     }
 
     /**
@@ -136,7 +138,7 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
             AuthStore auth = new AuthStore(opened.readAuth());
             records.putAll(opened.readOwnerRecords());
             opened.markDurable();
-            database.replace(opened.store(), auth);
+            replace(opened.store(), auth);
             current = opened;
             committed = opened.position();
             return committed;
@@ -151,18 +153,7 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
         return committed;
     }
 
-    /** See {@link Database#apply(long, Bytes)}. */
     @Override
-    public Result apply(long index, Bytes command) {
-        return apply(index, command, ResultBudget.unlimited());
-    }
-
-    @Override
-    public void applyWithoutResult(long index, Bytes command) {
-        Result _ = apply(index, command, noResult);
-    }
-
-    /** See {@link Database#apply(long, Bytes, ResultBudget)}. */
     public Result apply(long index, Bytes command, ResultBudget budget) {
         DatabaseEngine engine = requireEngine();
         Fork fork = Commands.asFork(command);
@@ -171,17 +162,18 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
         }
         Result result;
         try {
-            result = database.apply(index, command, budget);
+            result = super.apply(index, command, budget);
         } catch (EngineException failure) {
             DatabaseEngine copy = failure.isCorruption() ? salvager.salvageNow() : null;
             if (copy == null) {
                 throw failure;
             }
             switchToCopy(engine, copy);
-            result = database.apply(index, command, budget);
+            result = super.apply(index, command, budget);
         }
-
-        salvager.limitQueue();
+        if (copy() != null) {
+            salvager.limitQueue();
+        }
         return result;
     }
 
@@ -200,7 +192,7 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
         }
         salvager.cancel();
         Loader copy = mirror.startCopy();
-        try (Image renumbered = new RenumberedImage(database.snapshot(), fork)) {
+        try (Image renumbered = new RenumberedImage(snapshot(), fork)) {
             for (Bytes piece = renumbered.next(); piece != null; piece = renumbered.next()) {
                 copy.take(piece);
             }
@@ -213,7 +205,7 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
         String found = describeCorruption(damaged);
         damaged.copyResultsTo(copy);
         damaged.mirror().copyStateTo(copy.mirror());
-        switchTo(copy, database.auth(), store().sortsEventsByKey());
+        switchTo(copy, auth(), store().sortsEventsByKey());
         LOG.log(
                 Level.WARNING,
                 found
@@ -269,23 +261,13 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
                 && failure.isCorruption();
     }
 
-    @Override
-    public DatabaseResultCodec resultCodec() {
-        return database.resultCodec();
-    }
-
-    @Override
-    public void clusterVersionRaised(int version) {
-        database.clusterVersionRaised(version);
-    }
-
     /** Returns the engine, and first creates it if there is none. */
     DatabaseEngine requireEngine() {
         DatabaseEngine engine = current;
         if (engine == null) {
             StorageEngine created = directory.create();
             engine = new DatabaseEngine(created, Store.open(created, cacheBytes));
-            switchTo(engine, database.auth(), store().sortsEventsByKey());
+            switchTo(engine, auth(), store().sortsEventsByKey());
         }
         return engine;
     }
@@ -297,7 +279,7 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
         }
         records.forEach(next::writeOwnerRecord);
         DatabaseEngine previous = current;
-        database.replace(next.store(), auth);
+        replace(next.store(), auth);
         current = next;
         awaitsActivation = true;
         if (previous != null) {
@@ -316,13 +298,20 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
     public void commit(Position position) {
         committed = position;
         DatabaseEngine engine = requireEngine();
-        engine.commit(position, database.auth().state());
+        engine.commit(position, auth().state());
         if (awaitsActivation) {
             directory.activate(engine.engineWithAllCommits());
             engine.markDurable();
             awaitsActivation = false;
+            maintained = false;
+        } else if (maintained && engine.store().hasGarbage()) {
+            maintained = false;
         }
     }
+
+    /** Does nothing, because {@link #commit} has stored the batch. */
+    @Override
+    public void applied(long index) {}
 
     /**
      * Does a step of garbage collection, of a salvage, of a migration, or of deleting old session
@@ -364,12 +353,10 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
         }
         // A write that does not fit would wait, and linearizable reads with it.
         if (engine.engine().isDiskFull()) {
-            return engine.store().hasGarbage()
-                    && engine.engine().tryMakeRoom()
-                    && database.maintain();
+            return engine.store().hasGarbage() && engine.engine().tryMakeRoom() && super.maintain();
         }
         boolean more =
-                database.maintain()
+                super.maintain()
                         || salvager.hasWork()
                         || migrator.step(engine.store(), engine.engine().isSpaceLow());
         try {
@@ -425,7 +412,7 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
         // The command would be committed, and linearizable reads would wait for it.
         return engine == null || engine.engine().isWaitingForSpace()
                 ? SpaceEffect.GROWS
-                : database.spaceEffect(command);
+                : super.spaceEffect(command);
     }
 
     @Override
@@ -442,6 +429,7 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
     @Override
     public void discardResults(long index) {
         discardedResultsUpTo = index;
+        maintained = false;
     }
 
     /**
@@ -464,12 +452,6 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
         return Collections.unmodifiableSortedMap(records);
     }
 
-    /** Takes a snapshot that does not depend on the engine, as a backup or a hash needs. */
-    @Override
-    public StoreImage snapshot() {
-        return database.snapshot();
-    }
-
     /**
      * A follower gets the engine's files, which it need not rebuild. Cluster version 1 has only the
      * logical format.
@@ -479,11 +461,6 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
         return store().sortsEventsByKey()
                 ? snapshot()
                 : new CheckpointImage(requireEngine().engineWithAllCommits().checkpoint());
-    }
-
-    @Override
-    public long snapshotBytes() {
-        return database.snapshotBytes();
     }
 
     /** Restores a snapshot with the order of events that it holds. */
@@ -529,19 +506,9 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
         }
     }
 
-    /** See {@link Database#store}. Any thread may call this. */
-    public Store store() {
-        return database.store();
-    }
-
     /** Lets the database hold the data of another store. */
     public DatabaseMirror mirror() {
         return mirror;
-    }
-
-    /** See {@link Database#auth}. Any thread may call this. */
-    public AuthStore auth() {
-        return database.auth();
     }
 
     /**

@@ -3,6 +3,7 @@ package io.jangada.rocksdb;
 import io.jangada.kv.engine.Table;
 import io.jangada.kv.engine.WriteBatch;
 
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.RocksDBException;
 
@@ -16,7 +17,7 @@ import java.nio.ByteOrder;
  * cross one by one, since the extra copies would cost more than the calls. Owned by the writing
  * thread.
  */
-final class BatchEncoder {
+final class BatchEncoder implements WriteBatch.Visitor {
 
     /** Bounds the heap of the serialized form, and keeps it below half a region of G1. */
     private static final int SERIALIZED_BYTES_MAX = 448 << 10;
@@ -35,11 +36,17 @@ final class BatchEncoder {
     private static final byte DELETE_IN_FAMILY = 4;
     private static final byte PUT_IN_FAMILY = 5;
 
+    private static final byte[] NOTHING = {};
+
     private final NativeDatabase database;
     private int[] familyIds = {};
 
     /** The array of the last batch, for the next one, unless the heap was collected meanwhile. */
-    private WeakReference<byte[]> lastArray = new WeakReference<>(new byte[0]);
+    private WeakReference<byte[]> lastArray = new WeakReference<>(NOTHING);
+
+    // The serialized form while it is written.
+    private byte[] out = NOTHING;
+    private int at;
 
     BatchEncoder(NativeDatabase database) {
         this.database = database;
@@ -71,18 +78,36 @@ final class BatchEncoder {
         return array;
     }
 
-    private byte[] serialize(WriteBatch batch, byte[] out) {
-        ByteBuffer.wrap(out).order(ByteOrder.LITTLE_ENDIAN).putLong(0).putInt(batch.size());
-        int at = HEADER_BYTES;
-        for (int i = 0; i < batch.size(); i++) {
-            byte[] value = batch.value(i);
-            out[at++] = value == null ? DELETE_IN_FAMILY : PUT_IN_FAMILY;
-            at = putVarint(out, at, familyId(batch.table(i)));
-            at = putString(out, at, batch.key(i));
-            at = value == null ? at : putString(out, at, value);
+    private byte[] serialize(WriteBatch batch, byte[] array) {
+        ByteBuffer.wrap(array).order(ByteOrder.LITTLE_ENDIAN).putLong(0).putInt(batch.size());
+        out = array;
+        at = HEADER_BYTES;
+        batch.forEach(this);
+        pad(array, at);
+        out = NOTHING;
+        return array;
+    }
+
+    @Override
+    @SuppressWarnings("EnumOrdinal")
+    public void visit(Table table, byte[] key, byte @Nullable [] value) {
+        out[at++] = value == null ? DELETE_IN_FAMILY : PUT_IN_FAMILY;
+        out[at++] = (byte) familyIds[table.ordinal()];
+        putString(key);
+        if (value != null) {
+            putString(value);
         }
-        pad(out, at);
-        return out;
+    }
+
+    /** Writes the length as a varint, and then the bytes. */
+    private void putString(byte[] bytes) {
+        int rest = bytes.length;
+        for (; rest >= 0x80; rest >>>= 7) {
+            out[at++] = (byte) (rest | 0x80);
+        }
+        out[at++] = (byte) rest;
+        System.arraycopy(bytes, 0, out, at, bytes.length);
+        at += bytes.length;
     }
 
     /** Declares the rest of the array a blob. Its length always takes three bytes. */
@@ -97,13 +122,12 @@ final class BatchEncoder {
     private org.rocksdb.WriteBatch addEach(WriteBatch writes, int bytes) throws RocksDBException {
         var batch = new org.rocksdb.WriteBatch(bytes);
         try {
-            for (int i = 0; i < writes.size(); i++) {
-                ColumnFamilyHandle family = database.family(writes.table(i));
-                byte[] value = writes.value(i);
-                if (value == null) {
-                    batch.delete(family, writes.key(i));
+            for (WriteBatch.Write write : writes.writes()) {
+                ColumnFamilyHandle family = database.family(write.table());
+                if (write.value() == null) {
+                    batch.delete(family, write.key());
                 } else {
-                    batch.put(family, writes.key(i), value);
+                    batch.put(family, write.key(), write.value());
                 }
             }
             return batch;
@@ -111,27 +135,5 @@ final class BatchEncoder {
             batch.close();
             throw failure;
         }
-    }
-
-    @SuppressWarnings("EnumOrdinal")
-    private int familyId(Table table) {
-        return familyIds[table.ordinal()];
-    }
-
-    /** Returns the offset after what it has written, as {@link #putVarint} does. */
-    private static int putString(byte[] out, int offset, byte[] bytes) {
-        int at = putVarint(out, offset, bytes.length);
-        System.arraycopy(bytes, 0, out, at, bytes.length);
-        return at + bytes.length;
-    }
-
-    private static int putVarint(byte[] out, int offset, int value) {
-        int at = offset;
-        int rest = value;
-        for (; rest >= 0x80; rest >>>= 7) {
-            out[at++] = (byte) (rest | 0x80);
-        }
-        out[at] = (byte) rest;
-        return at + 1;
     }
 }

@@ -9,7 +9,6 @@ import org.rocksdb.RocksDBException;
 import java.lang.System.Logger.Level;
 import java.lang.reflect.Constructor;
 import java.util.Map;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -59,10 +58,12 @@ final class LongKeyLayout {
     }
 
     void beforeWrite(WriteBatch batch) {
-        for (int i = 0; i < batch.size(); i++) {
-            if (hasLongKey(batch, i)) {
-                addUnflushed(batch.key(i).length);
-            }
+        if (hasLongKey(batch)) {
+            batch.forEach((table, key, _) -> {
+                if (table == Table.KEYS && key.length > LongKeyLimit.SHORT_KEY_BYTES_MAX) {
+                    addUnflushed(key.length);
+                }
+            });
         }
     }
 
@@ -72,8 +73,7 @@ final class LongKeyLayout {
      * writer calls this, and has acquired the database.
      */
     void shortenFileBounds(WriteBatch batch) throws RocksDBException {
-        if (!readLimiter.isSerial()
-                || IntStream.range(0, batch.size()).noneMatch(i -> hasLongKey(batch, i))) {
+        if (!readLimiter.isSerial() || !hasLongKey(batch)) {
             return;
         }
         for (byte[] bound : new byte[][] {{}, {(byte) 0xff}}) {
@@ -83,9 +83,8 @@ final class LongKeyLayout {
         }
     }
 
-    private static boolean hasLongKey(WriteBatch batch, int index) {
-        return batch.table(index) == Table.KEYS
-                && batch.key(index).length > LongKeyLimit.SHORT_KEY_BYTES_MAX;
+    private static boolean hasLongKey(WriteBatch batch) {
+        return batch.longestKey(Table.KEYS) > LongKeyLimit.SHORT_KEY_BYTES_MAX;
     }
 
     private synchronized void addUnflushed(int keyBytes) {

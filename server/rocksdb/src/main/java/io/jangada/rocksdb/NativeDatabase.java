@@ -21,7 +21,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -130,8 +129,7 @@ final class NativeDatabase implements AutoCloseable {
 
     /** Whether {@code batch} writes to the {@link #OPTIONAL_TABLE}, which does not exist. */
     boolean lacksTableFor(WriteBatch batch) {
-        return !has(OPTIONAL_TABLE)
-                && IntStream.range(0, batch.size()).anyMatch(i -> batch.table(i) == OPTIONAL_TABLE);
+        return !has(OPTIONAL_TABLE) && batch.longestKey(OPTIONAL_TABLE) >= 0;
     }
 
     /** Only the writer may call this. */

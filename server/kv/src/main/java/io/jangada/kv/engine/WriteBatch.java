@@ -2,10 +2,9 @@ package io.jangada.kv.engine;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.AbstractList;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 
 /**
  * Writes that an engine applies atomically and in order. The batch and the engine keep the arrays,
@@ -19,6 +18,10 @@ public final class WriteBatch {
     private Table[] tables = {};
     private byte[][] keys = {};
     private byte[] @Nullable [] values = {};
+
+    /** For each table, one more than the size of its longest key; 0 if it has none. */
+    private final int[] keyBounds = new int[Table.values().length];
+
     private int size;
     private long bytes;
 
@@ -33,19 +36,20 @@ public final class WriteBatch {
     @SuppressWarnings("ArrayRecordComponent")
     public record Write(Table table, byte[] key, byte @Nullable [] value) {}
 
-    /** Sets the value of a key. */
-    public void put(Table table, byte[] key, byte[] value) {
-        add(table, key, value);
-        bytes += key.length + (long) value.length;
+    /** Receives the parts of a {@link Write}. */
+    @FunctionalInterface
+    public interface Visitor {
+        void visit(Table table, byte[] key, byte @Nullable [] value);
     }
 
     /** Deletes a key, whether or not it exists. */
     public void delete(Table table, byte[] key) {
-        add(table, key, null);
-        bytes += key.length;
+        put(table, key, null);
     }
 
-    private void add(Table table, byte[] key, byte @Nullable [] value) {
+    /** Sets the value of a key, or deletes the key if {@code value} is null. */
+    @SuppressWarnings("EnumOrdinal")
+    public void put(Table table, byte[] key, byte @Nullable [] value) {
         if (size == keys.length) {
             int capacity = Math.max(CAPACITY_MIN, 2 * size);
             tables = Arrays.copyOf(tables, capacity);
@@ -55,6 +59,8 @@ public final class WriteBatch {
         tables[size] = table;
         keys[size] = key;
         values[size++] = value;
+        bytes += key.length + (value == null ? 0L : value.length);
+        keyBounds[table.ordinal()] = Math.max(keyBounds[table.ordinal()], key.length + 1);
     }
 
     /** The number of writes. */
@@ -62,34 +68,24 @@ public final class WriteBatch {
         return size;
     }
 
-    /** The table of the write at {@code index}, which counts from 0 and is below {@link #size}. */
-    public Table table(int index) {
-        return tables[Objects.checkIndex(index, size)];
+    /** The size of the longest key that is written in {@code table}; -1 if there is none. */
+    @SuppressWarnings("EnumOrdinal")
+    public int longestKey(Table table) {
+        return keyBounds[table.ordinal()] - 1;
     }
 
-    /** The key of the write at {@code index}. */
-    public byte[] key(int index) {
-        return keys[Objects.checkIndex(index, size)];
+    /** Visits the writes in order. */
+    public void forEach(Visitor visitor) {
+        for (int i = 0; i < size; i++) {
+            visitor.visit(tables[i], keys[i], values[i]);
+        }
     }
 
-    /** The new value of the write at {@code index}; null for a delete. */
-    public byte @Nullable [] value(int index) {
-        return values[Objects.checkIndex(index, size)];
-    }
-
-    /** A read-only view of the writes, in order. It creates an object for each that is read. */
+    /** Returns the writes in order. It creates an object for each. */
     public List<Write> writes() {
-        return new AbstractList<>() {
-            @Override
-            public Write get(int index) {
-                return new Write(table(index), key(index), value(index));
-            }
-
-            @Override
-            public int size() {
-                return size;
-            }
-        };
+        List<Write> writes = new ArrayList<>(size);
+        forEach((table, key, value) -> writes.add(new Write(table, key, value)));
+        return writes;
     }
 
     /** The total size of the keys and values. */
@@ -105,6 +101,7 @@ public final class WriteBatch {
     public void clear() {
         Arrays.fill(keys, 0, size, null);
         Arrays.fill(values, 0, size, null);
+        Arrays.fill(keyBounds, 0);
         size = 0;
         bytes = 0;
     }

@@ -35,6 +35,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * The multi-version (MVCC) key-value store on a storage engine. Only one thread, the writer, may
@@ -122,6 +123,16 @@ public final class Store {
      */
     public void commitBuffered(WriteBatch ownerWrites) {
         storage.commitBuffered(commands.state(), ownerWrites);
+    }
+
+    /**
+     * Makes one record of the owner a part of every commit. Commits that reach the engine together
+     * ask for its value once, and later, so the value may change only just before a commit.
+     *
+     * @param key as in the {@code ownerWrites} of {@link #commit}
+     */
+    public void addToEachCommit(byte[] key, Supplier<byte[]> value) {
+        storage.addToEachCommit(key, value);
     }
 
     /**

@@ -114,6 +114,12 @@ public final class AuthCodec {
         return entry.slice(entry.size() - from.remaining(), entry.size());
     }
 
+    /** Whether a log entry has no caller, and does not change users or roles. */
+    public static boolean isPlain(Bytes entry) {
+        int tag = entry.isEmpty() ? 0 : entry.at(0);
+        return tag != WITH_CALLER && tag != AUTH;
+    }
+
     private static boolean hasCaller(Bytes entry) {
         return !entry.isEmpty() && entry.at(0) == WITH_CALLER;
     }

@@ -28,7 +28,7 @@ public final class FieldDecoder {
     }
 
     public int oneByte() {
-        if (remaining() == 0) {
+        if (position == source.size()) {
             throw malformed("unexpected end of input");
         }
         return Byte.toUnsignedInt(source.at(position++));
@@ -95,7 +95,7 @@ public final class FieldDecoder {
     /** Reads a length, or a number of items of at least one byte each. */
     public int count() {
         long count = unsigned();
-        if (count < 0 || count > remaining()) {
+        if (count < 0 || count > source.size() - position) {
             throw malformed(
                     "count " + Long.toUnsignedString(count) + " exceeds the remaining input");
         }
@@ -141,7 +141,7 @@ public final class FieldDecoder {
 
     /** Checks that all input was read. */
     public void requireEnd() {
-        if (remaining() > 0) {
+        if (position < source.size()) {
             throw malformed(remaining() + " unexpected trailing bytes");
         }
     }

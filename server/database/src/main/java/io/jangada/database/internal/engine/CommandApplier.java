@@ -32,7 +32,9 @@ public final class CommandApplier {
     public static Result applyTo(
             Store store, DecodedCommand proposed, int encodedBytes, ResultBudget budget) {
         Result result = store.apply(proposed.command(), proposed.quotaBytes(), budget);
-        store.collectGarbage(gcSteps(countChanges(result)) + encodedBytes / GC_BYTES_PER_STEP);
+        if (store.hasGarbage()) {
+            store.collectGarbage(gcSteps(countChanges(result)) + encodedBytes / GC_BYTES_PER_STEP);
+        }
         return result;
     }
 

@@ -68,6 +68,7 @@ public final class DatabaseEngine {
         this.engine = engine;
         this.store = store;
         this.mirror = new MirrorRecords(engine, records);
+        store.addToEachCommit(POSITION_KEY, this::encodePosition);
     }
 
     /** Opens an engine that some member has committed to. */
@@ -206,7 +207,9 @@ public final class DatabaseEngine {
     /** Commits the store, atomically with the position and the records that have changed. */
     @SuppressWarnings("ReferenceEquality") // a state is replaced, never changed
     public void commit(Position reached, AuthStore.State auth) {
-        writeResults();
+        if (results.size() > 0) {
+            writeResults();
+        }
         if (auth != storedAuth) {
             FieldEncoder to = new FieldEncoder();
             if (!auth.equals(AuthStore.State.INITIAL)) {
@@ -214,21 +217,20 @@ public final class DatabaseEngine {
             }
             records.put(Table.METADATA, AUTH_KEY, to.bytes().toArray());
         }
-        if (storedAuth == null || !reached.equals(position)) {
-            FieldEncoder to =
-                    new FieldEncoder(
-                            1
-                                    + FieldEncoder.unsignedBytes(reached.index())
-                                    + FieldEncoder.unsignedBytes(reached.term()));
-            to.oneByte(FORMAT);
-            to.unsigned(reached.index());
-            to.unsigned(reached.term());
-            records.put(Table.METADATA, POSITION_KEY, to.bytes().toArray());
-        }
-        store.commitBuffered(records);
-        records.clear();
-        storedAuth = auth;
         position = reached;
+        store.commitBuffered(records);
+        if (records.size() > 0) {
+            records.clear();
+        }
+        storedAuth = auth;
+    }
+
+    private byte[] encodePosition() {
+        FieldEncoder to = new FieldEncoder();
+        to.oneByte(FORMAT);
+        to.unsigned(position.index());
+        to.unsigned(position.term());
+        return to.bytes().toArray();
     }
 
     /** Returns the engine, after giving it the commits that the store has held back. */

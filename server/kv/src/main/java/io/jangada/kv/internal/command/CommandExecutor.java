@@ -21,6 +21,7 @@ import io.jangada.kv.Txn;
 import io.jangada.kv.engine.EngineException;
 import io.jangada.kv.internal.disk.VersionStorage;
 import io.jangada.kv.internal.mvcc.ResultMeter;
+import io.jangada.kv.internal.mvcc.SizeAccounting;
 import io.jangada.kv.internal.mvcc.StoreState;
 import io.jangada.kv.internal.view.RevisionView;
 import io.jangada.kv.internal.view.StoreHistory;
@@ -35,6 +36,7 @@ public final class CommandExecutor {
     private final VersionStorage storage;
     private final LeaseTable leases;
     private final RevisionWriter writer;
+    private final SizeAccounting sizes;
     private final QuotaAlarm quotaAlarm;
     private final long compactedBytesAtStart;
 
@@ -48,16 +50,21 @@ public final class CommandExecutor {
         storage = history.storage();
         writer = new RevisionWriter(storage, leases, state.revision(), state.totals());
         quotaAlarm = new QuotaAlarm(state.full());
-        compactedBytesAtStart = writer.compactedBytes();
-        bytes = writer.bytes();
-        keys = writer.keys();
+        sizes = writer.sizes();
+        compactedBytesAtStart = sizes.compactedBytes();
+        publish();
     }
 
     public Result apply(Command command, long quotaBytes, ResultMeter budget) {
         storage.startCommand();
         budget.startCommand();
         try {
-            Result result = applyCommand(command, quotaBytes, budget);
+            quotaAlarm.clearIfBelowQuota(bytes, quotaBytes);
+            Result result = execute(command, quotaBytes, budget);
+            if (result != Refusal.NO_SPACE) {
+                publish();
+                quotaAlarm.clearIfBelowQuota(bytes, quotaBytes);
+            }
             storage.endCommand();
             return result;
         } catch (RuntimeException failure) {
@@ -66,49 +73,48 @@ public final class CommandExecutor {
         }
     }
 
-    private Result applyCommand(Command command, long quotaBytes, ResultMeter budget) {
-        if (quotaAlarm.updateAndReject(command, bytes, quotaBytes)) {
-            return Refusal.NO_SPACE;
-        }
-        Result result =
-                switch (command) {
-                    case Put put -> put(put, budget);
-                    case DeleteRange delete -> writer.delete(delete, budget);
-                    case Txn txn -> write(txn, budget);
-                    case Compact compact -> compact(compact.revision());
-                    case LeaseGrant grant -> grant(grant);
-                    case LeaseRevoke revoke -> revoke(revoke);
-                    case LeaseKeeper keeper -> {
-                        leases.setKeeper(keeper.id());
-                        yield new Result.Done(history.revision());
-                    }
-                    case LeaseCheckpoint checkpoint -> checkpoint(checkpoint);
-                    case Fork fork -> fork(fork);
-                    case Disarm ignored -> {
-                        quotaAlarm.disarm();
-                        yield new Result.Done(history.revision());
-                    }
-                };
-        publish();
-        quotaAlarm.clearIfBelowQuota(bytes, quotaBytes);
-        return result;
+    private Result execute(Command command, long quotaBytes, ResultMeter budget) {
+        return switch (command) {
+            case Put put -> put(put, quotaBytes, budget);
+            case DeleteRange delete -> writer.delete(delete, budget);
+            case Txn txn -> write(txn, quotaBytes, budget);
+            case Compact compact -> compact(compact.revision());
+            case LeaseGrant grant -> grant(grant, quotaBytes);
+            case LeaseRevoke revoke -> revoke(revoke);
+            case LeaseKeeper keeper -> {
+                leases.setKeeper(keeper.id());
+                yield new Result.Done(history.revision());
+            }
+            case LeaseCheckpoint checkpoint -> checkpoint(checkpoint);
+            case Fork fork -> fork(fork);
+            case Disarm _ -> {
+                quotaAlarm.disarm();
+                yield new Result.Done(history.revision());
+            }
+        };
     }
 
     private void publish() {
-        bytes = writer.bytes();
-        keys = writer.keys();
+        bytes = sizes.bytes() + leases.bytes();
+        keys = sizes.keys();
         history.publish(writer.endCommand());
     }
 
-    private Result put(Put put, ResultMeter budget) {
-        Refusal refusal = checkLease(put);
-        if (refusal == null) {
+    private Result put(Put put, long quotaBytes, ResultMeter budget) {
+        if (quotaAlarm.rejects(SizeAccounting.cost(put.key(), put.value()), bytes, quotaBytes)) {
+            return Refusal.NO_SPACE;
+        }
+        Refusal refusal = put.lease() == 0 ? null : checkLease(put);
+        if (refusal == null && (put.ignoreValue() || put.ignoreLease())) {
             refusal = checkPrevious(put);
         }
         return refusal == null ? writer.put(put, budget) : refusal;
     }
 
-    private Result write(Txn txn, ResultMeter budget) {
+    private Result write(Txn txn, long quotaBytes, ResultMeter budget) {
+        if (quotaAlarm.rejects(QuotaAlarm.cost(txn), bytes, quotaBytes)) {
+            return Refusal.NO_SPACE;
+        }
         TxnPlan plan = TxnPlan.of(txn, writer.view());
         Refusal refusal = plan.check(this::check);
         return refusal == null
@@ -159,7 +165,10 @@ public final class CommandExecutor {
         return put.lease() == 0 || leases.has(put.lease()) ? null : Refusal.LEASE_NOT_FOUND;
     }
 
-    private Result grant(LeaseGrant grant) {
+    private Result grant(LeaseGrant grant, long quotaBytes) {
+        if (quotaAlarm.rejects(LeaseTable.OVERHEAD, bytes, quotaBytes)) {
+            return Refusal.NO_SPACE;
+        }
         if (grant.id() == 0 || leases.has(grant.id())) {
             return Refusal.LEASE_EXISTS;
         }
@@ -210,7 +219,7 @@ public final class CommandExecutor {
     private void compactAt(long revision) {
         writer.compact(revision);
         history.compact(revision);
-        compactedBytes = writer.compactedBytes() - compactedBytesAtStart;
+        compactedBytes = sizes.compactedBytes() - compactedBytesAtStart;
     }
 
     private Result fork(Fork fork) {
@@ -259,7 +268,7 @@ public final class CommandExecutor {
                 history.compactRevision(),
                 history.keyOrderUntil(),
                 quotaAlarm.isFull(),
-                writer.totals(),
+                sizes.totals(),
                 leases.keeper(),
                 leases.grants(),
                 leases.count());

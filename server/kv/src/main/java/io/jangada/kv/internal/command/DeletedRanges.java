@@ -63,8 +63,4 @@ final class DeletedRanges {
             deleted.remove(before.getKey());
         }
     }
-
-    void clear() {
-        deleted.clear();
-    }
 }

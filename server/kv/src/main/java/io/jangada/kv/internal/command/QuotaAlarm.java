@@ -1,14 +1,5 @@
 package io.jangada.kv.internal.command;
 
-import io.jangada.kv.Command;
-import io.jangada.kv.Compact;
-import io.jangada.kv.DeleteRange;
-import io.jangada.kv.Disarm;
-import io.jangada.kv.Fork;
-import io.jangada.kv.LeaseCheckpoint;
-import io.jangada.kv.LeaseGrant;
-import io.jangada.kv.LeaseKeeper;
-import io.jangada.kv.LeaseRevoke;
 import io.jangada.kv.Operation;
 import io.jangada.kv.Put;
 import io.jangada.kv.Txn;
@@ -30,19 +21,14 @@ final class QuotaAlarm {
     }
 
     /**
-     * Raises or clears the alarm for a store of {@code bytes}, and returns whether to reject the
-     * command.
+     * Returns whether to reject a command that may add {@code cost} to a store of {@code bytes},
+     * and raises the alarm if that would reach the quota.
      */
-    boolean updateAndReject(Command command, long bytes, long quotaBytes) {
-        clearIfBelowQuota(bytes, quotaBytes);
-        long cost = cost(command);
-        if (cost == 0) {
-            return false;
-        }
-        if (!full && bytes + cost >= quotaBytes) {
+    boolean rejects(long cost, long bytes, long quotaBytes) {
+        if (cost > 0 && !full && bytes + cost >= quotaBytes) {
             full = true;
         }
-        return full;
+        return cost > 0 && full;
     }
 
     void clearIfBelowQuota(long bytes, long quotaBytes) {
@@ -60,31 +46,18 @@ final class QuotaAlarm {
         return full;
     }
 
-    /**
-     * The most bytes that a command may add; 0 exactly if it is not a lease grant and has no put in
-     * any branch.
-     */
-    private static long cost(Command command) {
-        return switch (command) {
-            case Put put -> SizeAccounting.cost(put.key(), put.value());
-            case Txn txn -> Math.max(cost(txn.success()), cost(txn.failure()));
-            case LeaseGrant _ -> LeaseTable.OVERHEAD;
-            case DeleteRange _,
-                    Compact _,
-                    LeaseRevoke _,
-                    LeaseKeeper _,
-                    LeaseCheckpoint _,
-                    Disarm _,
-                    Fork _ ->
-                    0;
-        };
+    /** The most bytes that a transaction may add; 0 exactly if it has no put in any branch. */
+    static long cost(Txn txn) {
+        return Math.max(cost(txn.success()), cost(txn.failure()));
     }
 
     private static long cost(List<Operation> branch) {
         long cost = 0;
         for (int i = 0; i < branch.size(); i++) {
-            if (branch.get(i) instanceof Command command) {
-                cost += cost(command);
+            if (branch.get(i) instanceof Put put) {
+                cost += SizeAccounting.cost(put.key(), put.value());
+            } else if (branch.get(i) instanceof Txn nested) {
+                cost += cost(nested);
             }
         }
         return cost;

@@ -14,6 +14,7 @@ import io.jangada.kv.internal.disk.VersionStorage;
 import io.jangada.kv.internal.mvcc.KeyInterval;
 import io.jangada.kv.internal.mvcc.ResultMeter;
 import io.jangada.kv.internal.mvcc.SizeAccounting;
+import io.jangada.kv.internal.record.StoredVersion;
 import io.jangada.kv.internal.view.RevisionView;
 
 import org.jspecify.annotations.Nullable;
@@ -35,13 +36,15 @@ final class RevisionWriter {
     private final VersionStorage storage;
     private final VersionReader versions;
     private final SizeAccounting sizes;
-    private final DeletedRanges deletedRanges = new DeletedRanges();
     private final LeaseTable leases;
 
     /** The revision being written, and whether it has any version yet. */
     private long currentRevision;
 
     private boolean changed;
+
+    /** Null unless the current command has deleted a range. */
+    private @Nullable DeletedRanges deletedRanges;
 
     /** Creates a writer that continues after {@code revision}. */
     RevisionWriter(
@@ -57,11 +60,12 @@ final class RevisionWriter {
     }
 
     Result.PutResult put(Put put, ResultMeter budget) {
-        deletedRanges.put(put.key());
-        KeyVersions history = versions.get(put.key());
-        KeyVersion newest = history == null ? null : history.newest();
+        Key key = put.key();
+        if (deletedRanges != null) {
+            deletedRanges.put(key);
+        }
+        StoredVersion newest = versions.newest(key);
         KeyVersion old = newest == null || newest.isTombstone() ? null : newest;
-        Key key = newest == null ? put.key() : newest.key();
         KeyValue version =
                 old == null
                         ? new KeyValue(
@@ -77,7 +81,7 @@ final class RevisionWriter {
                 put.prevKv() && old != null && budget.tryAdd(old, false)
                         ? budget.tryRead(() -> versions.loadReplaced(old, budget)).orElse(null)
                         : null;
-        write(history, version);
+        write(newest, version);
         return new Result.PutResult(currentRevision, prev);
     }
 
@@ -87,9 +91,9 @@ final class RevisionWriter {
         long keysBefore = sizes.keys();
         Consumer<KeyVersions> deleteKey =
                 history -> {
-                    KeyVersion old = history.newest();
+                    StoredVersion old = history.newest();
                     if (!old.isTombstone()) {
-                        write(history, KeyValue.tombstone(old.key(), currentRevision));
+                        write(old, KeyValue.tombstone(old.key(), currentRevision));
                         if (delete.prevKv() && budget.tryAdd(old, false)) {
                             prevs.add(old);
                         }
@@ -98,6 +102,9 @@ final class RevisionWriter {
         if (delete.keyRange().isSingleKey()) {
             versions.in(delete.keyRange()).forEach(deleteKey);
         } else {
+            if (deletedRanges == null) {
+                deletedRanges = new DeletedRanges();
+            }
             for (KeyInterval part : deletedRanges.add(KeyInterval.of(delete.keyRange()))) {
                 versions.forEachLive(part, currentRevision, deleteKey);
             }
@@ -119,35 +126,38 @@ final class RevisionWriter {
             }
             Iterator<@Nullable KeyVersions> histories = versions.getAll(keys).iterator();
             for (Key key : keys) {
-                write(histories.next(), KeyValue.tombstone(key, currentRevision));
+                KeyVersions history = histories.next();
+                write(
+                        history == null ? null : history.newest(),
+                        KeyValue.tombstone(key, currentRevision));
             }
         }
     }
 
     /** Writes a version as another store has it. A tombstone needs a live key. */
     void copy(KeyValue version) {
-        KeyVersions history = versions.get(version.key());
-        if (!version.isTombstone() || (history != null && !history.newest().isTombstone())) {
-            write(history, version);
+        StoredVersion newest = versions.newest(version.key());
+        if (!version.isTombstone() || (newest != null && !newest.isTombstone())) {
+            write(newest, version);
         }
     }
 
     /** Completes a later revision that has no version. */
     void skipTo(long revision) {
         currentRevision = revision;
-        endRevision();
+        changed = true;
+        long _ = endCommand();
     }
 
-    private void write(@Nullable KeyVersions history, KeyValue version) {
+    private void write(@Nullable StoredVersion replaced, KeyValue version) {
         changed = true;
-        sizes.add(history == null ? null : history.newest(), version);
-        storage.append(history, version);
+        sizes.add(replaced, version);
+        storage.append(replaced, version, sizes.discardedBytes());
     }
 
     /** The current version of the key; null if it does not exist. */
     @Nullable KeyVersion liveVersion(Key key) {
-        KeyVersions history = versions.get(key);
-        KeyVersion newest = history == null ? null : history.newest();
+        KeyVersion newest = versions.newest(key);
         return newest == null || newest.isTombstone() ? null : newest;
     }
 
@@ -163,36 +173,20 @@ final class RevisionWriter {
 
     /** Ends the current revision if it has any version, and returns the last completed revision. */
     long endCommand() {
-        deletedRanges.clear();
+        deletedRanges = null;
         if (changed) {
-            endRevision();
+            storage.endRevision(currentRevision, sizes.endRevision());
+            currentRevision++;
+            changed = false;
         }
         return currentRevision - 1;
-    }
-
-    private void endRevision() {
-        storage.endRevision(currentRevision, sizes.endRevision());
-        currentRevision++;
-        changed = false;
     }
 
     void compact(long revision) {
         sizes.compact(storage.compact(revision));
     }
 
-    SizeAccounting.Totals totals() {
-        return sizes.totals();
-    }
-
-    long keys() {
-        return sizes.keys();
-    }
-
-    long compactedBytes() {
-        return sizes.compactedBytes();
-    }
-
-    long bytes() {
-        return sizes.bytes() + leases.bytes();
+    SizeAccounting sizes() {
+        return sizes;
     }
 }

@@ -85,7 +85,7 @@ public final class EngineStoreBuilder {
                         ? records.version(version.key(), lastHead)
                         : null;
         lastKey = version.key();
-        lastHead = versionRecords.write(replaced, version, nextId++);
+        lastHead = versionRecords.write(replaced, version, nextId++, VersionRecords.NO_SUMMARY);
         if (version.modRevision() < firstLoggedRevision) {
             sizes.add(null, version);
         }

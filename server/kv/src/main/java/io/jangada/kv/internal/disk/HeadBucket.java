@@ -2,6 +2,7 @@ package io.jangada.kv.internal.disk;
 
 import io.jangada.kv.Key;
 import io.jangada.kv.Value;
+import io.jangada.kv.internal.record.CorruptionLatch;
 import io.jangada.kv.internal.record.Records;
 import io.jangada.kv.internal.record.StoredVersion;
 
@@ -38,6 +39,8 @@ final class HeadBucket {
     private static final VarHandle KEY_SIZE =
             MethodHandles.byteArrayViewVarHandle(char[].class, ByteOrder.LITTLE_ENDIAN);
 
+    private static final Records RECORDS = new Records(new CorruptionLatch());
+
     static final HeadBucket EMPTY = new HeadBucket(new byte[0], new byte[0][], 0, 0);
 
     private final byte[] heads;
@@ -60,42 +63,48 @@ final class HeadBucket {
     }
 
     /** Returns the entry of {@code key}, or -1. */
-    int find(byte[] key) {
-        for (int entry = 0, at = 0; at < heads.length; entry++, at = next(at)) {
-            if (Arrays.equals(heads, at + HEADER_BYTES, recordStart(at), key, 0, key.length)) {
+    private int find(byte[] key) {
+        for (int entry = 0, at = 0; entry < values.length; entry++, at = next(at)) {
+            int from = at + HEADER_BYTES;
+            int to = from + (char) KEY_SIZE.get(heads, at);
+            if (Arrays.equals(heads, from, to, key, 0, key.length)) {
                 return entry;
             }
         }
         return -1;
     }
 
-    private int recordStart(int at) {
-        return at + HEADER_BYTES + (char) KEY_SIZE.get(heads, at);
-    }
-
-    private int next(int at) {
-        return recordStart(at) + Byte.toUnsignedInt(heads[at + Character.BYTES]);
-    }
-
-    /** Decodes an entry, which has {@code key}. */
-    StoredVersion head(int entry, Key key, Records records) {
+    /** The offset of an entry, which may be the one after the last. */
+    private int start(int entry) {
         int at = 0;
         for (int skipped = 0; skipped < entry; skipped++) {
             at = next(at);
         }
-        byte[] value = values[entry];
-        return records.version(
-                key, heads, recordStart(at), next(at), value == null ? null : Value.wrap(value));
+        return at;
     }
 
-    byte @Nullable [] value(int entry) {
-        return values[entry];
+    private int next(int at) {
+        int recordBytes = Byte.toUnsignedInt(heads[at + Character.BYTES]);
+        return at + HEADER_BYTES + (char) KEY_SIZE.get(heads, at) + recordBytes;
     }
 
-    void markUsed(int entry) {
-        if (!contains(used, entry)) {
+    /** The newest version of {@code key}, if this bucket holds it. It then counts as read. */
+    @Nullable StoredVersion head(Key key) {
+        int entry = find(key.array());
+        if (entry < 0) {
+            return null;
+        }
+        if ((used & (1 << entry)) == 0) {
             used |= 1 << entry;
         }
+        int at = start(entry);
+        Value value = values[entry] == null ? null : Value.wrap(values[entry]);
+        return RECORDS.version(key, heads, at + HEADER_BYTES + key.size(), next(at), value);
+    }
+
+    boolean hasValue(Key key) {
+        int entry = valueBytes == 0 ? -1 : find(key.array());
+        return entry >= 0 && values[entry] != null;
     }
 
     /** Returns the entries that were read since the last call. */
@@ -109,36 +118,56 @@ final class HeadBucket {
         return (entries & (1 << entry)) != 0;
     }
 
-    private int allBut(byte[] key) {
-        int all = (1 << values.length) - 1;
-        int entry = find(key);
-        return entry < 0 ? all : all - (1 << entry);
-    }
-
     /**
      * Replaces the entry of {@code key}, or the oldest if the bucket is full. A record has fewer
      * than 256 bytes.
      */
     HeadBucket with(byte[] key, byte[] record, byte @Nullable [] value) {
-        int kept = allBut(key);
-        HeadBucket copy =
-                copy(
-                        Integer.bitCount(kept) == ENTRIES_MAX ? kept >>> 1 : kept,
-                        HEADER_BYTES + key.length + record.length,
-                        value);
-        KEY_SIZE.set(copy.heads, 0, (char) key.length);
-        copy.heads[Character.BYTES] = (byte) record.length;
-        System.arraycopy(key, 0, copy.heads, HEADER_BYTES, key.length);
-        System.arraycopy(record, 0, copy.heads, HEADER_BYTES + key.length, record.length);
-        return copy;
+        int found = find(key);
+        int dropped = found >= 0 ? found : Math.min(values.length, ENTRIES_MAX - 1);
+        int gap = start(dropped);
+        int rest = gap == heads.length ? gap : next(gap);
+        int added = HEADER_BYTES + key.length + record.length;
+        byte[] newHeads = new byte[added + gap + heads.length - rest];
+        KEY_SIZE.set(newHeads, 0, (char) key.length);
+        newHeads[Character.BYTES] = (byte) record.length;
+        System.arraycopy(key, 0, newHeads, HEADER_BYTES, key.length);
+        System.arraycopy(record, 0, newHeads, HEADER_BYTES + key.length, record.length);
+        System.arraycopy(heads, 0, newHeads, added, gap);
+        System.arraycopy(heads, rest, newHeads, added + gap, heads.length - rest);
+
+        byte[] @Nullable [] newValues = Arrays.copyOf(values, Math.max(values.length, dropped + 1));
+        long bytes = valueBytes + cost(value) - cost(newValues[dropped]);
+        System.arraycopy(values, 0, newValues, 1, dropped);
+        newValues[0] = value;
+        int newer = used & ((1 << dropped) - 1);
+        return new HeadBucket(newHeads, newValues, bytes, (newer << 1) | (used & (-2 << dropped)));
     }
 
     HeadBucket without(byte[] key) {
-        return retain(allBut(key));
+        int entry = find(key);
+        return retain(entry < 0 ? -1 : ~(1 << entry));
     }
 
+    /** Keeps the given entries. */
     HeadBucket retain(int kept) {
-        return copy(kept, 0, null);
+        byte[] newHeads = new byte[heads.length];
+        byte[] @Nullable [] newValues = new byte[values.length][];
+        int filled = 0;
+        int count = 0;
+        int newUsed = 0;
+        long bytes = 0;
+        for (int entry = 0, at = 0; entry < values.length; entry++, at = next(at)) {
+            if (contains(kept, entry)) {
+                System.arraycopy(heads, at, newHeads, filled, next(at) - at);
+                filled += next(at) - at;
+                newUsed |= contains(used, entry) ? 1 << count : 0;
+                bytes += cost(values[entry]);
+                newValues[count++] = values[entry];
+            }
+        }
+        return new HeadBucket(
+                Arrays.copyOf(newHeads, filled), Arrays.copyOf(newValues, count), bytes, newUsed);
     }
 
     /** Keeps all heads, and the values of the given entries. */
@@ -152,37 +181,6 @@ final class HeadBucket {
             }
         }
         return new HeadBucket(heads, copy, bytes, used);
-    }
-
-    /** Copies the given entries, after room for a new one unless {@code newBytes} is 0. */
-    private HeadBucket copy(int kept, int newBytes, byte @Nullable [] newValue) {
-        int size = newBytes;
-        long bytes = valueBytes + cost(newValue);
-        for (int entry = 0, at = 0; at < heads.length; entry++, at = next(at)) {
-            if (contains(kept, entry)) {
-                size += next(at) - at;
-            } else {
-                bytes -= cost(values[entry]);
-            }
-        }
-        int count = newBytes == 0 ? 0 : 1;
-        HeadBucket copy =
-                new HeadBucket(
-                        new byte[size], new byte[count + Integer.bitCount(kept)][], bytes, 0);
-        if (newValue != null) {
-            copy.values[0] = newValue;
-        }
-        int filled = newBytes;
-        for (int entry = 0, at = 0; at < heads.length; entry++, at = next(at)) {
-            if (contains(kept, entry)) {
-                int length = next(at) - at;
-                System.arraycopy(heads, at, copy.heads, filled, length);
-                filled += length;
-                copy.used |= contains(used, entry) ? 1 << count : 0;
-                copy.values[count++] = values[entry];
-            }
-        }
-        return copy;
     }
 
     private static long cost(byte @Nullable [] value) {

@@ -3,7 +3,6 @@ package io.jangada.kv.internal.disk;
 import io.jangada.kv.Key;
 import io.jangada.kv.Value;
 import io.jangada.kv.internal.mvcc.VarHandles;
-import io.jangada.kv.internal.record.CorruptionLatch;
 import io.jangada.kv.internal.record.Records;
 import io.jangada.kv.internal.record.StoredVersion;
 
@@ -46,9 +45,10 @@ public final class HeadCache {
     /** A key that has no head for as long as its slot holds {@code seen}. */
     private record Absence(Key key, HeadBucket seen) {}
 
-    private final Records records = new Records(new CorruptionLatch());
     private final HeadBucket[] slots;
     private final long bytesMax;
+    private final long entryBytesMax;
+    private final long keyBytesMax;
     private volatile long headBytes;
     private volatile long valueBytes;
 
@@ -62,10 +62,12 @@ public final class HeadCache {
         slots = new HeadBucket[Math.clamp(capacityBytes / BYTES_PER_SLOT, 1, SLOTS_MAX)];
         Arrays.fill(slots, HeadBucket.EMPTY);
         bytesMax = Math.max(0, capacityBytes - (long) HeadBucket.SLOT_BYTES * slots.length);
+        entryBytesMax = bytesMax / ENTRIES_MIN;
+        keyBytesMax = Math.min(entryBytesMax, HeadBucket.KEY_BYTES_MAX);
     }
 
     int slotOf(Key key) {
-        long mixed = (key.hashCode() * 0x9e3779b97f4a7c15L) >>> Integer.SIZE;
+        long mixed = (Arrays.hashCode(key.array()) * 0x9e3779b97f4a7c15L) >>> Integer.SIZE;
         return (int) ((mixed * slots.length) >>> Integer.SIZE);
     }
 
@@ -73,30 +75,20 @@ public final class HeadCache {
         return (HeadBucket) SLOT.getVolatile(slots, slot);
     }
 
-    /** The newest version of {@code key}, if {@code bucket} holds it. */
-    @Nullable StoredVersion head(HeadBucket bucket, Key key) {
-        int entry = bucket.find(key.array());
-        if (entry < 0) {
-            return null;
-        }
-        bucket.markUsed(entry);
-        return bucket.head(entry, key, records);
-    }
-
     /** The value of {@code version}, if it is cached. */
     @Nullable Value value(StoredVersion version) {
         HeadBucket bucket = bucket(slotOf(version.key()));
-        int entry = bucket.valueBytes() == 0 ? -1 : bucket.find(version.key().array());
-        StoredVersion head =
-                entry < 0 || bucket.value(entry) == null ? null : head(bucket, version.key());
+        StoredVersion head = bucket.hasValue(version.key()) ? bucket.head(version.key()) : null;
         return head != null && head.id() == version.id() ? head.value() : null;
     }
 
     /** Caches a version that was the newest at some time after the slot held {@code seen}. */
     void fill(int slot, HeadBucket seen, StoredVersion head) {
-        if (admits(head.key())
-                && replace(
-                        slot, seen, with(seen, head.key(), Records.encode(head), head.value()))) {
+        if (head.key().size() > keyBytesMax) {
+            return;
+        }
+        byte[] value = head.value() == null ? null : keptApart(head.value(), entryBytesMax);
+        if (replace(slot, seen, seen.with(head.key().array(), Records.encode(head), value))) {
             evict();
         }
     }
@@ -116,16 +108,16 @@ public final class HeadCache {
 
     /** The writer calls this after it has written a head, whose encoding is {@code record}. */
     void update(Key key, byte[] record, Value value) {
-        if (!admits(key)) {
+        if (key.size() > keyBytesMax) {
             remove(key);
             return;
         }
-        Value kept = value.size() > WRITTEN_VALUE_BYTES_MAX ? null : value;
+        byte[] kept = keptApart(value, Math.min(entryBytesMax, WRITTEN_VALUE_BYTES_MAX));
         int slot = slotOf(key);
         HeadBucket old;
         do {
             old = bucket(slot);
-        } while (!replace(slot, old, with(old, key, record, kept)));
+        } while (!replace(slot, old, old.with(key.array(), record, kept)));
         evict();
     }
 
@@ -138,22 +130,14 @@ public final class HeadCache {
         } while (!replace(slot, old, old.without(key.array())));
     }
 
-    private HeadBucket with(HeadBucket bucket, Key key, byte[] record, @Nullable Value value) {
-        return bucket.with(
-                key.array(),
-                record,
-                value == null || Records.isInline(value.size()) || !fits(value.size())
-                        ? null
-                        : value.array());
+    /** The bytes of a value that is neither part of its record nor too large; or else null. */
+    private static byte @Nullable [] keptApart(Value value, long bytesMax) {
+        return Records.isInline(value.size()) || value.size() > bytesMax ? null : value.array();
     }
 
     /** Whether a key or a value of this size is small enough to be cached. */
     boolean fits(int bytes) {
-        return bytes <= bytesMax / ENTRIES_MIN;
-    }
-
-    private boolean admits(Key key) {
-        return key.size() <= HeadBucket.KEY_BYTES_MAX && fits(key.size());
+        return bytes <= entryBytesMax;
     }
 
     private boolean replace(int slot, HeadBucket old, HeadBucket changed) {

@@ -78,9 +78,15 @@ public final class VersionReader {
 
     /** The versions of a key; null if it has none. */
     public @Nullable KeyVersions get(Key key) {
+        StoredVersion head = newest(key);
+        return head == null ? null : new KeyVersions(this, head);
+    }
+
+    /** The newest version or tombstone of a key; null if it has none. */
+    public @Nullable StoredVersion newest(Key key) {
         int slot = cache.slotOf(key);
         HeadBucket seen = cache.bucket(slot);
-        StoredVersion head = cache.head(seen, key);
+        StoredVersion head = seen.head(key);
         if (head == null) {
             if (cache.isAbsent(seen, key)) {
                 return null;
@@ -93,7 +99,7 @@ public final class VersionReader {
             head = records.version(key, record);
             cache.fill(slot, seen, head);
         }
-        return new KeyVersions(this, head);
+        return head;
     }
 
     /** Returns what {@link #get} would for each of these ascending keys, and caches none. */
@@ -101,7 +107,7 @@ public final class VersionReader {
         List<@Nullable KeyVersions> found = new ArrayList<>(keys.size());
         List<byte[]> uncached = new ArrayList<>();
         for (Key key : keys) {
-            StoredVersion head = cache.head(cache.bucket(cache.slotOf(key)), key);
+            StoredVersion head = cache.bucket(cache.slotOf(key)).head(key);
             found.add(head == null ? null : new KeyVersions(this, head));
             if (head == null) {
                 uncached.add(Records.headKey(key));
@@ -247,7 +253,7 @@ public final class VersionReader {
     private Value readValue(StoredVersion version) {
         int slot = cache.slotOf(version.key());
         HeadBucket seen = cache.bucket(slot);
-        StoredVersion head = cache.head(seen, version.key());
+        StoredVersion head = seen.head(version.key());
         if (head == null || head.id() != version.id()) {
             return checkedValue(version, values().get(engine, version));
         }
@@ -306,7 +312,7 @@ public final class VersionReader {
         if (change.previous() != StoredVersion.Previous.NEXT) {
             return new KeyVersions(this, change);
         }
-        StoredVersion cached = cache.head(cache.bucket(cache.slotOf(change.key())), change.key());
+        StoredVersion cached = cache.bucket(cache.slotOf(change.key())).head(change.key());
         return new KeyVersions(this, cached == null ? readHead(change) : cached);
     }
 

@@ -33,6 +33,7 @@ import java.nio.ByteBuffer;
 import java.util.Iterator;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /**
  * Keeps versions in a {@link StorageEngine}. Commands write to a buffer, which goes to the engine
@@ -46,6 +47,7 @@ public final class VersionStorage {
 
     private final StorageEngine engine;
     private final EngineMemory memory;
+    private final long bufferedCommitBytes;
     private final boolean writable;
     private final PinRegistry pins = new PinRegistry();
     private final CorruptionLatch corruption = new CorruptionLatch();
@@ -80,11 +82,14 @@ public final class VersionStorage {
     private @Nullable ValueMigration migration;
 
     private StoreState committed;
+    private long committedNextId;
+
+    /** Whether the buffer lacks the records of the last commit, which later ones may replace. */
+    private boolean hasUnrecordedCommit;
+
+    private Runnable ownerRecord = () -> {};
     private long nextId;
     private long revisionChanges;
-
-    /** The key of the current revision's summary, which sorts before its changes. */
-    private byte[] summaryKey = {};
 
     /** Stays set if a command or a commit throws, so that half of one is never committed. */
     private boolean writing;
@@ -103,7 +108,8 @@ public final class VersionStorage {
         this.engine = engine;
         this.memory = memory;
         this.writable = writable;
-        buffer = new WriteBuffer(engine, memory.writeBufferBytes());
+        buffer = new WriteBuffer(engine, memory.writeBufferBytes(), this::recordCommit);
+        bufferedCommitBytes = memory.bufferedCommitBytes();
         buffered = buffer.over(engine);
         values = new ValueRecords(buffer);
         versionRecords = new VersionRecords(buffer, values);
@@ -145,7 +151,10 @@ public final class VersionStorage {
             buffer.setStoredChangesEnd(firstUncommitted);
         }
         if (writable && !commit.usesFormat2()) {
-            writeCommitRecord(committed);
+            buffer.put(
+                    Table.METADATA,
+                    Records.COMMIT_KEY,
+                    Records.encode(new Commit(committed, nextId, true)));
             migration = ValueMigration.start(this, buffer, committed.revision());
         }
     }
@@ -306,21 +315,18 @@ public final class VersionStorage {
     /**
      * Adds the newest version of a key, and moves the key to that version's lease.
      *
-     * @param history what {@link #reader} has just returned for the key
+     * @param replaced what {@link #reader} has just returned as the newest version of the key
+     * @param discardedBytes what {@link #endRevision} gets if this is the revision's last change
      */
-    public void append(@Nullable KeyVersions history, KeyValue pair) {
-        if (history == null && pair.isTombstone()) {
+    public void append(@Nullable StoredVersion replaced, KeyValue pair, long discardedBytes) {
+        if (replaced == null && pair.isTombstone()) {
             throw corruption.missing("a key that is attached to a lease");
         }
-        StoredVersion replaced = history == null ? null : history.newest();
         if (pair.isTombstone() != (replaced == null || replaced.isTombstone())) {
             index.add(pair.key(), pair.isTombstone() ? -1 : 1, pair.modRevision());
         }
-        if (revisionChanges == 0) {
-            summaryKey = Records.changeKey(pair.modRevision(), Records.SUMMARY_SLOT);
-            buffer.reserve(Table.CHANGES, summaryKey);
-        }
-        byte[] record = versionRecords.write(replaced, pair, nextId++);
+        long summary = revisionChanges == 0 ? discardedBytes : VersionRecords.NO_SUMMARY;
+        byte[] record = versionRecords.write(replaced, pair, nextId++, summary);
         if (pair.isTombstone()) {
             cache.remove(pair.key()); // A large delete would otherwise fill it with tombstones.
         } else {
@@ -332,10 +338,7 @@ public final class VersionStorage {
 
     /** Ends a revision, and records the total bytes that a compaction there discards. */
     public void endRevision(long revision, long discardedBytes) {
-        if (revisionChanges == 0) {
-            summaryKey = Records.changeKey(revision, Records.SUMMARY_SLOT);
-        }
-        versionRecords.writeSummary(summaryKey, revisionChanges, discardedBytes);
+        versionRecords.endRevision(revision, revisionChanges, discardedBytes);
         revisionChanges = 0;
         completedRevision = revision;
     }
@@ -384,21 +387,26 @@ public final class VersionStorage {
     }
 
     /**
-     * Puts the commit record into the buffer. Whenever the buffer is written, the engine thus gets
-     * a whole commit, perhaps followed by changes that {@code Store.open} can undo.
+     * Commits the buffer. Whenever that is written, the engine gets a whole commit, perhaps
+     * followed by changes that {@code Store.open} can undo.
      */
     public void commitBuffered(StoreState state, WriteBatch ownerWrites) {
         requireWritable();
-        for (int i = 0; i < ownerWrites.size(); i++) {
-            byte[] key = ownerWrites.key(i);
-            if (ownerWrites.table(i) != Table.METADATA || key.length == 0 || key[0] == 0) {
-                throw new IllegalArgumentException(
-                        "the owner may write only METADATA keys that start with a non-zero byte");
-            }
+        if (ownerWrites.size() > 0 || !changedLeases.isEmpty() || historiesChanged) {
+            putMetadata(ownerWrites);
         }
-        for (int i = 0; i < ownerWrites.size(); i++) {
-            setMetadata(ownerWrites.key(i), ownerWrites.value(i));
+        committed = state;
+        committedNextId = nextId;
+        hasUnrecordedCommit = true;
+        awaitsCommit = false;
+        if (buffer.bytes() >= bufferedCommitBytes) {
+            writeCommits();
         }
+    }
+
+    private void putMetadata(WriteBatch ownerWrites) {
+        ownerWrites.forEach((table, key, _) -> requireOwnerKey(table, key));
+        ownerWrites.forEach((_, key, value) -> setMetadata(key, value));
         changedLeases.forEach((id, lease) ->
                 setMetadata(Records.leaseKey(id), lease.map(Records::encode).orElse(null)));
         changedLeases.clear();
@@ -406,19 +414,28 @@ public final class VersionStorage {
             setMetadata(Records.HISTORIES_KEY, histories.encode());
             historiesChanged = false;
         }
-        writeCommitRecord(state);
-        committed = state;
-        awaitsCommit = false;
-        if (buffer.bytes() >= memory.bufferedCommitBytes()) {
-            writeCommits();
+    }
+
+    private static void requireOwnerKey(Table table, byte[] key) {
+        if (table != Table.METADATA || key.length == 0 || key[0] == 0) {
+            throw new IllegalArgumentException(
+                    "the owner may write only METADATA keys that start with a non-zero byte");
         }
     }
 
-    private void writeCommitRecord(StoreState state) {
-        buffer.put(
-                Table.METADATA,
-                Records.COMMIT_KEY,
-                Records.encode(new Commit(state, nextId, true)));
+    public void addToEachCommit(byte[] key, Supplier<byte[]> value) {
+        requireOwnerKey(Table.METADATA, key);
+        ownerRecord = () -> setMetadata(key, value.get());
+    }
+
+    /** Of the commits that share a write of the buffer, only the last needs its records. */
+    private void recordCommit() {
+        if (hasUnrecordedCommit) {
+            hasUnrecordedCommit = false;
+            ownerRecord.run();
+            Commit commit = new Commit(committed, committedNextId, true);
+            setMetadata(Records.COMMIT_KEY, Records.encode(commit));
+        }
     }
 
     public void writeCommits() {

@@ -75,6 +75,11 @@ public final class SizeAccounting {
         }
     }
 
+    /** What {@link #endRevision} would return now. */
+    public long discardedBytes() {
+        return replacedBytes;
+    }
+
     /** Ends a revision, and returns the cumulative bytes that a compaction there discards. */
     public long endRevision() {
         long discarded = replacedBytes;

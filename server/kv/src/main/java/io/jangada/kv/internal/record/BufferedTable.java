@@ -1,6 +1,7 @@
 package io.jangada.kv.internal.record;
 
-import static java.util.Objects.requireNonNull;
+import io.jangada.kv.engine.Table;
+import io.jangada.kv.engine.WriteBatch;
 
 import org.jspecify.annotations.Nullable;
 
@@ -8,7 +9,6 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.Arrays;
 import java.util.Iterator;
-import java.util.function.BiConsumer;
 
 /**
  * A sorted map for one writer and any number of readers, without a lock. A key above all others is
@@ -17,13 +17,16 @@ import java.util.function.BiConsumer;
  */
 final class BufferedTable {
 
+    /** Marks a deleted record, by its identity. */
+    static final byte[] DELETED = new byte[0];
+
     private static final int CAPACITY_MIN = 8;
     private static final VarHandle SLOT = MethodHandles.arrayElementVarHandle(byte[][].class);
 
     private final UnsortedRecords inserted;
 
-    /** Each key, followed by its value or by null. A larger copy replaces the full array. */
-    private volatile byte[] @Nullable [] appended;
+    /** Each key, followed by its value. A larger copy replaces the full array. */
+    private volatile byte[][] appended;
 
     /** The records in {@link #appended}. A reader takes this first, and then the array. */
     private volatile int count;
@@ -44,39 +47,26 @@ final class BufferedTable {
     }
 
     void put(byte[] key, byte[] value) {
-        if (tryAppend(key, value)) {
+        int size = count;
+        if (size > 0 && Arrays.compareUnsigned(key, appended[2 * size - 2]) <= 0) {
+            int index = search(key, size);
+            if (index >= 0) {
+                SLOT.setRelease(appended, 2 * index + 1, value);
+            } else {
+                inserted.put(key, value);
+            }
             return;
         }
-        int index = search(key, count);
-        if (index >= 0) {
-            SLOT.setRelease(appended, 2 * index + 1, value);
-        } else {
-            inserted.put(key, value);
+        if (2 * size == appended.length) {
+            appended = Arrays.copyOf(appended, 4 * size);
         }
+        byte[][] slots = appended;
+        slots[2 * size] = key;
+        slots[2 * size + 1] = value;
+        count = size + 1;
     }
 
-    /** Keeps a place in the array for a key that gets its value only after higher ones. */
-    void reserve(byte[] key) {
-        tryAppend(key, null);
-    }
-
-    private boolean tryAppend(byte[] key, byte @Nullable [] value) {
-        byte[] last = lastKey();
-        if (last != null && Arrays.compareUnsigned(key, last) <= 0) {
-            return false;
-        }
-        int index = count;
-        if (2 * index == appended.length) {
-            appended = Arrays.copyOf(appended, 4 * index);
-        }
-        byte[] @Nullable [] slots = appended;
-        slots[2 * index] = key;
-        slots[2 * index + 1] = value;
-        count = index + 1;
-        return true;
-    }
-
-    /** The highest key, which may only be reserved; null if there is none. */
+    /** The highest key; null if there is none. */
     byte @Nullable [] lastKey() {
         int size = count;
         return size == 0 ? null : keyAt(size - 1);
@@ -102,10 +92,10 @@ final class BufferedTable {
     }
 
     private byte[] keyAt(int index) {
-        return requireNonNull(appended[2 * index]);
+        return appended[2 * index];
     }
 
-    private byte @Nullable [] valueAt(int index) {
+    private byte[] valueAt(int index) {
         return (byte[]) SLOT.getAcquire(appended, 2 * index + 1);
     }
 
@@ -115,14 +105,15 @@ final class BufferedTable {
      * tries the first key and then goes back from the end in growing steps.
      */
     private int search(byte[] key, int size) {
-        if (size == 0 || Arrays.compareUnsigned(key, keyAt(0)) < 0) {
+        byte[][] slots = appended;
+        if (size == 0 || Arrays.compareUnsigned(key, slots[0]) < 0) {
             return -1;
         }
         int low = 0;
         int high = size - 1;
         while (low <= high) {
             int probe = Math.max((low + high) >>> 1, high - (size - 1 - high));
-            int order = Arrays.compareUnsigned(keyAt(probe), key);
+            int order = Arrays.compareUnsigned(slots[2 * probe], key);
             if (order == 0) {
                 return probe;
             } else if (order < 0) {
@@ -134,15 +125,16 @@ final class BufferedTable {
         return -low - 1;
     }
 
-    /** Visits the appended records in order, and then the others. Only the writer may call this. */
-    void forEach(BiConsumer<byte[], byte[]> action) {
-        for (int index = 0; index < count; index++) {
-            byte[] value = valueAt(index);
-            if (value != null) {
-                action.accept(keyAt(index), value);
-            }
+    /** Adds the appended records in order, and then the others. Only the writer may call this. */
+    @SuppressWarnings("ReferenceEquality")
+    void addTo(WriteBatch batch, Table table) {
+        byte[][] slots = appended;
+        for (int at = 0, end = 2 * count; at < end; at += 2) {
+            batch.put(table, slots[at], slots[at + 1] == DELETED ? null : slots[at + 1]);
         }
-        inserted.forEach(action);
+        for (var entry = inserted.first(); entry != null; entry = entry.next) {
+            batch.put(table, entry.key, entry.value == DELETED ? null : entry.value);
+        }
     }
 
     /**
@@ -183,15 +175,12 @@ final class BufferedTable {
         /** Moves to the first or the next record; returns false if there is none. */
         boolean advance() {
             UnsortedRecords.Entry other = nextInserted;
-            while (nextAppended < end
+            if (nextAppended < end
                     && (other == null
                             || Arrays.compareUnsigned(keyAt(nextAppended), other.key) < 0)) {
                 key = keyAt(nextAppended);
-                byte[] found = valueAt(nextAppended++);
-                if (found != null) {
-                    value = found;
-                    return true;
-                }
+                value = valueAt(nextAppended++);
+                return true;
             }
             if (other == null) {
                 return false;

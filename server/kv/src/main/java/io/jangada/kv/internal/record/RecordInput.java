@@ -69,7 +69,7 @@ public final class RecordInput {
 
     /** Reads the remaining bytes, of which there must be some. */
     byte[] getRest() {
-        check(hasRemaining());
+        check(position < end);
         return getBytes(end - position);
     }
 
@@ -79,7 +79,7 @@ public final class RecordInput {
 
     /** Checks that the whole record was read. */
     public void end() {
-        check(!hasRemaining());
+        check(position >= end);
     }
 
     void check(boolean wellFormed) {

@@ -8,9 +8,11 @@ import java.util.Arrays;
 /** Builds a record or its key. {@link RecordInput} reads it. */
 public final class RecordOutput {
 
-    private static final VarHandle LONG =
+    /** Writes as {@link #putLong} does, also into a key of fixed size. */
+    static final VarHandle LONG =
             MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
+    private static final int VARINT_BYTES_MAX = 10;
     private static final int KEPT_BYTES_MAX = 1 << 10;
 
     private byte[] bytes;
@@ -30,29 +32,20 @@ public final class RecordOutput {
     /** Writes 8 bytes, big-endian, so that keys sort by the number. */
     public RecordOutput putLong(long value) {
         reserve(Long.BYTES);
-        setLong(bytes, size, value);
+        LONG.set(bytes, size, value);
         size += Long.BYTES;
         return this;
     }
 
-    /** Writes as {@link #putLong} does, into a key of fixed size. */
-    static void setLong(byte[] key, int offset, long value) {
-        LONG.set(key, offset, value);
-    }
-
     /** Writes an unsigned LEB128 number. */
     public RecordOutput putVarint(long value) {
-        reserve(varintBytes(value));
+        reserve(VARINT_BYTES_MAX);
         long rest = value;
         for (; (rest & ~0x7fL) != 0; rest >>>= 7) {
             bytes[size++] = (byte) (rest | 0x80);
         }
         bytes[size++] = (byte) rest;
         return this;
-    }
-
-    static int varintBytes(long value) {
-        return (Long.SIZE + 6 - Long.numberOfLeadingZeros(value | 1)) / 7;
     }
 
     /** Writes a varint that is short for small numbers of either sign. */
@@ -73,22 +66,24 @@ public final class RecordOutput {
         }
     }
 
-    /** Starts another record. The array is reused, unless a long record has enlarged it. */
-    RecordOutput clear() {
+    int size() {
+        return size;
+    }
+
+    /**
+     * Returns the bytes and starts another record, in the same array unless that has grown long.
+     */
+    byte[] take() {
+        byte[] record = Arrays.copyOf(bytes, size);
         size = 0;
         if (bytes.length > KEPT_BYTES_MAX) {
             bytes = new byte[KEPT_BYTES_MAX];
         }
-        return this;
-    }
-
-    /** Returns the bytes in a new array, which stays valid after {@link #clear}. */
-    byte[] copy() {
-        return Arrays.copyOf(bytes, size);
+        return record;
     }
 
     /** The bytes so far, which later writes do not change. */
     public byte[] toArray() {
-        return size == bytes.length ? bytes : copy();
+        return size == bytes.length ? bytes : Arrays.copyOf(bytes, size);
     }
 }

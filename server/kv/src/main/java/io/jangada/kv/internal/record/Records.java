@@ -1,7 +1,5 @@
 package io.jangada.kv.internal.record;
 
-import static io.jangada.kv.internal.record.RecordOutput.varintBytes;
-
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.kv.Key;
@@ -146,16 +144,15 @@ public final class Records {
 
     /** The key of the version that the one with this revision and id replaced. */
     public static byte[] historyKey(Key key, long revision, long id) {
-        int bytes = 1 + varintBytes(key.size()) + key.size() + 2 * Long.BYTES;
+        int sizeBytes =
+                Math.ceilDiv(Integer.SIZE - Integer.numberOfLeadingZeros(key.size() | 1), 7);
+        int bytes = 1 + sizeBytes + key.size() + 2 * Long.BYTES;
         return putHistoryKey(new RecordOutput(bytes), key, revision, id).toArray();
     }
 
     static RecordOutput putHistoryKey(RecordOutput out, Key key, long revision, long id) {
-        return putKey(out.putByte(HISTORY), key).putLong(revision).putLong(id);
-    }
-
-    private static RecordOutput putKey(RecordOutput out, Key key) {
-        return out.putVarint(key.size()).putBytes(key.array());
+        out.putByte(HISTORY).putVarint(key.size()).putBytes(key.array());
+        return out.putLong(revision).putLong(id);
     }
 
     public static byte[] historyKey(StoredVersion successor) {
@@ -185,7 +182,7 @@ public final class Records {
 
     public static byte[] valueKey(long id) {
         byte[] key = new byte[Long.BYTES];
-        RecordOutput.setLong(key, 0, id);
+        RecordOutput.LONG.set(key, 0, id);
         return key;
     }
 
@@ -193,15 +190,15 @@ public final class Records {
     public static byte[] valueKey(Key key, long id) {
         int prefix = Math.min(key.size(), VALUE_KEY_PREFIX_BYTES_MAX);
         byte[] valueKey = Arrays.copyOf(key.array(), prefix + Long.BYTES);
-        RecordOutput.setLong(valueKey, prefix, id);
+        RecordOutput.LONG.set(valueKey, prefix, id);
         return valueKey;
     }
 
     /** The key of the {@link Position} with these numbers. */
     public static byte[] changeKey(long revision, long slot) {
         byte[] key = new byte[2 * Long.BYTES];
-        RecordOutput.setLong(key, 0, revision);
-        RecordOutput.setLong(key, Long.BYTES, slot);
+        RecordOutput.LONG.set(key, 0, revision);
+        RecordOutput.LONG.set(key, Long.BYTES, slot);
         return key;
     }
 
@@ -343,18 +340,14 @@ public final class Records {
             long id,
             Previous previous,
             @Nullable StoredVersion replaced) {
-        putVersion(putKey(out, pair.key()), pair, id, previous, pair.value());
+        out.putVarint(pair.key().size()).putBytes(pair.key().array());
+        putVersion(out, pair, id, previous, pair.value());
         if (replaced != null) {
             out.putVarint(id - replaced.id())
                     .putVarint(pair.modRevision() - replaced.modRevision())
                     .putVarint(replaced.isTombstone() ? 0 : replaced.valueSize() + 1L);
         }
         return out;
-    }
-
-    /** Appends its revision's summary to the only change. */
-    static RecordOutput putWithSummary(RecordOutput out, byte[] change, long discardedBytes) {
-        return putSummary(out.putBytes(change), 1, discardedBytes, false);
     }
 
     public Change change(Position position, byte[] record) {

@@ -7,7 +7,6 @@ import java.lang.invoke.VarHandle;
 import java.util.Arrays;
 import java.util.NavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.function.BiConsumer;
 
 /**
  * A map for one writer and any number of readers, without a lock, that sorts its keys only when a
@@ -27,16 +26,12 @@ final class UnsortedRecords {
         private final int hash;
 
         /** The entry that was added after this one. */
-        private volatile @Nullable Entry next;
+        volatile @Nullable Entry next;
 
         private Entry(byte[] key, int hash, byte[] value) {
             this.key = key;
             this.hash = hash;
             this.value = value;
-        }
-
-        private boolean hasKey(byte[] other, int otherHash) {
-            return hash == otherHash && Arrays.equals(key, other);
         }
     }
 
@@ -110,7 +105,7 @@ final class UnsortedRecords {
         int slot = probe(table, key, hash);
         Entry entry = slot < 0 ? sorted.get(key) : (Entry) SLOT.getAcquire(table, slot);
         // The writer may have given a free slot to another key meanwhile.
-        return entry != null && entry.hasKey(key, hash) ? entry.value : null;
+        return entry != null && Arrays.equals(entry.key, key) ? entry.value : null;
     }
 
     /** Returns the slot that holds {@code key} or is free for it, or -1 if all are taken. */
@@ -119,7 +114,7 @@ final class UnsortedRecords {
         int first = (int) ((mixed * (slots.length - PROBES_MAX)) >>> Integer.SIZE);
         for (int slot = first; slot < first + PROBES_MAX; slot++) {
             Entry entry = (Entry) SLOT.getAcquire(slots, slot);
-            if (entry == null || entry.hasKey(key, hash)) {
+            if (entry == null || (entry.hash == hash && Arrays.equals(entry.key, key))) {
                 return slot;
             }
         }
@@ -135,10 +130,8 @@ final class UnsortedRecords {
         return sorted;
     }
 
-    /** Visits the records in the order in which their keys arrived. */
-    void forEach(BiConsumer<byte[], byte[]> action) {
-        for (Entry entry = start.next; entry != null; entry = entry.next) {
-            action.accept(entry.key, entry.value);
-        }
+    /** The entry whose key arrived first; null if there is none. */
+    @Nullable Entry first() {
+        return start.next;
     }
 }

@@ -10,6 +10,7 @@ import io.jangada.kv.internal.record.StoredVersion.Previous;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Arrays;
 import java.util.function.UnaryOperator;
 
 /**
@@ -17,6 +18,8 @@ import java.util.function.UnaryOperator;
  * the writer.
  */
 public final class VersionRecords {
+    /** In place of the discarded bytes, for a change that gets no summary. */
+    public static final long NO_SUMMARY = -1;
 
     private static final byte[] EMPTY = {};
 
@@ -24,10 +27,10 @@ public final class VersionRecords {
     private final ValueRecords values;
     private final RecordOutput out = new RecordOutput(0);
 
-    /** The key and the record of the last change. */
-    private byte[] changeKey = EMPTY;
-
-    private byte[] change = EMPTY;
+    // The last change that was written with a summary, and its size without that.
+    private byte[] firstChangeKey = EMPTY;
+    private byte[] firstChange = EMPTY;
+    private int firstChangeBytes;
 
     public VersionRecords(WriteBuffer buffer, ValueRecords values) {
         this.buffer = buffer;
@@ -36,54 +39,63 @@ public final class VersionRecords {
 
     /**
      * Makes {@code pair} the head of its key in place of {@code replaced}, and returns its record.
+     *
+     * @param discardedBytes for the first change of a revision: what its {@link Records.Summary}
+     *     has if no other change follows, as is usual
      */
-    public byte[] write(@Nullable StoredVersion replaced, KeyValue pair, long id) {
-        Previous previous = placeOf(replaced);
+    public byte[] write(
+            @Nullable StoredVersion replaced, KeyValue pair, long id, long discardedBytes) {
+        Previous previous = Previous.NONE;
+        if (replaced != null) {
+            previous = OlderVersions.canFollow(replaced) ? Previous.NEXT : Previous.APART;
+        }
         if (!Records.isInline(pair.value().size())) {
             values.put(pair.key(), id, pair.value().array());
         }
-        changeKey = Records.changeKey(pair.modRevision(), id);
-        change = Records.putChange(out.clear(), pair, id, previous, replaced).copy();
-        buffer.put(Table.CHANGES, changeKey, change);
+        Records.putChange(out, pair, id, previous, replaced);
+        writeChange(Records.changeKey(pair.modRevision(), id), discardedBytes);
         if (replaced != null && previous == Previous.APART) {
             // Before the head, as a reader that sees the new head looks for this record.
-            byte[] key =
-                    Records.putHistoryKey(out.clear(), pair.key(), pair.modRevision(), id).copy();
-            buffer.put(Table.KEYS, key, Records.putVersions(out.clear(), replaced).copy());
+            byte[] key = Records.putHistoryKey(out, pair.key(), pair.modRevision(), id).take();
+            buffer.put(Table.KEYS, key, Records.putVersions(out, replaced).take());
         }
-        Records.putVersion(out.clear(), pair, id, previous, pair.value());
+        Records.putVersion(out, pair, id, previous, pair.value());
         if (replaced != null && previous == Previous.NEXT) {
             OlderVersions.put(out, pair, id, replaced);
         }
-        byte[] head = out.copy();
+        byte[] head = out.take();
         buffer.put(Table.KEYS, Records.headKey(pair.key()), head);
-        moveKey(pair.key(), replaced == null ? 0 : replaced.lease(), pair.lease());
+        long leaseBefore = replaced == null ? 0 : replaced.lease();
+        if (leaseBefore != pair.lease()) {
+            moveKey(pair.key(), leaseBefore, pair.lease());
+        }
         return head;
     }
 
-    private Previous placeOf(@Nullable StoredVersion replaced) {
-        if (replaced == null) {
-            return Previous.NONE;
+    private void writeChange(byte[] key, long discardedBytes) {
+        if (discardedBytes == NO_SUMMARY) {
+            buffer.put(Table.CHANGES, key, out.take());
+            return;
         }
-        return OlderVersions.canFollow(replaced) ? Previous.NEXT : Previous.APART;
+        firstChangeKey = key;
+        firstChangeBytes = out.size();
+        firstChange = Records.putSummary(out, 1, discardedBytes, false).take();
+        buffer.put(Table.CHANGES, key, firstChange);
     }
 
     /**
-     * Writes the {@link Records.Summary} of a revision whose events are in the order of their ids.
+     * Ends a revision whose events are in the order of their ids. Unless it has exactly one change,
+     * its summary gets a record of its own.
      */
-    public void writeSummary(byte[] key, long changes, long discardedBytes) {
-        if (changes == 1) {
-            buffer.put(
-                    Table.CHANGES,
-                    changeKey,
-                    Records.putWithSummary(out.clear(), change, discardedBytes).copy());
-        } else {
-            buffer.put(
-                    Table.CHANGES,
-                    key,
-                    Records.putSummary(out.clear(), changes, discardedBytes, false).copy());
+    public void endRevision(long revision, long changes, long discardedBytes) {
+        if (changes > 1) {
+            buffer.put(Table.CHANGES, firstChangeKey, Arrays.copyOf(firstChange, firstChangeBytes));
         }
-        change = EMPTY; // It may hold a long key.
+        if (changes != 1) {
+            byte[] summary = Records.putSummary(out, changes, discardedBytes, false).take();
+            buffer.put(Table.CHANGES, Position.startOf(revision).key(), summary);
+        }
+        firstChange = EMPTY; // It may hold a long key.
     }
 
     /** Moves a key from one lease to another; 0 means no lease. */

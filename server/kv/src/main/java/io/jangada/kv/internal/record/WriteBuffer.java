@@ -26,25 +26,20 @@ public final class WriteBuffer {
     /** The heap of a record beyond its bytes: two arrays, a map entry and its place in a batch. */
     private static final int RECORD_OVERHEAD = 112;
 
-    /** Marks a deleted record, by its identity. */
-    private static final byte[] DELETED = new byte[0];
-
-    private static final List<Table> TABLES = List.of(Table.values());
-
     /**
-     * The buffer keeps older versions, heads and leased keys apart; these end the first two. A
-     * command that walks keys in order thus only appends, and a scan sorts only the kind it reads.
+     * The table of each {@link BufferedTable}. The buffer keeps older versions, heads and leased
+     * keys apart. A command that walks keys in order thus only appends, and a scan sorts only the
+     * kind it reads.
      */
-    private static final List<byte[]> KEY_KIND_ENDS =
-            List.of(Records.HISTORY_END, Records.HEADS_END);
-
-    /** The table of each {@link BufferedTable}. */
     private static final List<Table> PARTS =
-            Stream.concat(TABLES.stream(), KEY_KIND_ENDS.stream().map(ignored -> Table.KEYS))
-                    .toList();
+            Stream.concat(Stream.of(Table.values()), Stream.of(Table.KEYS, Table.KEYS)).toList();
+
+    private static final int HEADS = PARTS.size() - 2;
+    private static final int LEASED_KEYS = PARTS.size() - 1;
 
     private final StorageEngine engine;
     private final long bytesMax;
+    private final Runnable beforeWrite;
     private final WriteBatch batch = new WriteBatch();
     private volatile Contents contents =
             new Contents(PARTS.stream().map(ignored -> new BufferedTable()).toList(), null);
@@ -58,8 +53,11 @@ public final class WriteBuffer {
 
         @SuppressWarnings("EnumOrdinal")
         BufferedTable of(Table table, byte[] key) {
-            int kind = kindOf(table, key);
-            return tables.get(kind == 0 ? table.ordinal() : TABLES.size() + kind - 1);
+            int kind = table == Table.KEYS && key.length > 0 ? Byte.toUnsignedInt(key[0]) : 0;
+            if (kind < Records.HISTORY_END[0]) {
+                return tables.get(table.ordinal());
+            }
+            return tables.get(kind < Records.HEADS_END[0] ? HEADS : LEASED_KEYS);
         }
 
         boolean hasAllFrom(Table table, byte[] from) {
@@ -79,29 +77,26 @@ public final class WriteBuffer {
     }
 
     public WriteBuffer(StorageEngine engine, long bytesMax) {
-        this.engine = engine;
-        this.bytesMax = bytesMax;
+        this(engine, bytesMax, () -> {});
     }
 
-    private static int kindOf(Table table, byte[] key) {
-        int kind = 0;
-        if (table == Table.KEYS && key.length > 0) {
-            while (kind < KEY_KIND_ENDS.size()
-                    && Byte.toUnsignedInt(key[0]) >= KEY_KIND_ENDS.get(kind)[0]) {
-                kind++;
-            }
-        }
-        return kind;
+    /**
+     * @param beforeWrite may put last records before the engine receives the buffer
+     */
+    public WriteBuffer(StorageEngine engine, long bytesMax, Runnable beforeWrite) {
+        this.engine = engine;
+        this.bytesMax = bytesMax;
+        this.beforeWrite = beforeWrite;
     }
 
     /** The key at which a range passes from one kind to the next; null if it does not. */
     private static byte @Nullable [] endOfFirstKind(
             Table table, byte[] from, byte @Nullable [] to) {
-        int kind = kindOf(table, from);
-        if (table != Table.KEYS || kind == KEY_KIND_ENDS.size()) {
+        if (table != Table.KEYS || Arrays.compareUnsigned(from, Records.HEADS_END) >= 0) {
             return null;
         }
-        byte[] end = KEY_KIND_ENDS.get(kind);
+        boolean inHistory = Arrays.compareUnsigned(from, Records.HISTORY_END) < 0;
+        byte[] end = inHistory ? Records.HISTORY_END : Records.HEADS_END;
         return to == null || Arrays.compareUnsigned(end, to) < 0 ? end : null;
     }
 
@@ -119,13 +114,8 @@ public final class WriteBuffer {
         bytes += RECORD_OVERHEAD + (long) key.length + value.length;
     }
 
-    /** Announces a record that is put after higher ones, so that it need not be sorted in. */
-    public void reserve(Table table, byte[] key) {
-        contents.of(table, key).reserve(key);
-    }
-
     public void delete(Table table, byte[] key) {
-        put(table, key, DELETED);
+        put(table, key, BufferedTable.DELETED);
     }
 
     public boolean isFull() {
@@ -139,20 +129,20 @@ public final class WriteBuffer {
 
     /** Call this only where a crash leaves records from which {@code Store.open} recovers. */
     public void writeIfFull() {
-        if (isFull()) {
+        if (bytes > bytesMax) {
             write();
         }
     }
 
     /** Gives the buffered writes to the engine, as one atomic batch. */
     public void write() {
+        beforeWrite.run();
         if (bytes == 0) {
             return;
         }
         try {
             for (int part = 0; part < PARTS.size(); part++) {
-                Table table = PARTS.get(part);
-                contents.tables.get(part).forEach((key, value) -> addToBatch(table, key, value));
+                contents.tables.get(part).addTo(batch, PARTS.get(part));
             }
             engine.write(batch);
         } finally {
@@ -163,17 +153,9 @@ public final class WriteBuffer {
         bytes = 0;
     }
 
-    private void addToBatch(Table table, byte[] key, byte[] value) {
-        if (isDeleted(value)) {
-            batch.delete(table, key);
-        } else {
-            batch.put(table, key, value);
-        }
-    }
-
     @SuppressWarnings("ReferenceEquality")
     private static boolean isDeleted(byte[] value) {
-        return value == DELETED;
+        return value == BufferedTable.DELETED;
     }
 
     /** Returns a reader of {@code stored} with the buffered writes applied. */

@@ -3,12 +3,14 @@ package io.jangada.kv.internal.view;
 import io.jangada.kv.Compare;
 import io.jangada.kv.Key;
 import io.jangada.kv.KeyRange;
+import io.jangada.kv.KeyValue;
 import io.jangada.kv.KeyVersion;
 import io.jangada.kv.Page;
 import io.jangada.kv.Range;
 import io.jangada.kv.Result;
-import io.jangada.kv.internal.disk.IndexedKeys;
+import io.jangada.kv.Value;
 import io.jangada.kv.internal.disk.KeyVersions;
+import io.jangada.kv.internal.disk.PairCollector;
 import io.jangada.kv.internal.disk.VersionReader;
 import io.jangada.kv.internal.mvcc.KeyInterval;
 import io.jangada.kv.internal.mvcc.ResultMeter;
@@ -34,17 +36,43 @@ public record RevisionView(VersionReader versions, long revision) {
      * For a range in a write: keys that are garbage at {@code compacted} do not count as scanned.
      */
     public Result.RangeResult range(Range range, long current, long compacted, ResultMeter budget) {
+        boolean isSingleKey = range.keyRange().isSingleKey();
+        if (isSingleKey
+                && !range.countOnly()
+                && range.sort().isByKey()
+                && range.filter().isNone()) {
+            List<KeyValue> pairs = budget.isExceeded() ? List.of() : get(range, compacted, budget);
+            return new Result.RangeResult(current, pairs, false, pairs.size());
+        }
         RangeSelection selection = new RangeSelection(this, range, budget);
-        IndexedKeys counter =
-                range.keyRange().isSingleKey() || !budget.tryUseIndex(range.revision())
-                        ? null
-                        : versions.counter(revision);
-        if (counter != null) {
-            selection.select(counter);
+        if (!isSingleKey && budget.tryUseIndex(range.revision())) {
+            selection.select(versions.counter(revision));
         } else if (!budget.isExceeded()) {
             selection.walk(compacted);
         }
         return selection.result(current);
+    }
+
+    /** Reads one key, which needs no selection. It counts against the budget as in a walk. */
+    private List<KeyValue> get(Range range, long compacted, ResultMeter budget) {
+        KeyVersions history = versions.get(range.keyRange().key());
+        KeyVersion live = history == null ? null : liveVersion(history);
+        boolean isScanned = live != null || (history != null && history.isRetained(compacted));
+        if (!isScanned
+                || !budget.tryScan()
+                || live == null
+                || !budget.tryAdd(live, range.keysOnly())) {
+            return List.of();
+        }
+        if (!budget.isStreaming()) {
+            return List.of(
+                    range.keysOnly()
+                            ? KeyVersion.withValue(live, Value.EMPTY)
+                            : versions.load(live));
+        }
+        PairCollector stored = versions.collector(budget, range, revision);
+        stored.add(live);
+        return stored.finish(revision);
     }
 
     /**

@@ -42,7 +42,7 @@ final class HeadCacheTest {
     }
 
     private @Nullable StoredVersion cached(Key key) {
-        return cache.head(cache.bucket(cache.slotOf(key)), key);
+        return cache.bucket(cache.slotOf(key)).head(key);
     }
 
     @Test
@@ -105,7 +105,7 @@ final class HeadCacheTest {
                             inline);
             update(large, head);
 
-            assertThat(large.head(large.bucket(large.slotOf(key)), key))
+            assertThat(large.bucket(large.slotOf(key)).head(key))
                     .isEqualTo(key.equals(longest) ? head : null);
         }
     }
@@ -155,7 +155,7 @@ final class HeadCacheTest {
         assertThat(roomy.value(small)).isEqualTo(small.value());
 
         update(roomy, large);
-        assertThat(roomy.head(roomy.bucket(slot), KEY)).isEqualTo(large.with(null));
+        assertThat(roomy.bucket(slot).head(KEY)).isEqualTo(large.with(null));
 
         roomy.fill(slot, roomy.bucket(slot), large);
         assertThat(roomy.value(large)).isEqualTo(large.value());

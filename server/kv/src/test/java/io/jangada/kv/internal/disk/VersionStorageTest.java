@@ -19,7 +19,7 @@ final class VersionStorageTest {
     @Test
     void countsAKeyOnceIfAScanOvertakesItsWriter() throws InterruptedException {
         KeyValue pair = new KeyValue(Key.of("k"), 2, 2, 1, Value.of("v"), 0);
-        Thread writer = new Thread(() -> storage.append(null, pair));
+        Thread writer = new Thread(() -> storage.append(null, pair, 0));
         synchronized (storage.index()) {
             writer.start();
             while (!waitsForIndex(writer)) {

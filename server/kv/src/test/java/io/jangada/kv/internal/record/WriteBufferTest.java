@@ -73,9 +73,8 @@ final class WriteBufferTest {
             boolean inOrder = random.nextInt(100) < percentInOrder;
             highest += inOrder ? 1 + random.nextInt(2) : 0;
             int key = inOrder ? highest : keyUpTo(highest, random);
-            switch (random.nextInt(5)) {
-                case 0 -> buffer.reserve(TABLE, bytes(key));
-                case 1 -> {
+            switch (random.nextInt(4)) {
+                case 0 -> {
                     buffer.delete(TABLE, bytes(key));
                     model.remove(key);
                 }
@@ -156,10 +155,9 @@ final class WriteBufferTest {
         }
     }
 
-    /** Writes a reserved, an appended and an inserted record. */
+    /** Writes two appended records and an inserted one. */
     private void writeGroup(int group) {
-        buffer.reserve(TABLE, bytes(3 * group));
-        for (int offset : new int[] {2, 1, 0}) {
+        for (int offset : new int[] {0, 2, 1}) {
             buffer.put(TABLE, bytes(3 * group + offset), bytes(group));
         }
         published = group + 1;
