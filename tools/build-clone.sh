@@ -132,7 +132,7 @@ create_server_aot_cache() {
   local folder=$1/training
   rm -rf "$server_cache" "$snapshot_cache" "$folder"
   set_program_flags server
-  if train_server_module "$server_cache" "$1" "$(class_path server)" server.Training "$folder" "$training_seconds" >"$1/training.log"; then
+  if train_server_module "$server_cache" "$1" "$(class_path server)" server.training.Training "$folder" "$training_seconds" >"$1/training.log"; then
     set_program_flags server snapshot
     train_server_module "$snapshot_cache" "$1" "$(class_path server cli)" cli.SnapshotTraining "$folder" >>"$1/training.log" || :
   fi

@@ -1,7 +1,7 @@
 package io.jangada.cli;
 
 import io.jangada.cli.tool.ToolRunner;
-import io.jangada.server.Training;
+import io.jangada.server.training.Training;
 
 import java.nio.file.Path;
 

@@ -42,8 +42,8 @@ final class ServerThreadsTest {
                         "backup.etcdfile.EtcdSnapshotFile",
                         "server.datadir.ScratchDirectory",
                         "server.datadir.StoreInspection",
-                        "server.Training",
-                        "server.TrainingClients");
+                        "server.training.Training",
+                        "server.training.TrainingClients");
         ArchRule rule =
                 ArchitectureRules.noThreadsExcept(
                         Set.copyOf(starters.stream().map("io.jangada."::concat).toList()));

@@ -1,4 +1,4 @@
-package io.jangada.server;
+package io.jangada.server.training;
 
 import com.google.protobuf.ByteString;
 

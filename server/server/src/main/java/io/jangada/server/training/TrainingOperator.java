@@ -1,8 +1,8 @@
-package io.jangada.server;
+package io.jangada.server.training;
 
 import static com.google.protobuf.ByteString.copyFromUtf8;
 
-import static io.jangada.server.TrainingClients.retry;
+import static io.jangada.server.training.TrainingClients.retry;
 
 import com.google.protobuf.ByteString;
 

@@ -1,6 +1,7 @@
-package io.jangada.server;
+package io.jangada.server.training;
 
 import io.jangada.frontend.memory.MemoryBudget;
+import io.jangada.server.Main;
 import io.jangada.server.config.Flags;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.ConfigLoader;
@@ -34,6 +35,7 @@ import java.util.stream.IntStream;
  */
 public final class Training {
     static final String HOST = "127.0.0.1";
+    static final int EXIT_FAILURE = 1;
 
     // The TLS files in the directory, which members and clients share.
     static final String CA = "ca.crt";
@@ -74,7 +76,7 @@ public final class Training {
         Thread.currentThread().setUncaughtExceptionHandler(Training::abort);
         CompletableFuture<Void> timeout =
                 CompletableFuture.runAsync(
-                        () -> Runtime.getRuntime().halt(Main.EXIT_FAILURE),
+                        () -> Runtime.getRuntime().halt(EXIT_FAILURE),
                         CompletableFuture.delayedExecutor(TIMEOUT_SECONDS, TimeUnit.SECONDS));
         run(Path.of(arguments[0]), TimeUnit.SECONDS.toNanos(Long.parseLong(arguments[1])));
         runServerCommand(Path.of(arguments[0], "single"));
@@ -88,7 +90,7 @@ public final class Training {
     static void abort(Thread thread, Throwable fault) {
         System.err.println("the training failed on the thread " + thread.getName());
         fault.printStackTrace(System.err);
-        Runtime.getRuntime().halt(Main.EXIT_FAILURE);
+        Runtime.getRuntime().halt(EXIT_FAILURE);
     }
 
     /** Runs the clients for {@code nanos}, and leaves the members' data in {@code directory}. */

@@ -1,4 +1,4 @@
-package io.jangada.server;
+package io.jangada.server.training;
 
 import com.google.protobuf.ByteString;
 
@@ -16,6 +16,7 @@ import io.grpc.TlsChannelCredentials;
 import io.grpc.netty.NettyChannelBuilder;
 import io.jangada.api.etcdserverpb.KVGrpc;
 import io.jangada.api.etcdserverpb.RangeRequest;
+import io.jangada.server.Main;
 import io.jangada.tls.internal.Authority;
 import io.netty.util.internal.logging.InternalLoggerFactory;
 import io.netty.util.internal.logging.JdkLoggerFactory;
@@ -167,7 +168,7 @@ final class TrainingClients {
         } catch (IOException _) {
             // That also means that the parent is gone.
         }
-        Runtime.getRuntime().halt(Main.EXIT_FAILURE);
+        Runtime.getRuntime().halt(Training.EXIT_FAILURE);
     }
 
     private static ManagedChannel connect(String port, ChannelCredentials credentials) {

@@ -1,4 +1,4 @@
-package io.jangada.server;
+package io.jangada.server.training;
 
 import java.io.IOException;
 import java.net.InetAddress;

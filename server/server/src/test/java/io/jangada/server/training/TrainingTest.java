@@ -1,4 +1,4 @@
-package io.jangada.server;
+package io.jangada.server.training;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
