@@ -1,57 +1,18 @@
 package io.jangada.server.training;
 
-import static com.google.protobuf.ByteString.copyFromUtf8;
+import com.google.protobuf.TextFormat;
 
-import com.google.protobuf.ByteString;
-
-import io.grpc.Channel;
-import io.grpc.ClientCall;
-import io.grpc.ClientInterceptor;
-import io.grpc.Metadata;
-import io.grpc.stub.MetadataUtils;
-import io.jangada.api.etcdserverpb.AlarmRequest;
 import io.jangada.api.etcdserverpb.ClusterGrpc;
-import io.jangada.api.etcdserverpb.Compare;
-import io.jangada.api.etcdserverpb.DeleteRangeRequest;
 import io.jangada.api.etcdserverpb.KVGrpc;
-import io.jangada.api.etcdserverpb.KVGrpc.KVBlockingStub;
-import io.jangada.api.etcdserverpb.LeaseGrantRequest;
 import io.jangada.api.etcdserverpb.LeaseGrpc;
-import io.jangada.api.etcdserverpb.LeaseKeepAliveRequest;
-import io.jangada.api.etcdserverpb.LeaseLeasesRequest;
-import io.jangada.api.etcdserverpb.LeaseRevokeRequest;
-import io.jangada.api.etcdserverpb.LeaseTimeToLiveRequest;
 import io.jangada.api.etcdserverpb.MaintenanceGrpc;
-import io.jangada.api.etcdserverpb.MemberListRequest;
-import io.jangada.api.etcdserverpb.PutRequest;
-import io.jangada.api.etcdserverpb.RangeRequest;
-import io.jangada.api.etcdserverpb.StatusRequest;
-import io.jangada.api.etcdserverpb.TxnRequest;
-import io.jangada.api.etcdserverpb.WatchCancelRequest;
 import io.jangada.api.etcdserverpb.WatchGrpc;
-import io.jangada.api.etcdserverpb.WatchProgressRequest;
-import io.jangada.api.etcdserverpb.WatchRequest;
-import io.jangada.api.health.HealthCheckRequest;
 import io.jangada.api.health.HealthGrpc;
-import io.jangada.api.health.HealthListRequest;
 import io.jangada.api.internal.SessionMetadata;
-import io.jangada.api.jangadapb.KeyListRequest;
-import io.jangada.api.jangadapb.KeyUsageRequest;
 import io.jangada.api.jangadapb.KeysGrpc;
-import io.jangada.api.jangadapb.SessionCheckRequest;
-import io.jangada.api.jangadapb.SessionCloseRequest;
 import io.jangada.api.jangadapb.SessionGrpc;
-import io.jangada.api.jangadapb.SessionOpenRequest;
-import io.jangada.api.v3electionpb.CampaignRequest;
 import io.jangada.api.v3electionpb.ElectionGrpc;
-import io.jangada.api.v3electionpb.LeaderKey;
-import io.jangada.api.v3electionpb.LeaderRequest;
-import io.jangada.api.v3electionpb.ProclaimRequest;
-import io.jangada.api.v3electionpb.ResignRequest;
 import io.jangada.api.v3lockpb.LockGrpc;
-import io.jangada.api.v3lockpb.LockRequest;
-import io.jangada.api.v3lockpb.LockResponse;
-import io.jangada.api.v3lockpb.UnlockRequest;
 
 import java.util.List;
 import java.util.function.IntConsumer;
@@ -62,13 +23,13 @@ import java.util.function.IntConsumer;
  */
 final class TrainingCalls implements IntConsumer {
     private static final int KEYS = 50;
-    private static final int VALUE_BYTES = 100;
-    private static final int STREAMED_VALUE_BYTES = 1 << 20;
-    private static final long LEASE_SECONDS = 60;
+    private static final String VALUE = "value: '" + "v".repeat(100) + "' ";
+    private static final String STREAMED_VALUE = "value: '" + "v".repeat(1 << 20) + "' ";
+    private static final String TTL = "TTL: 60";
 
-    private final Channel channel;
-    private final KVBlockingStub kv;
+    private final TrainingChannel member;
     private final String prefix;
+    private final String allKeys;
     private final List<Runnable> kinds =
             List.of(
                     this::writeAndRead,
@@ -85,10 +46,10 @@ final class TrainingCalls implements IntConsumer {
     /** Gives a repeated step a lock and an election of its own. */
     private int attempts;
 
-    TrainingCalls(String prefix, Channel channel) {
-        this.channel = channel;
-        this.kv = KVGrpc.newBlockingStub(channel);
+    TrainingCalls(String prefix, TrainingChannel member) {
+        this.member = member;
         this.prefix = prefix;
+        this.allKeys = "key: '%s' range_end: '%1$s~' ".formatted(prefix);
     }
 
     @Override
@@ -98,104 +59,80 @@ final class TrainingCalls implements IntConsumer {
     }
 
     private void writeAndRead() {
-        TxnRequest.Builder puts = TxnRequest.newBuilder();
-        TxnRequest.Builder gets = TxnRequest.newBuilder();
+        var puts = new StringBuilder("compare { target: VERSION " + key(KEYS) + "}");
+        var gets = new StringBuilder("compare { target: VALUE result: NOT_EQUAL value: 'other' ");
+        gets.append(key(0) + "}");
         for (int i = 0; i < KEYS; i++) {
-            puts.addSuccessBuilder().setRequestPut(put(i, VALUE_BYTES));
-            gets.addSuccessBuilder().getRequestRangeBuilder().setKey(key(i));
+            puts.append("success { request_put { " + key(i) + VALUE + "} }");
+            gets.append("success { request_range { " + key(i) + "} }");
         }
-        puts.addCompareBuilder().setKey(key(KEYS)).setTarget(Compare.CompareTarget.VERSION);
-        gets.addCompareBuilder()
-                .setKey(key(0))
-                .setTarget(Compare.CompareTarget.VALUE)
-                .setResult(Compare.CompareResult.NOT_EQUAL)
-                .setValue(key(0));
-        var _ = kv.txn(puts.build());
-        var _ = kv.txn(gets.build());
+        member.call(KVGrpc.getTxnMethod(), puts.toString());
+        member.call(KVGrpc.getTxnMethod(), gets.toString());
     }
 
     private void scan() {
-        RangeRequest.Builder sorted =
-                all().setSortTarget(RangeRequest.SortTarget.MOD)
-                        .setSortOrder(RangeRequest.SortOrder.DESCEND);
-        var _ = kv.range(sorted.setLimit(KEYS / 5).build());
-        var _ = kv.range(all().setMinModRevision(2).build());
-        var _ = kv.range(all().setKeysOnly(true).build());
-        kv.rangeStream(all().build()).forEachRemaining(_ -> {});
-        KeysGrpc.KeysBlockingStub keys = KeysGrpc.newBlockingStub(channel);
-        var _ = keys.list(KeyListRequest.newBuilder().setPrefix(copyFromUtf8(prefix)).build());
-        var _ = keys.usage(KeyUsageRequest.newBuilder().setPrefix(copyFromUtf8(prefix)).build());
+        member.call(
+                KVGrpc.getRangeMethod(),
+                allKeys + "sort_target: MOD sort_order: DESCEND limit: 10");
+        member.call(KVGrpc.getRangeMethod(), allKeys + "min_mod_revision: 2");
+        member.call(KVGrpc.getRangeMethod(), allKeys + "keys_only: true");
+        member.stream(KVGrpc.getRangeStreamMethod(), allKeys).forEachRemaining(_ -> {});
+        member.call(KeysGrpc.getListMethod(), "prefix: '" + prefix + "'");
+        member.call(KeysGrpc.getUsageMethod(), "prefix: '" + prefix + "'");
     }
 
     /** Half of the watchers start in the past. */
     private void watch() {
-        long revision = kv.put(put(0, VALUE_BYTES).build()).getHeader().getRevision();
-        ClientCall<WatchRequest, ?> stream =
-                TrainingWorkload.open(channel, WatchGrpc.getWatchMethod());
+        long revision = put(key(0) + VALUE);
+        var method = WatchGrpc.getWatchMethod();
+        var stream = member.open(method, "create_request { " + key(0) + "}");
         try {
-            for (int i = 0; i < KEYS / 2; i++) {
-                WatchRequest.Builder create = WatchRequest.newBuilder();
-                create.getCreateRequestBuilder().setKey(key(0)).setStartRevision(i % 2 * revision);
-                stream.sendMessage(create.build());
+            for (int i = 1; i < KEYS / 2; i++) {
+                String create =
+                        "create_request { %s start_revision: %d }"
+                                .formatted(key(0), i % 2 * revision);
+                stream.sendMessage(TrainingChannel.parse(method, create));
             }
-            var _ = kv.put(put(0, VALUE_BYTES).build());
-            stream.sendMessage(
-                    WatchRequest.newBuilder()
-                            .setProgressRequest(WatchProgressRequest.getDefaultInstance())
-                            .build());
-            stream.sendMessage(
-                    WatchRequest.newBuilder()
-                            .setCancelRequest(WatchCancelRequest.getDefaultInstance())
-                            .build());
-            var _ = kv.put(put(0, VALUE_BYTES).build());
+            put(key(0) + VALUE);
+            stream.sendMessage(TrainingChannel.parse(method, "progress_request {}"));
+            stream.sendMessage(TrainingChannel.parse(method, "cancel_request {}"));
+            put(key(0) + VALUE);
         } finally {
             stream.cancel("the watches are done", null);
         }
     }
 
     private void lease() {
-        LeaseGrpc.LeaseBlockingStub leases = LeaseGrpc.newBlockingStub(channel);
         long id = grantLease();
-        var _ = kv.put(put(1, VALUE_BYTES).setLease(id).build());
-        ClientCall<LeaseKeepAliveRequest, ?> renewals =
-                TrainingWorkload.open(channel, LeaseGrpc.getLeaseKeepAliveMethod());
+        put(key(1) + VALUE + "lease: " + id);
+        var method = LeaseGrpc.getLeaseKeepAliveMethod();
+        var renewals = member.open(method, "ID: " + id);
         for (int i = 0; i < KEYS / 10; i++) {
-            renewals.sendMessage(LeaseKeepAliveRequest.newBuilder().setID(id).build());
-            var _ =
-                    leases.leaseTimeToLive(
-                            LeaseTimeToLiveRequest.newBuilder()
-                                    .setID(id)
-                                    .setKeys(i % 2 == 0)
-                                    .build());
+            renewals.sendMessage(TrainingChannel.parse(method, "ID: " + id));
+            member.call(LeaseGrpc.getLeaseTimeToLiveMethod(), "ID: " + id + " keys: " + i % 2);
         }
         renewals.halfClose();
-        var _ = leases.leaseLeases(LeaseLeasesRequest.getDefaultInstance());
+        member.call(LeaseGrpc.getLeaseLeasesMethod(), "");
         revokeLease(id);
     }
 
     private void lock() {
-        LockGrpc.LockBlockingStub locks = LockGrpc.newBlockingStub(channel);
         long lease = grantLease();
-        LockResponse held =
-                locks.lock(LockRequest.newBuilder().setName(newName()).setLease(lease).build());
-        var _ = locks.unlock(UnlockRequest.newBuilder().setKey(held.getKey()).build());
+        var held = member.call(LockGrpc.getLockMethod(), newName() + "lease: " + lease);
+        member.call(LockGrpc.getUnlockMethod(), "key: '" + held.getKey().toStringUtf8() + "'");
         revokeLease(lease);
     }
 
     private void elect() {
-        ElectionGrpc.ElectionBlockingStub elections = ElectionGrpc.newBlockingStub(channel);
         long lease = grantLease();
-        LeaderRequest query = LeaderRequest.newBuilder().setName(newName()).build();
-        ClientCall<LeaderRequest, ?> observer =
-                TrainingWorkload.open(channel, ElectionGrpc.getObserveMethod());
+        var observer = member.open(ElectionGrpc.getObserveMethod(), newName());
         try {
-            observer.sendMessage(query);
             observer.halfClose();
-            var campaign = CampaignRequest.newBuilder().setName(query.getName()).setLease(lease);
-            LeaderKey leader = elections.campaign(campaign.build()).getLeader();
-            var _ = elections.proclaim(ProclaimRequest.newBuilder().setLeader(leader).build());
-            var _ = elections.leader(query);
-            var _ = elections.resign(ResignRequest.newBuilder().setLeader(leader).build());
+            var won = member.call(ElectionGrpc.getCampaignMethod(), newName() + "lease: " + lease);
+            String leader = "leader { " + TextFormat.printer().printToString(won.getLeader()) + "}";
+            member.call(ElectionGrpc.getProclaimMethod(), leader);
+            member.call(ElectionGrpc.getLeaderMethod(), newName());
+            member.call(ElectionGrpc.getResignMethod(), leader);
         } finally {
             observer.cancel("the election is over", null);
         }
@@ -203,86 +140,61 @@ final class TrainingCalls implements IntConsumer {
     }
 
     private void writeInSession() {
-        SessionGrpc.SessionBlockingStub sessions = SessionGrpc.newBlockingStub(channel);
-        String id =
-                sessions.open(SessionOpenRequest.newBuilder().setTTL(LEASE_SECONDS).build())
-                        .getID();
+        String id = member.call(SessionGrpc.getOpenMethod(), TTL).getID();
         for (int sequence = 1; sequence <= KEYS / 10; sequence++) {
-            Metadata headers = new Metadata();
-            headers.put(SessionMetadata.SESSION, id);
-            headers.put(SessionMetadata.SEQUENCE, Integer.toString(sequence));
-            headers.put(SessionMetadata.FIRST_INCOMPLETE, Integer.toString(sequence));
-            ClientInterceptor inSession = MetadataUtils.newAttachHeadersInterceptor(headers);
-            var _ =
-                    sessions.withInterceptors(inSession)
-                            .check(SessionCheckRequest.getDefaultInstance());
-            var _ = kv.withInterceptors(inSession).put(put(2, VALUE_BYTES).build());
+            TrainingChannel inSession =
+                    member.withHeader(SessionMetadata.SESSION, id)
+                            .withHeader(SessionMetadata.SEQUENCE, Integer.toString(sequence))
+                            .withHeader(
+                                    SessionMetadata.FIRST_INCOMPLETE, Integer.toString(sequence));
+            inSession.call(SessionGrpc.getCheckMethod(), "");
+            inSession.call(KVGrpc.getPutMethod(), key(2) + VALUE);
         }
-        var _ = sessions.close(SessionCloseRequest.newBuilder().setID(id).build());
+        member.call(SessionGrpc.getCloseMethod(), "ID: '" + id + "'");
     }
 
     private void monitor() {
-        var maintenance = MaintenanceGrpc.newBlockingStub(channel);
-        var _ = maintenance.status(StatusRequest.getDefaultInstance());
-        var _ = maintenance.alarm(AlarmRequest.getDefaultInstance());
-        var _ =
-                ClusterGrpc.newBlockingStub(channel)
-                        .memberList(MemberListRequest.getDefaultInstance());
-        HealthGrpc.HealthBlockingStub health = HealthGrpc.newBlockingStub(channel);
-        ClientCall<HealthCheckRequest, ?> changes =
-                TrainingWorkload.open(channel, HealthGrpc.getWatchMethod());
+        member.call(MaintenanceGrpc.getStatusMethod(), "");
+        member.call(MaintenanceGrpc.getAlarmMethod(), "");
+        member.call(ClusterGrpc.getMemberListMethod(), "");
+        var changes = member.open(HealthGrpc.getWatchMethod(), "");
         try {
-            changes.sendMessage(HealthCheckRequest.getDefaultInstance());
             changes.halfClose();
-            var _ = health.check(HealthCheckRequest.getDefaultInstance());
-            var _ = health.list(HealthListRequest.getDefaultInstance());
+            member.call(HealthGrpc.getCheckMethod(), "");
+            member.call(HealthGrpc.getListMethod(), "");
         } finally {
             changes.cancel("the health is known", null);
         }
     }
 
     private void putAndGetLargeValue() {
-        var _ = kv.put(put(0, STREAMED_VALUE_BYTES).build());
-        var _ = kv.range(RangeRequest.newBuilder().setKey(key(0)).build());
+        put(key(0) + STREAMED_VALUE);
+        member.call(KVGrpc.getRangeMethod(), key(0));
     }
 
     private void delete() {
-        DeleteRangeRequest.Builder delete = DeleteRangeRequest.newBuilder();
-        var _ = kv.deleteRange(delete.clone().setKey(key(2)).setPrevKv(true).build());
-        var _ =
-                kv.deleteRange(
-                        delete.setKey(all().getKey()).setRangeEnd(all().getRangeEnd()).build());
+        member.call(KVGrpc.getDeleteRangeMethod(), key(2) + "prev_kv: true");
+        member.call(KVGrpc.getDeleteRangeMethod(), allKeys);
     }
 
     private long grantLease() {
-        return LeaseGrpc.newBlockingStub(channel)
-                .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(LEASE_SECONDS).build())
-                .getID();
+        return member.call(LeaseGrpc.getLeaseGrantMethod(), TTL).getID();
     }
 
     private void revokeLease(long id) {
-        var _ =
-                LeaseGrpc.newBlockingStub(channel)
-                        .leaseRevoke(LeaseRevokeRequest.newBuilder().setID(id).build());
+        member.call(LeaseGrpc.getLeaseRevokeMethod(), "ID: " + id);
     }
 
-    private RangeRequest.Builder all() {
-        return RangeRequest.newBuilder()
-                .setKey(copyFromUtf8(prefix))
-                .setRangeEnd(TrainingWorkload.endOf(prefix));
+    /** Returns the revision. */
+    private long put(String request) {
+        return member.call(KVGrpc.getPutMethod(), request).getHeader().getRevision();
     }
 
-    private PutRequest.Builder put(int number, int valueBytes) {
-        return PutRequest.newBuilder()
-                .setKey(key(number))
-                .setValue(ByteString.copyFrom(new byte[valueBytes]));
+    private String key(int number) {
+        return "key: '" + prefix + "key-" + number + "' ";
     }
 
-    private ByteString key(int number) {
-        return copyFromUtf8(prefix + "key-" + number);
-    }
-
-    private ByteString newName() {
-        return copyFromUtf8(prefix + "name-" + attempts);
+    private String newName() {
+        return "name: '" + prefix + "name-" + attempts + "' ";
     }
 }

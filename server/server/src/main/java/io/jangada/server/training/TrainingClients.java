@@ -1,7 +1,5 @@
 package io.jangada.server.training;
 
-import com.google.protobuf.ByteString;
-
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ChannelCredentials;
@@ -15,7 +13,6 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.TlsChannelCredentials;
 import io.grpc.netty.NettyChannelBuilder;
 import io.jangada.api.etcdserverpb.KVGrpc;
-import io.jangada.api.etcdserverpb.RangeRequest;
 import io.jangada.server.Main;
 import io.jangada.tls.internal.Authority;
 import io.netty.util.internal.logging.InternalLoggerFactory;
@@ -111,10 +108,10 @@ final class TrainingClients {
                         .build();
         ChannelCredentials plaintext = InsecureChannelCredentials.create();
         List<String> ports = List.of(arguments).subList(3, arguments.length);
-        List<Channel> members =
-                ports.stream().<Channel>map(port -> connect(port, plaintext)).toList();
+        List<TrainingChannel> members =
+                ports.stream().map(port -> connect(port, plaintext)).toList();
         ports.forEach(port -> connectAndGet(port, plaintext));
-        TrainingOperator operator = new TrainingOperator(members);
+        TrainingOperator operator = new TrainingOperator(members.getFirst());
         operator.runWithAuthentication();
 
         List<IntConsumer> clients = new ArrayList<>();
@@ -135,7 +132,7 @@ final class TrainingClients {
         for (Thread thread : threads) {
             thread.join();
         }
-        operator.maintain(directory.resolve(Training.BACKUP));
+        operator.maintain(directory.resolve(Training.BACKUP), members);
         operator.addLearner(arguments[2]);
         Files.write(directory.resolve(Training.CALLED_METHODS), CALLED_METHODS);
         System.exit(0);
@@ -171,7 +168,11 @@ final class TrainingClients {
         Runtime.getRuntime().halt(Training.EXIT_FAILURE);
     }
 
-    private static ManagedChannel connect(String port, ChannelCredentials credentials) {
+    private static TrainingChannel connect(String port, ChannelCredentials credentials) {
+        return new TrainingChannel(newChannel(port, credentials));
+    }
+
+    private static ManagedChannel newChannel(String port, ChannelCredentials credentials) {
         InetSocketAddress address =
                 new InetSocketAddress(InetAddress.ofLiteral(Training.HOST), Integer.parseInt(port));
         return NettyChannelBuilder.forAddress(address, credentials)
@@ -184,11 +185,10 @@ final class TrainingClients {
 
     /** Makes a full handshake, because each channel has a TLS context of its own. */
     private static void connectAndGet(String port, ChannelCredentials credentials) {
-        RangeRequest get = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("key")).build();
         retry(() -> {
-            ManagedChannel channel = connect(port, credentials);
+            ManagedChannel channel = newChannel(port, credentials);
             try {
-                var _ = KVGrpc.newBlockingStub(channel).range(get);
+                new TrainingChannel(channel).call(KVGrpc.getRangeMethod(), "key: 'key'");
             } finally {
                 channel.shutdown();
             }

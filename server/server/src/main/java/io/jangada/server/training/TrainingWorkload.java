@@ -2,29 +2,18 @@ package io.jangada.server.training;
 
 import com.google.protobuf.ByteString;
 
-import io.grpc.CallOptions;
-import io.grpc.Channel;
-import io.grpc.ClientCall;
-import io.grpc.ClientInterceptors;
-import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
-import io.grpc.stub.MetadataUtils;
 import io.jangada.api.etcdserverpb.CompactionRequest;
 import io.jangada.api.etcdserverpb.Compare;
 import io.jangada.api.etcdserverpb.KVGrpc;
 import io.jangada.api.etcdserverpb.KVGrpc.KVBlockingStub;
-import io.jangada.api.etcdserverpb.LeaseGrantRequest;
 import io.jangada.api.etcdserverpb.LeaseGrpc;
-import io.jangada.api.etcdserverpb.LeaseKeepAliveRequest;
 import io.jangada.api.etcdserverpb.PutRequest;
 import io.jangada.api.etcdserverpb.RangeRequest;
 import io.jangada.api.etcdserverpb.RangeResponse;
 import io.jangada.api.etcdserverpb.RequestOp;
 import io.jangada.api.etcdserverpb.TxnRequest;
 import io.jangada.api.etcdserverpb.TxnResponse;
-import io.jangada.api.etcdserverpb.WatchCreateRequest;
 import io.jangada.api.etcdserverpb.WatchGrpc;
-import io.jangada.api.etcdserverpb.WatchRequest;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -55,22 +44,28 @@ final class TrainingWorkload {
     private static final long DEADLINE_SECONDS = 60;
 
     private final String prefix;
-    private final Channel plaintext;
-    private final Channel tls;
+    private final TrainingChannel plaintext;
+    private final TrainingChannel tls;
     private final ByteString noise;
 
     /** Opens the watches, which last as long as the channels. */
-    TrainingWorkload(String resource, Channel plaintext, Channel tls) {
+    TrainingWorkload(String resource, TrainingChannel plaintext, TrainingChannel tls) {
         this.prefix = "/registry/" + resource + "/";
         this.plaintext = plaintext;
         this.tls = tls;
         byte[] bytes = new byte[LARGE_VALUE_BYTES];
         new Random(0).nextBytes(bytes);
         this.noise = ByteString.copyFrom(bytes);
-        open(asGoClient(tls), WatchGrpc.getWatchMethod()).sendMessage(watch("/registry/", true));
-        ClientCall<WatchRequest, ?> shared = open(plaintext, WatchGrpc.getWatchMethod());
-        for (int i = 0; i < SMALL_WATCHERS; i++) {
-            shared.sendMessage(watch("key-2", false));
+        var watch = WatchGrpc.getWatchMethod();
+        asGoClient(tls)
+                .open(
+                        watch,
+                        "create_request { key: '/registry/' range_end: '/registry/~' prev_kv: true"
+                                + " }");
+        String small = "create_request { key: 'key-2' range_end: 'key-2~' }";
+        var shared = plaintext.open(watch, small);
+        for (int i = 1; i < SMALL_WATCHERS; i++) {
+            shared.sendMessage(TrainingChannel.parse(watch, small));
         }
     }
 
@@ -224,14 +219,8 @@ final class TrainingWorkload {
 
     /** The lease expires during the run. */
     private long grantAndRenewLease() {
-        long id =
-                LeaseGrpc.newBlockingStub(tls)
-                        .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(LEASE_SECONDS).build())
-                        .getID();
-        ClientCall<LeaseKeepAliveRequest, ?> renewals =
-                open(tls, LeaseGrpc.getLeaseKeepAliveMethod());
-        renewals.sendMessage(LeaseKeepAliveRequest.newBuilder().setID(id).build());
-        renewals.halfClose();
+        long id = tls.call(LeaseGrpc.getLeaseGrantMethod(), "TTL: " + LEASE_SECONDS).getID();
+        tls.open(LeaseGrpc.getLeaseKeepAliveMethod(), "ID: " + id).halfClose();
         return id;
     }
 
@@ -240,40 +229,19 @@ final class TrainingWorkload {
     }
 
     /** Every other step has a deadline and the headers of etcd's Go client. */
-    private static KVBlockingStub stub(Channel channel, int step) {
+    private static KVBlockingStub stub(TrainingChannel member, int step) {
         return step % 2 == 0
-                ? KVGrpc.newBlockingStub(channel)
-                : KVGrpc.newBlockingStub(asGoClient(channel))
+                ? KVGrpc.newBlockingStub(member.channel())
+                : KVGrpc.newBlockingStub(asGoClient(member).channel())
                         .withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS);
     }
 
-    private static Channel asGoClient(Channel channel) {
-        Metadata headers = new Metadata();
-        headers.put(Metadata.Key.of("client-api-version", Metadata.ASCII_STRING_MARSHALLER), "3.6");
-        return ClientInterceptors.intercept(
-                channel, MetadataUtils.newAttachHeadersInterceptor(headers));
-    }
-
-    /** Opens a stream whose responses are read and dropped. */
-    static <Q, A> ClientCall<Q, A> open(Channel channel, MethodDescriptor<Q, A> method) {
-        ClientCall<Q, A> stream = channel.newCall(method, CallOptions.DEFAULT.withWaitForReady());
-        stream.start(new ClientCall.Listener<>() {}, new Metadata());
-        stream.request(Integer.MAX_VALUE);
-        return stream;
-    }
-
-    private static WatchRequest watch(String prefix, boolean previous) {
-        return WatchRequest.newBuilder()
-                .setCreateRequest(
-                        WatchCreateRequest.newBuilder()
-                                .setKey(ByteString.copyFromUtf8(prefix))
-                                .setRangeEnd(endOf(prefix))
-                                .setPrevKv(previous))
-                .build();
+    private static TrainingChannel asGoClient(TrainingChannel member) {
+        return member.withHeader("client-api-version", "3.6");
     }
 
     /** No key of the workload has a later character. */
-    static ByteString endOf(String prefix) {
+    private static ByteString endOf(String prefix) {
         return ByteString.copyFromUtf8(prefix + "~");
     }
 }
