@@ -36,6 +36,7 @@ final class ServerThreadsTest {
                         "server.member.OutOfMemoryGuard",
                         "frontend.memory.JvmRestart",
                         "server.systemd.SystemdNotifier",
+                        "server.warmup.WarmUp",
                         // Other commands.
                         "backup.archive.restore.ChangePrefetcher",
                         "backup.archive.restore.Downloads",

@@ -30,6 +30,9 @@ public final class EventLoops {
 
     private static final boolean EPOLL = Epoll.isAvailable();
 
+    /** A Unix domain socket whose name starts like this has no file. */
+    private static final String ABSTRACT_NAMESPACE = "\0";
+
     /** A thread of its own keeps accepting while the other loops are busy. */
     static final EventLoopGroup ACCEPTOR = newGroup(1, "jangada-accept");
 
@@ -41,14 +44,20 @@ public final class EventLoops {
 
     /** Returns the loops that own the connections and their calls. */
     public static EventLoopGroup connections() {
-        return CONNECTIONS;
+        Sandbox sandbox = Sandbox.current();
+        return sandbox == null ? CONNECTIONS : sandbox.connections;
     }
 
     /** Returns new loops, on daemon threads, for the channels that this class creates. */
     public static EventLoopGroup newGroup(int threads, String name) {
+        return newGroup(threads, name, Thread.currentThread().getThreadGroup());
+    }
+
+    /** A loop starts with its first task, and must not join the group of that task's thread. */
+    static EventLoopGroup newGroup(int threads, String name, ThreadGroup group) {
         return new TicklessEventLoopGroup(
                 threads,
-                new DefaultThreadFactory(name, true),
+                new DefaultThreadFactory(name, true, Thread.NORM_PRIORITY, group),
                 EPOLL ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
     }
 
@@ -61,6 +70,9 @@ public final class EventLoops {
     }
 
     public static ServerChannel newServerChannel(SocketAddress address) {
+        if (Sandbox.current() != null) {
+            return Sandbox.newServerChannel();
+        }
         if (address instanceof UnixDomainSocketAddress) {
             return EPOLL
                     ? new EpollServerDomainSocketChannel()
@@ -71,8 +83,9 @@ public final class EventLoops {
 
     /** Converts an address to the type that these channels take. */
     public static SocketAddress bindAddress(SocketAddress address) {
+        String namespace = Sandbox.current() == null ? "" : ABSTRACT_NAMESPACE;
         return EPOLL && address instanceof UnixDomainSocketAddress unix
-                ? new DomainSocketAddress(unix.getPath().toString())
+                ? new DomainSocketAddress(namespace + unix.getPath())
                 : address;
     }
 }

@@ -3,7 +3,9 @@ package io.jangada.server.datadir;
 import io.jangada.database.DurableDatabase;
 import io.jangada.embedded.internal.host.DataDirectory;
 import io.jangada.frontend.memory.MemoryBudget;
+import io.jangada.kv.engine.EngineDirectory;
 import io.jangada.kv.engine.EngineException;
+import io.jangada.kv.engine.MemoryEngineDirectory;
 import io.jangada.node.DurableStateMachine.Position;
 import io.jangada.node.internal.storage.Recovery;
 import io.jangada.node.storage.Disk;
@@ -24,6 +26,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
 /**
@@ -80,12 +83,27 @@ public final class StoreDirectory implements AutoCloseable {
      */
     public StoreDirectory(
             ServerConfig config, MemoryBudget budget, @Nullable EngineException corruption) {
+        this(config, budget, corruption, engines -> engines);
+    }
+
+    private StoreDirectory(
+            ServerConfig config,
+            MemoryBudget budget,
+            @Nullable EngineException corruption,
+            UnaryOperator<EngineDirectory> inUse) {
         this.config = config;
         this.corruption = corruption;
         this.path = ServerDirectory.storeAfterMigration(config.dataDir());
         this.engines = RocksDbDirectory.of(path, budget.engineBytes());
         engines.enableWaitingForQuota();
-        this.database = new DurableDatabase(engines, budget.storeCacheBytes(), this::usableBytes);
+        this.database =
+                new DurableDatabase(
+                        inUse.apply(engines), budget.storeCacheBytes(), this::usableBytes);
+    }
+
+    /** Returns a store on the heap, which never opens its directory. */
+    public static StoreDirectory inMemory(ServerConfig config, MemoryBudget budget) {
+        return new StoreDirectory(config, budget, null, _ -> new MemoryEngineDirectory());
     }
 
     /** Starts to load the engine's native library on another thread. */

@@ -9,6 +9,7 @@ import ch.qos.logback.classic.spi.IThrowableProxy;
 import ch.qos.logback.core.UnsynchronizedAppenderBase;
 import ch.qos.logback.core.spi.ContextAwareBase;
 
+import io.jangada.frontend.http.Sandbox;
 import io.jangada.server.config.LogSettings;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.log.LogLine;
@@ -72,7 +73,7 @@ public final class Logging extends ContextAwareBase implements Configurator {
     private static final class Router extends UnsynchronizedAppenderBase<ILoggingEvent> {
         @Override
         protected void append(ILoggingEvent event) {
-            if (!isClientTlsError(event)) {
+            if (Sandbox.current() == null && !isClientTlsError(event)) {
                 destination.accept(event);
             }
         }

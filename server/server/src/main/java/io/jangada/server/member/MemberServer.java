@@ -30,6 +30,7 @@ import io.jangada.server.datadir.RemovalMarker;
 import io.jangada.server.datadir.ServerBootstrap;
 import io.jangada.server.datadir.ServerEnvironment;
 import io.jangada.server.datadir.StoreDirectory;
+import io.jangada.server.datadir.VolatileDirectory;
 import io.jangada.server.etcd.state.MemberAttributes;
 import io.jangada.server.etcd.state.MemberView;
 import io.jangada.server.etcd.state.Replica;
@@ -167,16 +168,35 @@ public final class MemberServer implements AutoCloseable {
         try {
             PeerPortCheck.check(config);
             MemberLifecycle<?> lifecycle = ServerBootstrap.open(config, budget, store, environment);
-            try {
-                return new MemberServer(config, budget, stop, store, lifecycle);
-            } catch (StartupException | RuntimeException failed) {
-                try (lifecycle) {
-                    throw failed;
-                }
-            }
+            return startOn(lifecycle, config, budget, stop, store);
         } catch (StartupException | RuntimeException failed) {
             store.close();
             throw failed;
+        }
+    }
+
+    /** Like {@link #start}, for a member that writes no file and is never started again. */
+    public static MemberServer startVolatile(
+            ServerConfig config, MemoryBudget budget, ServerEnvironment environment, Stop stop)
+            throws StartupException {
+        StoreDirectory store = StoreDirectory.inMemory(config, budget);
+        MemberLifecycle<?> lifecycle = new VolatileDirectory(config, store, environment).open();
+        return startOn(lifecycle, config, budget, stop, store);
+    }
+
+    private static MemberServer startOn(
+            MemberLifecycle<?> lifecycle,
+            ServerConfig config,
+            MemoryBudget budget,
+            Stop stop,
+            StoreDirectory store)
+            throws StartupException {
+        try {
+            return new MemberServer(config, budget, stop, store, lifecycle);
+        } catch (StartupException | RuntimeException failed) {
+            try (lifecycle) {
+                throw failed;
+            }
         }
     }
 
@@ -251,6 +271,11 @@ public final class MemberServer implements AutoCloseable {
     /** Says which corrupt store a peer's snapshot must replace; null if the member awaits none. */
     @Nullable String describeAwaitedStore() {
         return snapshotLost ? store.describeSetAside() : null;
+    }
+
+    /** Returns a count that each applied entry and each read of a client raises. Any thread. */
+    public long operations() {
+        return node.status().lastApplied() + services.startedReads();
     }
 
     public Replica replica() {

@@ -1,5 +1,6 @@
 package io.jangada.server.member;
 
+import io.jangada.api.etcdserverpb.KVGrpc;
 import io.jangada.backup.archive.upload.BackupStatus;
 import io.jangada.backup.archive.upload.BackupUploader;
 import io.jangada.embedded.internal.host.MemberLifecycle;
@@ -379,6 +380,10 @@ final class MemberServices implements AutoCloseable {
         CompletableFuture<ReadOutcome> read = new CompletableFuture<>();
         replica.read(read::complete);
         return read.join() instanceof ReadOutcome.Ready;
+    }
+
+    long startedReads() {
+        return services.callCounter().startedCalls(KVGrpc.getRangeMethod());
     }
 
     List<InetSocketAddress> addresses() {

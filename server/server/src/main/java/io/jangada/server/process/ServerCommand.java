@@ -1,5 +1,7 @@
 package io.jangada.server.process;
 
+import io.jangada.api.etcdserverpb.TxnRequest;
+import io.jangada.api.etcdserverpb.WatchRequest;
 import io.jangada.frontend.memory.MemoryBudget;
 import io.jangada.server.config.Flag;
 import io.jangada.server.config.Flags;
@@ -17,12 +19,14 @@ import io.jangada.server.member.MemberSupervisor;
 import io.jangada.server.member.OutOfMemoryGuard;
 import io.jangada.server.member.ProcessTerminator;
 import io.jangada.server.systemd.SystemdNotifier;
+import io.jangada.server.warmup.WarmUp;
 
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.lang.System.Logger.Level;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /** {@code jangada server}: runs one member until a signal stops it. */
@@ -69,7 +73,8 @@ public final class ServerCommand {
         CompilerPriority.lower();
         ProcessTerminator terminator = new ProcessTerminator(heap.budget());
         OutOfMemoryGuard.install(terminator);
-        RequestWarmUp.run();
+        // Measuring a request needs the descriptors, which would double the time of the first call.
+        var _ = List.of(TxnRequest.getDescriptor(), WatchRequest.getDescriptor());
         MemberSupervisor member = new MemberSupervisor(config, heap.budget(), terminator);
         Runnable stop =
                 () -> {
@@ -79,14 +84,21 @@ public final class ServerCommand {
                 };
         ShutdownSignals.install(() -> Thread.ofPlatform().name("stop").start(stop));
 
-        RequestWarmUp.startEventLoops();
         if (Boolean.getBoolean(STOP_AT_END_OF_INPUT)) {
             Thread.ofPlatform()
                     .daemon()
                     .name("input")
                     .start(() -> closeAtEndOfInput(System.in, member));
         }
-        member.run(systemd::waiting, systemd::ready);
+        AtomicBoolean isCold = new AtomicBoolean(WarmUp.isWorthwhile(heap.budget()));
+        member.run(
+                systemd::waiting,
+                () -> {
+                    systemd.ready();
+                    if (isCold.getAndSet(false)) {
+                        var _ = WarmUp.start(member.member()::operations);
+                    }
+                });
         Logging.flush();
         return 0;
     }

@@ -10,6 +10,7 @@ import io.jangada.server.member.MemberServer;
 import io.jangada.server.member.ProcessTerminator;
 import io.jangada.server.process.ServerCommand;
 import io.jangada.server.process.ServerOutput;
+import io.jangada.server.warmup.WarmUp;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -25,6 +26,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
 /**
@@ -79,6 +81,9 @@ public final class Training {
                         () -> Runtime.getRuntime().halt(EXIT_FAILURE),
                         CompletableFuture.delayedExecutor(TIMEOUT_SECONDS, TimeUnit.SECONDS));
         run(Path.of(arguments[0]), TimeUnit.SECONDS.toNanos(Long.parseLong(arguments[1])));
+        // The cache needs the warm-up's classes but not its profiles, so a load soon ends it.
+        AtomicLong load = new AtomicLong();
+        int _ = WarmUp.start(() -> load.addAndGet(WarmUp.REAL_OPERATIONS_MAX / 10)).join();
         runServerCommand(Path.of(arguments[0], "single"));
         // The JVM writes the cache while it exits, which can take longer than the run.
         timeout.cancel(false);
@@ -103,8 +108,7 @@ public final class Training {
         runCluster(nanos);
         startLearner(); // It has to download a snapshot.
         members.removeLast().close();
-        startLearner(); // A start that opens an engine loads other classes than one that creates
-        // it.
+        startLearner(); // Opening an engine loads other classes than creating one.
         members.forEach(MemberServer::close);
     }
 
