@@ -19,8 +19,11 @@ import io.jangada.node.internal.wal.WalSegment;
 import io.jangada.node.internal.wal.WalSegmentBoundaries;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Limits;
+import io.jangada.node.storage.Payload;
 import io.jangada.node.storage.ScrubPolicy;
 import io.jangada.raft.Bytes;
+import io.jangada.raft.Entries;
+import io.jangada.raft.Sizes;
 import io.jangada.raft.internal.HardState;
 import io.jangada.testing.wal.WalHarness;
 import io.jangada.testing.wal.WalModel;
@@ -33,6 +36,8 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Tests the guarantees of the log record format, by the rules of {@code
@@ -268,6 +273,38 @@ final class WalRecordRulesTest {
         assertThat(disk.accesses).isEmpty();
         disk.close();
         return disk;
+    }
+
+    /** The clock stands in for a Raft thread that appends in the middle of the lane's turn. */
+    @Test
+    void entryThatArrivesBesideAProofGetsItsOwn() throws IOException {
+        for (int reading = 1; reading <= 3; reading++) {
+            MemoryDisk disk = new MemoryDisk();
+            WalHarness.create(disk, true).drain().wal.close();
+            WriteAheadLog wal = WalHarness.recover(disk, true).wal();
+            AtomicLong now = new AtomicLong();
+            AtomicInteger readingsLeft = new AtomicInteger();
+            List<Payload> noOp = List.of(Payload.NO_OP);
+            wal.start(
+                    new QuietListener(),
+                    () -> {
+                        if (readingsLeft.decrementAndGet() == 0) {
+                            wal.append(2, Entries.of(2, 1, Sizes.of(0)), noOp, false);
+                        }
+                        return now.get();
+                    });
+            while (wal.agent(Lane.PREPARE).doWork()) {}
+            wal.append(1, Entries.of(1, 1, Sizes.of(0)), noOp, false);
+            while (wal.agent(Lane.APPEND).doWork()) {}
+
+            now.addAndGet(WalAppender.PROOF_DELAY_NANOS);
+            readingsLeft.set(reading);
+            while (wal.agent(Lane.APPEND).doWork()) {}
+            assertThat(wal.queuedBytes()).isZero();
+
+            now.addAndGet(WalAppender.PROOF_DELAY_NANOS);
+            assertThat(wal.agent(Lane.APPEND).doWork()).as("clock reading %d", reading).isTrue();
+        }
     }
 
     @Test
