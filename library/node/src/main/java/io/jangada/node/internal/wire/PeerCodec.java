@@ -2,8 +2,11 @@ package io.jangada.node.internal.wire;
 
 import io.jangada.node.Frame;
 import io.jangada.node.storage.Payload;
+import io.jangada.raft.Bytes;
 import io.jangada.raft.Message;
+import io.jangada.raft.Sizes;
 
+import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
@@ -19,6 +22,14 @@ public final class PeerCodec {
 
     /** At a million rounds a second, a term would reach this number after a thousand years. */
     private static final long LEASE_WAIVED = 1L << 55;
+
+    // These share their range with the types of the repair and progress messages.
+    private static final byte QUIESCE = 33;
+    private static final byte WAKE = 34;
+    private static final byte CLOCK_REQUEST = 36;
+    private static final byte CLOCK_RESPONSE = 37;
+
+    private static final int CLOCK_BYTES = 1 + Long.BYTES;
 
     private PeerCodec() {}
 
@@ -37,17 +48,29 @@ public final class PeerCodec {
             case PeerMessage.Repair(long term, var repair) ->
                     RepairCodec.encode(group, term, repair);
             case PeerMessage.Progress(var progress) -> ProgressCodec.encode(group, progress);
-            case PeerMessage.Quiesce(long term, long index) ->
-                    QuiescenceCodec.encode(group, QuiescenceCodec.QUIESCE, term, index);
-            case PeerMessage.Wake(long term) ->
-                    QuiescenceCodec.encode(group, QuiescenceCodec.WAKE, term, 0);
+            case PeerMessage.Quiesce(long term, long index) -> carry(group, term, index, QUIESCE);
+            case PeerMessage.Wake(long term) -> carry(group, term, 0, WAKE);
             case PeerMessage.ClockRequest(long term, long round) ->
-                    ClockCodec.encode(group, ClockCodec.REQUEST, term, round, 0);
+                    carry(group, term, round, clockBody(CLOCK_REQUEST, 0));
             case PeerMessage.ClockResponse(long term, long round, long millis) ->
-                    ClockCodec.encode(group, ClockCodec.RESPONSE, term, round, millis);
+                    carry(group, term, round, clockBody(CLOCK_RESPONSE, millis));
             case PeerMessage.Plain _, PeerMessage.Unknown _ ->
                     throw new IllegalArgumentException("cannot send " + message + " as a chunk");
         };
+    }
+
+    /**
+     * Returns a chunk for index 0 that names the term, and so travels with the control messages.
+     */
+    static Frame carry(long group, long term, long offset, byte... body) {
+        Message chunk =
+                new Message.SnapshotChunk(term, NO_SNAPSHOT, term, offset, Sizes.of(body.length));
+        return new Frame(
+                group, chunk, List.of(new Payload(Payload.Kind.COMMAND, Bytes.owned(body))));
+    }
+
+    private static byte[] clockBody(byte type, long millis) {
+        return ByteBuffer.allocate(CLOCK_BYTES).put(type).putLong(millis).array();
     }
 
     /** Never throws, and copies no entry, command or chunk on its way to the log or a snapshot. */
@@ -64,7 +87,8 @@ public final class PeerCodec {
                     new ProgressMessage.Probe(forward.term(), payloads.getFirst().size()));
         } else if (message instanceof Message.FetchSnapshot fetch) {
             return fetch.lastIncludedIndex() == NO_SNAPSHOT
-                    ? decodeCarried(fetch, payloads)
+                    ? new PeerMessage.Progress(
+                            new ProgressMessage.Request(fetch.lastIncludedTerm(), fetch.offset()))
                     : new PeerMessage.ChunkRequest(fetch);
         } else if (message instanceof Message.SnapshotChunk chunk) {
             return chunk.lastIncludedIndex() == NO_SNAPSHOT
@@ -78,23 +102,28 @@ public final class PeerCodec {
         return new PeerMessage.Core(message, payloads);
     }
 
-    private static PeerMessage decodeCarried(Message carrier, List<Payload> payloads) {
-        ProgressMessage progress = ProgressCodec.decode(carrier, payloads);
+    private static PeerMessage decodeCarried(Message.SnapshotChunk chunk, List<Payload> payloads) {
+        Bytes body = payloads.isEmpty() ? Bytes.EMPTY : payloads.getFirst().bytes();
+        ProgressMessage progress = ProgressCodec.decode(chunk, body.buffer());
         if (progress != null) {
             return new PeerMessage.Progress(progress);
         }
-        PeerMessage quiescence = QuiescenceCodec.decode(carrier, payloads);
-        if (quiescence != null) {
-            return quiescence;
+        long term = chunk.term();
+        byte type = payloads.size() != 1 || body.isEmpty() ? 0 : body.at(0);
+        if (body.size() == 1 && (type == QUIESCE || type == WAKE)) {
+            return type == WAKE
+                    ? new PeerMessage.Wake(term)
+                    : new PeerMessage.Quiesce(term, chunk.offset());
         }
-        PeerMessage clock = ClockCodec.decode(carrier, payloads);
-        if (clock != null) {
-            return clock;
+        if (body.size() == CLOCK_BYTES && (type == CLOCK_REQUEST || type == CLOCK_RESPONSE)) {
+            return type == CLOCK_REQUEST
+                    ? new PeerMessage.ClockRequest(term, chunk.offset())
+                    : new PeerMessage.ClockResponse(term, chunk.offset(), body.longAt(1));
         }
         RepairMessage repair = RepairCodec.decode(payloads);
         return repair == null
-                ? new PeerMessage.Unknown(carrier.term())
-                : new PeerMessage.Repair(carrier.term(), repair);
+                ? new PeerMessage.Unknown(term)
+                : new PeerMessage.Repair(term, repair);
     }
 
     /**

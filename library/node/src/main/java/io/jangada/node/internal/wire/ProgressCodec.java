@@ -54,10 +54,7 @@ final class ProgressCodec {
                 byte[] body = new byte[REPORT_BYTES];
                 ByteBuffer to = ByteBuffer.wrap(body).put(REPORT).putLong(report.appliedIndex());
                 to.put(flag(report.behind())).put((byte) activity);
-                yield frame(
-                        group,
-                        chunk(report.term(), report.sequence(), Sizes.of(body.length)),
-                        body);
+                yield PeerCodec.carry(group, report.term(), report.sequence(), body);
             }
             case LeaderReport report -> {
                 PeerProgress others = report.others();
@@ -71,27 +68,20 @@ final class ProgressCodec {
                         .putLong(others.appliedIndex())
                         .put(flag(others.anyKeepsUp()))
                         .put(flag(others.leaderHasSpace()));
-                yield frame(
-                        group,
-                        chunk(report.term(), report.commitIndex(), Sizes.of(body.length)),
-                        body);
+                yield PeerCodec.carry(group, report.term(), report.commitIndex(), body);
             }
             case Probe(long term, int bytes) ->
-                    frame(group, new Message.Forward(term, Sizes.of(bytes)), new byte[bytes]);
+                    new Frame(
+                            group,
+                            new Message.Forward(term, Sizes.of(bytes)),
+                            List.of(
+                                    new Payload(
+                                            Payload.Kind.COMMAND, Bytes.owned(new byte[bytes]))));
         };
     }
 
     private static byte flag(boolean value) {
         return (byte) (value ? 1 : 0);
-    }
-
-    private static Message chunk(long term, long offset, Sizes sizes) {
-        return new Message.SnapshotChunk(term, PeerCodec.NO_SNAPSHOT, term, offset, sizes);
-    }
-
-    private static Frame frame(long group, Message carrier, byte[] body) {
-        return new Frame(
-                group, carrier, List.of(new Payload(Payload.Kind.COMMAND, Bytes.owned(body))));
     }
 
     /** Whether a Forward with these payloads is a probe. */
@@ -102,19 +92,7 @@ final class ProgressCodec {
     }
 
     /** Returns null for any other message, and for a malformed one. */
-    static @Nullable ProgressMessage decode(Message message, List<Payload> payloads) {
-        if (message instanceof Message.FetchSnapshot fetch
-                && fetch.lastIncludedIndex() == PeerCodec.NO_SNAPSHOT) {
-            return new Request(fetch.lastIncludedTerm(), fetch.offset());
-        }
-        if (!(message instanceof Message.SnapshotChunk chunk)
-                || chunk.lastIncludedIndex() != PeerCodec.NO_SNAPSHOT) {
-            return null;
-        }
-        if (payloads.isEmpty()) {
-            return null;
-        }
-        ByteBuffer body = payloads.getFirst().bytes().buffer();
+    static @Nullable ProgressMessage decode(Message.SnapshotChunk chunk, ByteBuffer body) {
         // A later release may append fields.
         int size = body.remaining();
         byte type = size > 0 ? body.get() : 0;

@@ -7,6 +7,7 @@ import io.jangada.node.storage.Payload;
 import io.jangada.raft.Message;
 import io.jangada.raft.Sizes;
 
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
@@ -21,19 +22,16 @@ class ProgressCodecTest {
                         new ProgressMessage.Report(
                                 3, 9, Long.MAX_VALUE, false, ProgressMessage.Activity.IDLE))) {
             Frame frame = ProgressCodec.encode(1, message);
-            assertThat(ProgressCodec.decode(frame.message(), frame.payloads())).isEqualTo(message);
+            assertThat(decode(frame.message(), frame.payloads())).isEqualTo(message);
         }
     }
 
     @Test
     void leavesSnapshotAndRepairMessagesAlone() {
         Frame repair = RepairCodec.encode(1, 3, new RepairMessage.EntryRequest(1, 2, 3));
-        assertThat(ProgressCodec.decode(repair.message(), repair.payloads())).isNull();
-        assertThat(ProgressCodec.decode(new Message.FetchSnapshot(3, 1, 3, 0), List.of())).isNull();
-        assertThat(
-                        ProgressCodec.decode(
-                                new Message.SnapshotChunk(3, 1, 3, 0, Sizes.NONE), List.of()))
-                .isNull();
+        assertThat(decode(repair.message(), repair.payloads())).isNull();
+        assertThat(decode(new Message.FetchSnapshot(3, 1, 3, 0), List.of())).isNull();
+        assertThat(decode(new Message.SnapshotChunk(3, 1, 3, 0, Sizes.NONE), List.of())).isNull();
     }
 
     @Test
@@ -45,7 +43,12 @@ class ProgressCodecTest {
         Payload whole = frame.payloads().getFirst();
         for (int size = 0; size < whole.size(); size++) {
             Payload cut = new Payload(whole.kind(), whole.bytes().slice(0, size));
-            assertThat(ProgressCodec.decode(frame.message(), List.of(cut))).isNull();
+            assertThat(decode(frame.message(), List.of(cut))).isNull();
         }
+    }
+
+    private static @Nullable ProgressMessage decode(Message carrier, List<Payload> payloads) {
+        PeerMessage decoded = PeerCodec.decode(new Frame(1, carrier, payloads));
+        return decoded instanceof PeerMessage.Progress(var progress) ? progress : null;
     }
 }
