@@ -1,6 +1,7 @@
 package io.jangada.frontend.admission;
 
-import io.jangada.frontend.memory.CallMemory;
+import io.jangada.frontend.memory.CallCounter;
+import io.jangada.frontend.memory.CallSlot;
 import io.jangada.node.internal.runtime.Agent;
 import io.jangada.node.internal.runtime.Clock;
 import io.netty.util.concurrent.EventExecutor;
@@ -8,8 +9,6 @@ import io.netty.util.concurrent.EventExecutor;
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 
@@ -47,56 +46,18 @@ public final class AdmissionController {
      */
     static final int SMALL_CALLS = 1024;
 
-    /** Up to this request size, the fixed cost of a call outweighs the cost of its bytes. */
-    private static final long SMALL_BYTES = 384;
-
-    /** The most calls beyond the limits; see {@link CallMemory#shareOf}. */
+    /** The most calls beyond the limits; see {@link CallSlot#shareOf}. */
     static final int HEADROOM_CALLS = 64;
 
     private static final long UPDATE_INTERVAL_MILLIS = 100;
 
     private final BooleanSupplier writesRejected;
-    private final AtomicInteger inFlight = new AtomicInteger();
-    private final AtomicInteger usedHeadroom = new AtomicInteger();
-    private final AtomicLong bytesInFlight = new AtomicLong();
+    private final CallCounter inFlight = new CallCounter();
     private final LongAdder rejected = new LongAdder();
     private final ConcurrencyLimit limit = new ConcurrencyLimit();
     private final WriteLinger linger = new WriteLinger();
     private volatile int currentLimit = ConcurrencyLimit.MAX;
     private volatile @Nullable LagSampler sampler;
-
-    /** An admitted call, which counts as in flight until it is released. Not thread-safe. */
-    public final class Permit {
-        /** Zero if the call is not counted. */
-        private long bytes;
-
-        private final boolean inHeadroom;
-
-        private Permit(long bytes, boolean inHeadroom) {
-            this.inHeadroom = inHeadroom;
-            this.bytes = bytes;
-        }
-
-        /** Counts the size of the request, which is unknown when the call is admitted. */
-        public void setRequestBytes(int requestBytes) {
-            if (bytes > 0 && requestBytes > bytes) {
-                bytesInFlight.addAndGet(requestBytes - bytes);
-                bytes = requestBytes;
-            }
-        }
-
-        /** Idempotent. */
-        public void release() {
-            if (bytes > 0) {
-                inFlight.decrementAndGet();
-                bytesInFlight.addAndGet(-bytes);
-                bytes = 0;
-                if (inHeadroom) {
-                    usedHeadroom.decrementAndGet();
-                }
-            }
-        }
-    }
 
     /**
      * @param writesRejected whether a write would be rejected anyway after its request was parsed
@@ -126,43 +87,33 @@ public final class AdmissionController {
     /** Returns whether the limit is below its maximum, so that it needs further samples. */
     boolean updateLimit(long lagNanos) {
         linger.update(lagNanos);
-        currentLimit = limit.update(lagNanos, inFlight.get());
+        currentLimit = limit.update(lagNanos, inFlight.calls());
         return currentLimit < ConcurrencyLimit.MAX;
     }
 
-    /** Admits a call, or counts its rejection and returns null. */
-    public @Nullable Permit tryAdmit(Kind kind, CallMemory call) {
+    /** Counts a call that has its slot as in flight, or counts its rejection and returns false. */
+    public boolean tryAdmit(Kind kind, CallSlot call) {
         if (kind == Kind.UNLIMITED) {
-
-            return new Permit(0, /* inHeadroom= */ false);
+            return true;
         }
-        boolean overloaded = isOverloaded(kind);
-        if (overloaded && !tryUseHeadroom(call.shareOf(HEADROOM_CALLS))) {
+        boolean full =
+                inFlight.calls() >= currentLimit
+                        && inFlight.requestBytes() >= SMALL_CALLS * CallSlot.SMALL_REQUEST_BYTES;
+        if (!full && (kind == Kind.READ || !writesRejected.getAsBoolean())) {
+            inFlight.add(call);
+        } else if (!inFlight.tryAddToReserve(call, HEADROOM_CALLS)) {
             rejected.increment();
-            return null;
+            return false;
         }
         LagSampler lag = sampler;
         if (lag != null) {
             lag.markBusy();
         }
-        inFlight.incrementAndGet();
-        bytesInFlight.addAndGet(SMALL_BYTES);
-        return new Permit(SMALL_BYTES, overloaded);
-    }
-
-    private boolean tryUseHeadroom(long level) {
-        return level > 0
-                && usedHeadroom.getAndUpdate(used -> used < level ? used + 1 : used) < level;
-    }
-
-    private boolean isOverloaded(Kind kind) {
-        boolean full =
-                inFlight.get() >= currentLimit && bytesInFlight.get() >= SMALL_CALLS * SMALL_BYTES;
-        return full || (kind == Kind.WRITE && writesRejected.getAsBoolean());
+        return true;
     }
 
     int inFlight() {
-        return inFlight.get();
+        return inFlight.calls();
     }
 
     /** Returns the number of calls rejected since the start. */

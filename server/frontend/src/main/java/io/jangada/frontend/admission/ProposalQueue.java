@@ -1,6 +1,7 @@
 package io.jangada.frontend.admission;
 
 import io.jangada.frontend.memory.CallMemory;
+import io.jangada.frontend.memory.CallSlot;
 
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +22,7 @@ public final class ProposalQueue<W extends ProposalQueue.Write> {
     /** The longest wait, also for a call without a timeout. */
     public static final long WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
 
-    /** The queue's length, of which a call gets its {@link CallMemory#shareOf share}. */
+    /** The queue's length, of which a call gets its {@link CallSlot#shareOf share}. */
     static final int WAITERS_MAX = 64;
 
     /** Each new batch also advances the queue, so no write overtakes it between two polls. */
@@ -89,7 +90,7 @@ public final class ProposalQueue<W extends ProposalQueue.Write> {
     }
 
     private boolean tryWait(W write) {
-        long share = write.memory().shareOf(WAITERS_MAX);
+        long share = write.memory().slot().shareOf(WAITERS_MAX);
         boolean added = share > 0 && tryAdd(write, share);
         if (added) {
             schedulePoll(write);
@@ -112,7 +113,7 @@ public final class ProposalQueue<W extends ProposalQueue.Write> {
     }
 
     private boolean mayWait(W write) {
-        return write.memory().mayWait()
+        return write.memory().slot().mayWait()
                 && nanoClock.getAsLong() - write.startNanos < WAIT_NANOS_MAX;
     }
 

@@ -54,7 +54,6 @@ public abstract class ServiceCall extends CallContext
 
     protected final HttpExchange exchange;
     private final ServiceMethod method;
-    private final CallMemory memory;
 
     /** Known before the exchange drops its headers. A race only repeats the guess. */
     private @Nullable ClientKind clientKind;
@@ -89,7 +88,6 @@ public abstract class ServiceCall extends CallContext
     protected ServiceCall(HttpExchange exchange, ServiceMethod method) {
         this.exchange = exchange;
         this.method = method;
-        this.memory = exchange.memory();
     }
 
     public final ServiceMethod method() {
@@ -108,7 +106,7 @@ public abstract class ServiceCall extends CallContext
 
     @Override
     public final CallMemory memory() {
-        return memory;
+        return exchange.memory();
     }
 
     @Override
@@ -275,7 +273,7 @@ public abstract class ServiceCall extends CallContext
             throw GrpcTimeout.EXCEEDED.asRuntimeException();
         }
         if (nanos != GrpcTimeout.NONE) {
-            memory().setTimeout(nanos);
+            exchange.setTimeout(nanos);
             deadlineNanos = System.nanoTime() + nanos;
             hasDeadline = true;
             if (!exchange.isYoung() || nanos <= YOUNG_NANOS_MAX) {

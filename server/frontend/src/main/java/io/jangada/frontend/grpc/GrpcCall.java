@@ -4,7 +4,6 @@ import io.grpc.Decompressor;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.jangada.frontend.admission.AdmissionController;
 import io.jangada.frontend.admission.RequestErrors;
 import io.jangada.frontend.admission.ResponseErrors;
 import io.jangada.frontend.call.CallObserver;
@@ -16,7 +15,7 @@ import io.jangada.frontend.http.Dismissal;
 import io.jangada.frontend.http.Http2Exchange;
 import io.jangada.frontend.http.RequestBody;
 import io.jangada.frontend.memory.CallMemory;
-import io.jangada.frontend.memory.MemoryAccount;
+import io.jangada.frontend.memory.CallSlot;
 import io.jangada.frontend.streaming.MessageBatch;
 import io.jangada.frontend.streaming.StreamedMessage;
 import io.netty.buffer.ByteBuf;
@@ -29,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * straight into the socket's buffer. For all else it creates a {@link GrpcRequestReader} or a
  * {@link GrpcResponseWriter}.
  */
-final class GrpcCall extends ServiceCall implements CallMemory.Compactable {
+final class GrpcCall extends ServiceCall implements CallSlot.Compactable {
     /** A stream is ready while less than this waits for the socket. */
     static final int READY_BYTES = 512;
 
@@ -52,7 +51,6 @@ final class GrpcCall extends ServiceCall implements CallMemory.Compactable {
     private static final String KEEP_ALIVE = "etcdserverpb.Lease/LeaseKeepAlive";
     private static final String BACKUP = "etcdserverpb.Maintenance/Snapshot";
 
-    private final AdmissionController.Permit permit;
     private final RequestParser parser;
     private final @Nullable Decompressor decompressor;
 
@@ -69,17 +67,15 @@ final class GrpcCall extends ServiceCall implements CallMemory.Compactable {
     GrpcCall(
             Http2Exchange exchange,
             ServiceMethod method,
-            AdmissionController.Permit permit,
             RequestParser parser,
             @Nullable Decompressor decompressor) {
         super(exchange, method);
-        this.permit = permit;
         this.parser = parser;
         this.decompressor = decompressor;
     }
 
     void start() {
-        exchange.memory().setCompactable(this);
+        exchange.setCompactable(this);
         begin();
     }
 
@@ -96,7 +92,7 @@ final class GrpcCall extends ServiceCall implements CallMemory.Compactable {
             return true;
         }
         if (request != null) {
-            onRequestSize(data.readableBytes() - MessageDeframer.PREFIX_BYTES);
+            exchange.countRequest(data.readableBytes() - MessageDeframer.PREFIX_BYTES);
             onRequest(request);
             onHalfClose();
         }
@@ -132,18 +128,9 @@ final class GrpcCall extends ServiceCall implements CallMemory.Compactable {
         return OPEN_CALL_BYTES + (token == null ? 0 : LOGIN_BYTES + STRING_BYTES + token.length());
     }
 
-    /** The memory account paces large requests, so they are no reason to shed other calls. */
-    void onRequestSize(int bytes) {
-        if (bytes > MemoryAccount.SMALL_BYTES_MAX) {
-            permit.release();
-        } else {
-            permit.setRequestBytes(bytes);
-        }
-    }
-
     @Override
     protected void release() {
-        permit.release();
+        exchange.stopCounting();
         if (reader != null) {
             reader.close();
         }
@@ -174,7 +161,7 @@ final class GrpcCall extends ServiceCall implements CallMemory.Compactable {
             // A call counts only until its response starts, so that a slow reader does not block
             // other clients.
             if (!writer().hasStarted()) {
-                permit.release();
+                exchange.stopCounting();
                 if (reader != null) {
                     reader.releaseSingleRequest();
                 }
@@ -204,9 +191,11 @@ final class GrpcCall extends ServiceCall implements CallMemory.Compactable {
 
     @Override
     protected void finish(@Nullable Object response, Status status, Metadata trailers) {
-        if (response != null
-                && !(response instanceof StreamedMessage)
-                && !memory().tryKeepResponse(CallObserver.bytesOf(response))) {
+        long bytes =
+                response == null || response instanceof StreamedMessage
+                        ? 0
+                        : CallObserver.bytesOf(response);
+        if (bytes > CallMemory.INCLUDED_BYTES && !memory().tryKeepResponse(bytes)) {
             finish(null, ResponseErrors.NO_MEMORY, NO_TRAILERS);
         } else if (exchange.canRunAtOnce()) {
             writeEnd(response, status, trailers);

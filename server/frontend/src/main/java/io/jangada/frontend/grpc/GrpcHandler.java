@@ -110,14 +110,13 @@ public final class GrpcHandler implements HttpHandler {
                 return;
             }
         }
-        AdmissionController.Permit permit = admission.tryAdmit(route.kind, exchange.memory());
-        if (permit == null) {
+        if (!admission.tryAdmit(route.kind, exchange)) {
             exchange.markShed();
             // A client that gets a response before its request has ended resets its stream, and
             // too many resets would close its connection.
             exchange.body().skip(() -> exchange.writeHeaders(TOO_MANY_REQUESTS, true));
         } else {
-            new GrpcCall(exchange, route.method, permit, route.parser, decompressor).start();
+            new GrpcCall(exchange, route.method, route.parser, decompressor).start();
         }
     }
 

@@ -108,7 +108,7 @@ final class GrpcRequestReader implements RequestBody.Listener, CallMemory.WaitLi
         if (length < 0) {
             return;
         }
-        call.onRequestSize(length);
+        memory.slot().countRequest(length);
         if (memory.reserveUpload(length, this)) {
             startUpload();
             readMessage(data);

@@ -1,6 +1,7 @@
 package io.jangada.frontend.http;
 
 import io.jangada.frontend.memory.CallMemory;
+import io.jangada.frontend.memory.CallSlot;
 import io.jangada.frontend.memory.ClientMemory;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -77,8 +78,9 @@ final class ClientConnection {
         this.handler = handler;
         this.blockingExecutor = blockingExecutor;
         this.address = addressOf(channel);
-        CallMemory owner = new CallMemory(memory, channel.eventLoop(), 0, () -> false);
-        this.entry = table.add(server, owner, () -> channel.eventLoop().execute(this::evict));
+        CallSlot owner = new CallSlot(memory, channel.eventLoop());
+        this.entry =
+                table.add(server, owner.memory(), () -> channel.eventLoop().execute(this::evict));
         this.meter = new ConnectionMeter(this, owner);
         ChannelFuture _ = channel.closeFuture().addListener(_ -> table.remove(entry));
     }

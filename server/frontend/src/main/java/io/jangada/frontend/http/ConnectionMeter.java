@@ -2,7 +2,7 @@ package io.jangada.frontend.http;
 
 import io.jangada.frontend.http.codec.ConnectionLimits;
 import io.jangada.frontend.http.codec.UndecodedInput;
-import io.jangada.frontend.memory.CallMemory;
+import io.jangada.frontend.memory.CallSlot;
 import io.jangada.frontend.memory.MemoryKind;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -92,7 +92,7 @@ final class ConnectionMeter extends ChannelDuplexHandler {
     private boolean awaitsSocket;
     private boolean lagging;
 
-    ConnectionMeter(ClientConnection connection, CallMemory owner) {
+    ConnectionMeter(ClientConnection connection, CallSlot owner) {
         this.connection = connection;
         this.transfer = new Transfer(connection.stalls, owner, connection::evict);
     }

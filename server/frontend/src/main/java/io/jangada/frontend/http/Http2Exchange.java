@@ -27,6 +27,7 @@ public final class Http2Exchange extends HttpExchange implements ChannelFutureLi
     private @Nullable ChannelFuture shortResponse;
 
     private int shortResponseBytes;
+    private boolean hasLongResponse;
 
     Http2Exchange(
             ClientConnection connection,
@@ -146,14 +147,13 @@ public final class Http2Exchange extends HttpExchange implements ChannelFutureLi
     }
 
     private void noteWait(int bytes) {
-        if (bytes > WriteSlicer.SLICE_BYTES) {
-            // Short responses, the common case, save this allocation.
-            memory().setWaitsForConnection(this::waitsForConnection);
-        }
+        hasLongResponse |= bytes > WriteSlicer.SLICE_BYTES;
     }
 
-    private boolean waitsForConnection() {
-        return connection.slicer().hasProgress(context.executor().ticker().nanoTime())
+    @Override
+    protected boolean waitsForConnection() {
+        return hasLongResponse
+                && connection.slicer().hasProgress(context.executor().ticker().nanoTime())
                 && http2.encoder().flowController().windowSize(stream) > 0;
     }
 

@@ -1,6 +1,7 @@
 package io.jangada.frontend.http;
 
 import io.jangada.frontend.memory.CallMemory;
+import io.jangada.frontend.memory.CallSlot;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
@@ -33,7 +34,7 @@ import javax.net.ssl.SSLSession;
  * <p>A {@link RequestBody} and a {@link ResponseOutput} watch a client that is slow to send or to
  * read. A short call needs neither, so they are created on demand.
  */
-public abstract sealed class HttpExchange permits Http1Exchange, Http2Exchange {
+public abstract sealed class HttpExchange extends CallSlot permits Http1Exchange, Http2Exchange {
     public static final String TEXT = "text/plain; charset=utf-8";
     public static final String JSON = "application/json";
 
@@ -46,7 +47,6 @@ public abstract sealed class HttpExchange permits Http1Exchange, Http2Exchange {
 
     final ClientConnection connection;
     private final EventLoop eventLoop;
-    private final CallMemory memory;
     @Nullable RequestBody body;
     private @Nullable ResponseOutput output;
     @Nullable ExchangeListener call;
@@ -64,17 +64,12 @@ public abstract sealed class HttpExchange permits Http1Exchange, Http2Exchange {
     private boolean responseClosed;
 
     HttpExchange(ClientConnection connection, Http2Headers headers) {
+        super(connection.memory, connection.channel.eventLoop());
         this.connection = connection;
         this.eventLoop = connection.channel.eventLoop();
         this.headers = headers;
         this.target = String.valueOf(headers.path());
         this.head = AsciiString.contentEquals("HEAD", headers.method());
-        this.memory =
-                new CallMemory(
-                        connection.memory,
-                        connection.channel.eventLoop(),
-                        heapBytesOf(headers),
-                        () -> VitalRoutes.contains(target()));
     }
 
     /** A header is kept as it has arrived, and a call may keep a copy. */
@@ -88,14 +83,14 @@ public abstract sealed class HttpExchange permits Http1Exchange, Http2Exchange {
         return bytes;
     }
 
-    /** Returns the owner of all that this request and its response hold in the account. */
-    public final CallMemory memory() {
-        return memory;
+    @Override
+    protected final boolean isVital() {
+        return VitalRoutes.contains(target);
     }
 
     /** Returns a transfer that is not running yet. Its owner must stop it. */
     final Transfer newTransfer(Transfer.Owner owner) {
-        return new Transfer(connection.stalls, memory, owner);
+        return new Transfer(connection.stalls, this, owner);
     }
 
     /** Returns the request's headers, whose names are in lower case. */
@@ -251,11 +246,11 @@ public abstract sealed class HttpExchange permits Http1Exchange, Http2Exchange {
      * response, and {@code retry} runs on the event loop when there is room. Thread-safe.
      */
     public final boolean reserveResponseOrRetry(long bytes, Runnable retry) {
-        return memory.tryKeepResponse(bytes)
-                || memory.resizeOrWait(
-                        memory.response(),
-                        CallMemory.RESPONSE_COPIES * bytes,
-                        _ -> runGuarded(retry));
+        return memory().tryKeepResponse(bytes)
+                || memory().resizeOrWait(
+                                memory().response(),
+                                CallMemory.RESPONSE_COPIES * bytes,
+                                _ -> runGuarded(retry));
     }
 
     /** Marks the response as a stream, whose client may pause; see {@link ResponseOutput}. */
@@ -279,7 +274,7 @@ public abstract sealed class HttpExchange permits Http1Exchange, Http2Exchange {
     /** Sends a whole response, or status 429 if it is long and memory is short. Thread-safe. */
     public final void respond(HttpResponseStatus status, String contentType, String text) {
         byte[] content = text.getBytes(StandardCharsets.UTF_8);
-        if (!memory.tryKeepResponse(content.length)) {
+        if (!memory().tryKeepResponse(content.length)) {
             respond(HttpResponseStatus.TOO_MANY_REQUESTS);
             return;
         }
@@ -431,7 +426,7 @@ public abstract sealed class HttpExchange permits Http1Exchange, Http2Exchange {
 
     final void start() {
         try {
-            if (memory.tryAdmit()) {
+            if (tryTakeSlot(heapBytesOf(headers))) {
                 connection.handle(this);
             } else {
                 markShed();
@@ -463,7 +458,7 @@ public abstract sealed class HttpExchange permits Http1Exchange, Http2Exchange {
         if (body != null) {
             body.updateTransfer();
         }
-        memory.close();
+        releaseSlot();
     }
 
     private void runGuarded(Runnable task) {

@@ -1,6 +1,7 @@
 package io.jangada.frontend.http;
 
 import io.jangada.frontend.memory.CallMemory;
+import io.jangada.frontend.memory.CallSlot;
 
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +28,7 @@ public final class Transfer {
     }
 
     private final StallMonitor monitor;
-    private final CallMemory memory;
+    private final CallSlot call;
     private final Owner owner;
     private int idleSecondsMax = IDLE_SECONDS_MAX;
     private long stepBytesMax = Long.MAX_VALUE;
@@ -41,9 +42,9 @@ public final class Transfer {
     @Nullable Transfer older;
     @Nullable Transfer newer;
 
-    Transfer(StallMonitor monitor, CallMemory memory, Owner owner) {
+    Transfer(StallMonitor monitor, CallSlot call, Owner owner) {
         this.monitor = monitor;
-        this.memory = memory;
+        this.call = call;
         this.owner = owner;
     }
 
@@ -66,7 +67,9 @@ public final class Transfer {
     }
 
     private int stepSecondsMax() {
-        return upload && memory.blocksUrgentUpload() ? URGENT_STEP_SECONDS_MAX : STEP_SECONDS_MAX;
+        return upload && call.memory().blocksUrgentUpload()
+                ? URGENT_STEP_SECONDS_MAX
+                : STEP_SECONDS_MAX;
     }
 
     /** Starts or continues to wait for the client. Idempotent. */
@@ -103,6 +106,7 @@ public final class Transfer {
 
     /** Seconds are counted, not measured, so that a pause of the member is no client's stall. */
     void onSecondPassed() {
+        CallMemory memory = call.memory();
         if (stepBytes >= stepBytesMax || stepBytes > memory.bytes() / STEPS) {
             stepBytes = 0;
             stepSeconds = 0;
@@ -116,9 +120,6 @@ public final class Transfer {
             complete();
             if (blocksOthers) {
                 memory.reportContention();
-            }
-            if (upload) {
-                memory.onUploadStalled();
             }
             owner.onStalled();
         }

@@ -6,14 +6,13 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The owner of one call's reservations, which closes them all when the call ends. Thread-safe,
- * except for the methods on admission, contention and the request, which belong to the call's event
- * loop.
+ * The owner of what one call holds beyond its {@link CallSlot}, which closes it all when the call
+ * ends. Thread-safe, except for the methods on admission, contention and the request, which belong
+ * to the call's event loop.
  */
 public final class CallMemory {
     /** A request or a response that takes no more than this is covered by its call. */
@@ -39,12 +38,6 @@ public final class CallMemory {
         void onWaitEnded(boolean granted);
     }
 
-    /** A transport that can make a call smaller when it stays open. */
-    public interface Compactable {
-        /** Drops what only the start of the call needs, and returns the heap of the rest. */
-        long compact();
-    }
-
     /** What a call holds together with other calls. It counts for the call's stall rule. */
     public interface SharedHoldings {
         long bytes();
@@ -55,57 +48,39 @@ public final class CallMemory {
         boolean pinsHistory();
     }
 
-    private final ClientMemory client;
-    private final ScheduledExecutorService eventLoop;
-    private final BooleanSupplier vital;
-    private final long callBytes;
+    private final CallSlot slot;
 
     // Guarded by this.
     private final List<Reservation> reservations = new ArrayList<>(2);
     private @Nullable Future<?> waitTimer;
     private @Nullable Reservation response;
-    private BooleanSupplier waitsForConnection = () -> false;
-    private boolean hasDeadline;
-    private long waitEndNanos;
     private volatile boolean closed;
-
-    /** Whether the call counts for its connection's {@link FairShare}. */
-    private volatile boolean inFlight;
 
     // Owned by the event loop.
     private @Nullable Reservation call;
-    private long streamBytes;
-    private @Nullable Compactable transport;
+    private boolean open;
     private @Nullable SharedHoldings shared;
     private @Nullable Reservation backlog;
-    private @Nullable Reservation vitalBacklog;
     private @Nullable Reservation upload;
     private @Nullable Reservation request;
     private @Nullable Reservation unsent;
     private boolean yieldsToOthers = true;
 
-    /**
-     * @param headerBytes the heap of the request's headers
-     * @param vital whether the call may use {@link MemoryKind#RESERVE}
-     */
-    public CallMemory(
-            ClientMemory client,
-            ScheduledExecutorService eventLoop,
-            long headerBytes,
-            BooleanSupplier vital) {
-        this.client = client;
-        this.eventLoop = eventLoop;
-        this.callBytes = CALL_BYTES + headerBytes;
-        this.vital = vital;
+    CallMemory(CallSlot slot) {
+        this.slot = slot;
+    }
+
+    public CallSlot slot() {
+        return slot;
     }
 
     public ClientMemory client() {
-        return client;
+        return slot.client;
     }
 
     /** Returns an empty reservation that lasts as long as the call, so a stream must reuse it. */
     public synchronized Reservation newReservation(MemoryKind kind) {
-        Reservation reservation = client.newReservation(kind);
+        Reservation reservation = client().newReservation(kind);
         if (closed) {
             reservation.close();
         } else {
@@ -114,55 +89,41 @@ public final class CallMemory {
         return reservation;
     }
 
-    /** Reserves the call itself. Returns false if too many calls are in flight. */
-    public boolean tryAdmit() {
-        client.share.beginCall();
-        inFlight = true;
-        return reportUnless(tryReserveCall(MemoryKind.CALLS, callBytes), MemoryKind.CALLS);
+    /** Reserves a call that has found no slot. */
+    boolean tryReserveCall() {
+        return tryReserveCall(MemoryKind.CALLS, slot.callBytes);
     }
 
-    private boolean reportUnless(boolean reserved, MemoryKind kind) {
+    private boolean tryReserveCall(MemoryKind kind, long bytes) {
+        if (call == null) {
+            call = newReservation(kind);
+        }
+        return tryResizeOrUseReserve(call, kind, bytes);
+    }
+
+    /** A vital call leaves the reserve for quiet connections to others, because it has its own. */
+    private boolean tryResizeOrUseReserve(Reservation reservation, MemoryKind kind, long bytes) {
+        if (reservation.tryResizeAs(kind, bytes)) {
+            return true;
+        }
+        MemoryAccount account = client().account();
+        long share = slot.shareOf(account.quietReserveBytes());
+        boolean reserved =
+                slot.isVital()
+                        ? reservation.tryResizeAs(MemoryKind.RESERVE, bytes)
+                        : kind != MemoryKind.STREAMS
+                                && account.resizeInQuietReserve(reservation, bytes, share);
         if (!reserved) {
-            client.account().reportShortage(kind);
+            account.reportShortage(kind);
         }
         return reserved;
-    }
-
-    /** Sets the transport that {@link #tryStayOpen} compacts. */
-    public void setCompactable(Compactable compactable) {
-        transport = compactable;
     }
 
     /**
      * Thousands of calls stay open and are mostly idle, so they pay for input while they hold it.
      */
     private long includedInputBytes() {
-        return transport != null && streamBytes > 0 ? OPEN_INCLUDED_BYTES : INCLUDED_BYTES;
-    }
-
-    /**
-     * Returns the level up to which this call may fill the headroom of a limit that is reached. It
-     * is 0 if its connection has many calls in flight, or if the call stays open or has ended.
-     */
-    public long shareOf(long headroom) {
-        return inFlight ? client.share.of(headroom) : 0;
-    }
-
-    private synchronized void endFlight() {
-        if (inFlight) {
-            inFlight = false;
-            client.share.endCall(/* admitted= */ call != null);
-        }
-    }
-
-    /** A vital call leaves the headroom to others, because it has the reserve. */
-    private boolean tryResizeWithHeadroom(Reservation reservation, long bytes) {
-        MemoryAccount account = client.account();
-        return reservation.tryResize(bytes)
-                || (reservation.lane.kind.mode == MemoryKind.Mode.TRANSIENT
-                        && !vital.getAsBoolean()
-                        && account.tryGrowIntoHeadroom(
-                                reservation, bytes, shareOf(account.headroomBytes())));
+        return slot.transport != null && open ? OPEN_INCLUDED_BYTES : INCLUDED_BYTES;
     }
 
     /**
@@ -172,37 +133,15 @@ public final class CallMemory {
      * @param extraBytes what the service keeps for the call, including what it keeps of its request
      */
     public boolean tryStayOpen(long extraBytes) {
-        long bytes =
-                extraBytes
-                        + (transport == null
-                                ? callBytes
-                                : transport.compact() + OPEN_INCLUDED_BYTES);
-        boolean reserved = tryReserveCall(MemoryKind.STREAMS, bytes);
-        if (reserved) {
-            streamBytes = bytes;
-            endFlight();
-            releaseRequest();
+        CallSlot.Compactable transport = slot.transport;
+        long bytes = transport == null ? slot.callBytes : transport.compact() + OPEN_INCLUDED_BYTES;
+        if (!tryReserveCall(MemoryKind.STREAMS, bytes + extraBytes)) {
+            return false;
         }
-        return reportUnless(reserved, MemoryKind.STREAMS);
-    }
-
-    private boolean tryReserveCall(MemoryKind kind, long bytes) {
-        Reservation next = newReservation(kind);
-        if (!tryResizeWithHeadroom(next, bytes)) {
-            return kind != MemoryKind.RESERVE
-                    && vital.getAsBoolean()
-                    && tryReserveCall(MemoryKind.RESERVE, bytes);
-        }
-        if (call != null) {
-            discard(call);
-        }
-        call = next;
+        open = true;
+        slot.endFlight();
+        releaseRequest();
         return true;
-    }
-
-    private synchronized void discard(Reservation reservation) {
-        reservation.close();
-        reservations.remove(reservation);
     }
 
     /**
@@ -217,14 +156,8 @@ public final class CallMemory {
         if (backlog == null) {
             backlog = newReservation(MemoryKind.BACKLOG);
         }
-        boolean inStream = streamBytes > 0 && call != null && call.tryResize(streamBytes + needed);
-        boolean reserved = tryResizeWithHeadroom(backlog, inStream ? 0 : needed);
-        if (!reserved && vitalBacklog == null && vital.getAsBoolean()) {
-            vitalBacklog = newReservation(MemoryKind.RESERVE);
-        }
-        return reportUnless(
-                vitalBacklog == null ? reserved : vitalBacklog.tryResize(reserved ? 0 : needed),
-                MemoryKind.BACKLOG);
+        return (open && backlog.tryResizeAs(MemoryKind.STREAMS, needed))
+                || tryResizeOrUseReserve(backlog, MemoryKind.BACKLOG, needed);
     }
 
     /**
@@ -238,25 +171,18 @@ public final class CallMemory {
         }
         if (upload == null) {
             upload = newReservation(MemoryKind.UPLOADS);
-            upload.urgent = isUrgent();
+            upload.urgent = slot.hasTimeout && waitNanosLeft() <= URGENT_WAIT_NANOS_MAX;
         }
         return resizeOrWait(upload, bytes, listener);
     }
 
-    private synchronized boolean isUrgent() {
-        return hasDeadline && waitEndNanos - System.nanoTime() <= URGENT_WAIT_NANOS_MAX;
+    private long waitNanosLeft() {
+        return slot.waitEndNanos - System.nanoTime();
     }
 
     /** Returns whether a call with a short timeout waits for the memory of this call's upload. */
     public boolean blocksUrgentUpload() {
-        return upload != null && client.account().hasUrgentWaiterBehind(upload);
-    }
-
-    /** Call this before a stalled request is dropped, so that new ones pass those that wait. */
-    public void onUploadStalled() {
-        if (upload != null) {
-            client.account().onStalled(upload);
-        }
+        return upload != null && client().account().hasUrgentWaiterBehind(upload);
     }
 
     /** Call this when the request is parsed or dropped. */
@@ -347,26 +273,12 @@ public final class CallMemory {
     private synchronized long outputBytes() {
         long bytes = 0;
         for (Reservation reservation : reservations) {
-            MemoryKind kind = reservation.lane.kind;
+            MemoryKind kind = reservation.quota.kind;
             if (kind == MemoryKind.RESPONSES || kind == MemoryKind.EVENTS) {
                 bytes += reservation.bytes();
             }
         }
         return bytes;
-    }
-
-    /**
-     * Ends all waits when three quarters of the call's timeout have passed. Under lasting overload,
-     * every call would otherwise get its turn just too late to finish.
-     */
-    public synchronized void setTimeout(long timeoutNanos) {
-        hasDeadline = true;
-        waitEndNanos = System.nanoTime() + timeoutNanos / 4 * 3;
-    }
-
-    /** Returns false once the call has ended, or its {@link #setTimeout timeout} ends its waits. */
-    public synchronized boolean mayWait() {
-        return !closed && (!hasDeadline || System.nanoTime() - waitEndNanos < 0);
     }
 
     /** Returns true if the size has changed at once. Otherwise {@code listener} is called later. */
@@ -379,7 +291,7 @@ public final class CallMemory {
     }
 
     private void endWait(WaitListener listener, boolean granted) {
-        eventLoop.execute(() -> {
+        slot.loop.execute(() -> {
             if (!closed) {
                 listener.onWaitEnded(granted);
             }
@@ -387,14 +299,12 @@ public final class CallMemory {
     }
 
     private synchronized void limitWait(Reservation reservation, WaitListener listener) {
-        if (!hasDeadline || closed) {
+        if (!slot.hasTimeout || closed) {
             return;
         }
         reservation.deadlineListener = listener;
         if (waitTimer == null) {
-            waitTimer =
-                    eventLoop.schedule(
-                            this::giveUp, waitEndNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+            waitTimer = slot.loop.schedule(this::giveUp, waitNanosLeft(), TimeUnit.NANOSECONDS);
         }
     }
 
@@ -404,7 +314,7 @@ public final class CallMemory {
             WaitListener listener = reservation.deadlineListener;
             reservation.deadlineListener = null;
             if (listener != null && reservation.cancelWait()) {
-                client.account().reportShortage(reservation.lane.kind);
+                client().account().reportShortage(reservation.quota.kind);
                 endWait(listener, false);
             }
         }
@@ -422,17 +332,21 @@ public final class CallMemory {
 
     /**
      * Keeps the call itself charged beyond its end, for work that cannot be cancelled and refers to
-     * it. Call it on the event loop, and close the result when that work is done.
+     * it. Call it on the event loop, and run the result when that work is done.
      */
-    public synchronized Reservation detachCall() {
-        return call != null && reservations.remove(call)
-                ? call
-                : client.newReservation(MemoryKind.CALLS);
+    public synchronized Runnable pinCall() {
+        if (call != null && call.bytes() > 0 && reservations.remove(call)) {
+            return call::close;
+        }
+        AtomicLong pinned = new AtomicLong(slot.slotBytes);
+        slot.slotBytes = 0;
+        return () -> client().account().freeSlotBytes.addAndGet(pinned.getAndSet(0));
     }
 
     /** Returns what the call holds, of all kinds. */
     public synchronized long bytes() {
-        return reservations.stream().mapToLong(Reservation::bytes).sum()
+        return slot.slotBytes
+                + reservations.stream().mapToLong(Reservation::bytes).sum()
                 + (shared == null ? 0 : shared.bytes());
     }
 
@@ -454,7 +368,7 @@ public final class CallMemory {
     public synchronized void reportContention() {
         reservations.stream()
                 .max(Comparator.comparingLong(Reservation::bytes))
-                .ifPresent(largest -> client.account().reportShortage(largest.lane.kind));
+                .ifPresent(largest -> client().account().reportShortage(largest.quota.kind));
     }
 
     /**
@@ -463,20 +377,13 @@ public final class CallMemory {
      * too.
      */
     public synchronized boolean isContended(Reservation held) {
-        return (held.equals(response) && waitsForConnection.getAsBoolean())
+        return (held.equals(response) && slot.waitsForConnection())
                 ? held.isContendedByOtherClients()
                 : held.isContended();
     }
 
-    /** Sets the test for whether the client is ready for more than its connection carries. */
-    public synchronized void setWaitsForConnection(BooleanSupplier test) {
-        waitsForConnection = test;
-    }
-
-    /** Releases everything. Only the call's transport may do so. */
-    public synchronized void close() {
+    synchronized void close() {
         closed = true;
-        endFlight();
         if (waitTimer != null) {
             waitTimer.cancel(false);
         }

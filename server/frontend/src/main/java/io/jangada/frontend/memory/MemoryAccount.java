@@ -1,68 +1,69 @@
 package io.jangada.frontend.memory;
 
 import io.jangada.frontend.memory.MemoryKind.Mode;
+import io.jangada.frontend.memory.WaitQueue.Order;
+import io.jangada.frontend.memory.WaitQueue.Waiter;
+import io.jangada.node.internal.log.LogLimiter;
 
 import org.jspecify.annotations.Nullable;
 
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * The memory whose amount a member's clients decide. Whatever allocates it holds a {@link
- * Reservation} first. Thread-safe.
+ * The memory whose amount a member's clients decide. A small call takes a {@link CallSlot}, and
+ * whatever allocates more holds a {@link Reservation} first. Thread-safe.
  *
- * <p>A kind that calls wait for has two lanes, each with half of its guarantee, so that large
- * reservations never hold up small ones. A large lane always admits one reservation, so every wait
- * ends. The size limit of that request or response bounds the overdraft.
- *
- * <p>A burst can wait, but a client that finds no room is not served at all. Beyond the common
- * share, the kinds that last therefore take a loan from the rest of the heap, and the unused
- * guarantees of the other kinds down to a floor.
+ * <p>Each kind has a guarantee and a limit, which the budget fixes. Between the two it takes from
+ * one pool. A kind that calls wait for always admits one reservation, so every wait ends. The size
+ * limit of that request or response bounds the excess.
  */
 public final class MemoryAccount {
-    /** A reservation up to this size is small. */
+    /** A reservation up to this size is small, and never waits behind a large one. */
     public static final long SMALL_BYTES_MAX = 32 << 10;
 
-    /** The last quarter of a small lane's guarantee is for clients that hold no more than this. */
+    /** The last quarter of a guarantee is for clients that hold no more than this of its kind. */
     static final long LIGHT_CLIENT_BYTES_MAX = 64 << 10;
+
+    static final Duration WARNING_INTERVAL = Duration.ofSeconds(10);
+
+    private static final int SLOT_PARTS = 3;
+
+    /** See {@link ClientMemory#shareOf}. */
+    private static final int QUIET_RESERVE_PARTS = 4;
 
     /** See {@link Reservation#tryOverdraw}. */
     private static final int OVERDRAFT_PARTS = 8;
 
-    /** Bounds the overdraft of {@link #drainsLane}. */
-    private static final int WAITING_BYTES_PER_ACTIVE_BYTE = 6;
+    /** A part of the smallest budget's account. */
+    private static final long PART_BYTES_MIN = 192 << 10;
 
-    /** The overdraft for small reservations that cannot wait; see {@link FairShare}. */
-    private static final int HEADROOM_PARTS = 4;
-
-    /** For how long a lane counts as contended after it has refused a reservation. */
-    static final long CONTENDED_NANOS = TimeUnit.SECONDS.toNanos(2);
-
-    /** The floor of a guarantee is this fraction of it. */
-    private static final int FLOOR_DIVISOR = 4;
-
-    /** A part of the smallest budget's account. No floor is below that budget's guarantee. */
-    private static final long FLOOR_PART_BYTES_MIN = 192 << 10;
+    /** What the calls in flight leave of the slots. They take it without the lock. */
+    final AtomicLong freeSlotBytes;
 
     private final long partBytes;
-    private final long commonBytes;
     private final long loanBytes;
-
-    /** What the floors leave of the account and the loan. */
-    private final long roomBytesMax;
-
-    private final ShortageLog shortages;
+    private final long poolBytes;
     private final String advice;
+    private final Consumer<String> warnings;
     private final LongSupplier nanoClock;
-    private final List<ReservationLane> lanes = new ArrayList<>();
+    private final Map<MemoryKind, LogLimiter> warningLimiters = new EnumMap<>(MemoryKind.class);
 
-    // Guarded by this.
-    private long borrowedBytes;
-    private long bytesAboveFloors;
-    private long usedHeadroomBytes;
+    /** For each kind, the quota of its small reservations and then that of its large ones. */
+    private final List<Quota> quotas = new ArrayList<>();
+
+    private final Quota quietReserve;
+
+    // Guarded by this. The first two are what the kinds hold of the pool.
+    private long lastingBytes;
+    private long transientBytes;
     private int waiterCount;
 
     /**
@@ -84,28 +85,23 @@ public final class MemoryAccount {
         this.partBytes = totalBytes / MemoryKind.PARTS;
         this.loanBytes = loanBytes;
         this.advice = advice;
+        this.warnings = warnings;
         this.nanoClock = nanoClock;
-        this.shortages = new ShortageLog(warnings, advice, nanoClock);
-        long floorPartBytes =
-                Math.max(partBytes / FLOOR_DIVISOR, Math.min(partBytes, FLOOR_PART_BYTES_MIN));
-        long nowNanos = nanoClock.getAsLong();
-        long common = totalBytes();
-        long room = totalBytes() + loanBytes;
+        this.freeSlotBytes = new AtomicLong(partBytes * SLOT_PARTS);
+        long pool = totalBytes() + loanBytes - freeSlotBytes.get();
         for (MemoryKind kind : MemoryKind.values()) {
-            long guaranteed = guaranteedBytes(kind);
-            long large = kind.mode == Mode.WAITING ? guaranteed / 2 : 0;
-            long floor =
-                    kind.mode == Mode.LASTING ? guaranteed : floorPartBytes * kind.guaranteedParts;
-            long largeFloor = kind.mode == Mode.WAITING ? floor / 2 : 0;
-            lanes.add(new ReservationLane(kind, true, large, largeFloor, nowNanos));
-            lanes.add(
-                    new ReservationLane(
-                            kind, false, guaranteed - large, floor - largeFloor, nowNanos));
-            common -= guaranteed;
-            room -= floor;
+            long large = kind.mode == Mode.WAITING ? guaranteedBytes(kind) / 2 : 0;
+            quotas.add(newQuota(kind, /* large= */ false, guaranteedBytes(kind) - large));
+            quotas.add(newQuota(kind, /* large= */ true, large));
+            warningLimiters.put(kind, new LogLimiter(1, WARNING_INTERVAL, nanoClock));
+            pool -= guaranteedBytes(kind);
         }
-        this.commonBytes = common;
-        this.roomBytesMax = room;
+        this.poolBytes = pool;
+        this.quietReserve = newQuota(MemoryKind.CALLS, /* large= */ false, quietReserveBytes());
+    }
+
+    private Quota newQuota(MemoryKind kind, boolean large, long guaranteedBytes) {
+        return new Quota(kind, quotas.size(), large, guaranteedBytes, nanoClock.getAsLong());
     }
 
     /**
@@ -125,7 +121,7 @@ public final class MemoryAccount {
     }
 
     public ClientMemory newClient() {
-        return new ClientMemory(this, lanes.size());
+        return new ClientMemory(this, quietReserve.index + 1);
     }
 
     /** How the operator gets more memory, as the last clause of an error message. */
@@ -135,7 +131,11 @@ public final class MemoryAccount {
 
     /** Logs that a client has lost a call or a connection for lack of {@code kind}. */
     public void reportShortage(MemoryKind kind) {
-        shortages.report(kind, () -> usedBytes(kind));
+        if (Objects.requireNonNull(warningLimiters.get(kind)).tryAcquire()) {
+            warnings.accept(
+                    "a client was refused or dropped for lack of memory of the kind \"%s\", which holds %d bytes; %s"
+                            .formatted(kind.label(), usedBytes(kind), advice));
+        }
     }
 
     public long totalBytes() {
@@ -147,312 +147,288 @@ public final class MemoryAccount {
         return loanBytes;
     }
 
+    /**
+     * Returns what no other kind can take. A burst can wait, but a client without room is not
+     * served at all, so above the smallest budget the kinds of a burst get a quarter of their
+     * parts.
+     */
     public long guaranteedBytes(MemoryKind kind) {
-        return partBytes * kind.guaranteedParts;
+        long ofBurst = Math.max(partBytes / 4, Math.min(partBytes, PART_BYTES_MIN));
+        return kind.guaranteedParts * (kind.mode == Mode.LASTING ? partBytes : ofBurst);
     }
 
-    /** Returns the most that {@code kind} can hold, while the others keep to their guarantees. */
+    long quietReserveBytes() {
+        return partBytes * QUIET_RESERVE_PARTS;
+    }
+
+    /** Returns the most that {@code kind} can hold. */
     public long bytesMax(MemoryKind kind) {
-        long shared = kind.mode == Mode.LASTING ? roomBytesMax : commonBytesFor(kind);
-        return guaranteedBytes(kind) + Math.min(partBytes * kind.borrowedPartsMax, shared);
+        long slots = kind == MemoryKind.CALLS ? partBytes * SLOT_PARTS + quietReserveBytes() : 0;
+        return slots + guaranteedBytes(kind) + Math.min(pooledBytesMax(kind), poolLevel(kind, 0));
     }
 
     public synchronized long usedBytes(MemoryKind kind) {
-        return lane(kind, true).usedBytes + lane(kind, false).usedBytes;
+        long slots = partBytes * SLOT_PARTS - freeSlotBytes.get() + quietReserve.usedBytes;
+        return (kind == MemoryKind.CALLS ? slots : 0)
+                + quota(kind, false).usedBytes
+                + quota(kind, true).usedBytes;
     }
 
     /** Returns what a large reservation of {@code kind} can get without an overdraft. */
     public synchronized long freeBytes(MemoryKind kind) {
-        return freeBytes(laneFor(kind, Long.MAX_VALUE));
+        return freeBytes(quotaFor(kind, Long.MAX_VALUE));
     }
 
     /** Returns what {@link #freeBytes} can become while the kinds that last keep their memory. */
     public synchronized long attainableBytes(MemoryKind kind) {
-        long lasting = 0;
-        for (ReservationLane lane : lanes) {
-            lasting += lane.kind.mode == Mode.LASTING ? lane.borrowedBytes() : 0;
-        }
-        ReservationLane own = laneFor(kind, Long.MAX_VALUE);
-        return Math.min(
-                own.guaranteedBytes
-                        + Math.clamp(
-                                commonBytesFor(kind) - lasting,
-                                0,
-                                partBytes * kind.borrowedPartsMax),
-                own.floorBytes + Math.max(0, roomBytesMax - lasting));
+        return quotaFor(kind, Long.MAX_VALUE).guaranteedBytes
+                + Math.clamp(poolLevel(kind, lastingBytes), 0, pooledBytesMax(kind));
     }
 
     /** Returns by how much all kinds together exceed the account and its loan. */
     public synchronized long overdraftBytes() {
-        return Math.max(0, -roomBytes());
+        return Math.max(0, lastingBytes + transientBytes - poolBytes);
     }
 
     /** Returns the number of reservations that wait for {@code kind}. */
     public synchronized int waiterCount(MemoryKind kind) {
-        return lane(kind, true).waiterCount() + lane(kind, false).waiterCount();
+        return quota(kind, false).waiters.size() + quota(kind, true).waiters.size();
     }
 
-    private ReservationLane lane(MemoryKind kind, boolean large) {
-        return lanes.get(ReservationLane.indexOf(kind, large));
+    @SuppressWarnings("EnumOrdinal") // The index is never stored.
+    Quota quota(MemoryKind kind, boolean large) {
+        return quotas.get(2 * kind.ordinal() + (large ? 1 : 0));
     }
 
-    ReservationLane laneFor(MemoryKind kind, long bytes) {
-        return lane(kind, kind.mode == Mode.WAITING && bytes > SMALL_BYTES_MAX);
+    private Quota quotaFor(MemoryKind kind, long bytes) {
+        return quota(kind, kind.mode == Mode.WAITING && bytes > SMALL_BYTES_MAX);
     }
 
-    private long commonBytesFor(MemoryKind kind) {
-        return commonBytes - partBytes * kind.mode.sparedParts;
+    private long pooledBytesMax(MemoryKind kind) {
+        return partBytes * kind.partsMax - guaranteedBytes(kind);
     }
 
-    private long freeBytes(ReservationLane lane) {
+    private long pooledBytes(MemoryKind kind) {
+        return quota(kind, false).pooledBytes() + quota(kind, true).pooledBytes();
+    }
+
+    /** Returns how far {@code kind} may fill the part of the pool that does not last. */
+    private long poolLevel(MemoryKind kind, long lasting) {
         return Math.min(
-                Math.max(0, lane.guaranteedBytes - lane.usedBytes)
-                        + Math.max(0, lendableBytes(lane.kind)),
-                Math.max(0, lane.floorBytes - lane.usedBytes) + Math.max(0, roomBytes()));
+                partBytes * kind.mode.poolPartsMax,
+                (poolBytes - lasting) * kind.mode.poolSixteenths / 16);
     }
 
-    /** Returns what all kinds together can still get. Negative during an overdraft. */
-    private long roomBytes() {
-        return roomBytesMax - bytesAboveFloors;
-    }
-
-    /** Negative during an overdraft. */
-    private long lendableBytes(MemoryKind kind) {
+    /** Returns what {@code kind} can still take of the pool. Negative during an overdraft. */
+    private long roomBytes(MemoryKind kind) {
         return Math.min(
-                kind.mode == Mode.LASTING ? roomBytes() : commonBytesFor(kind) - borrowedBytes,
-                partBytes * kind.borrowedPartsMax - borrowedBytes(kind));
+                pooledBytesMax(kind) - pooledBytes(kind),
+                poolLevel(kind, lastingBytes) - transientBytes);
     }
 
-    private long borrowedBytes(MemoryKind kind) {
-        return lane(kind, true).borrowedBytes() + lane(kind, false).borrowedBytes();
+    private long freeBytes(Quota quota) {
+        return Math.max(0, quota.guaranteedBytes - quota.usedBytes)
+                + Math.max(0, roomBytes(quota.kind));
     }
 
-    private boolean fits(Reservation reservation, ReservationLane lane, long bytes) {
-        long held = reservation.bytesIn(lane);
-        long kept = bytesKeptForOthers(reservation, lane, bytes);
-        boolean alone = lane.activeBytes() == (reservation.waiter == null ? held : 0);
-        return bytes - held <= freeBytes(lane) - kept
-                || (alone && lane.kind.mode == Mode.WAITING)
-                || (held > 0 && drainsLane(lane, bytes));
+    private boolean fits(Reservation reservation, Quota quota, long bytes) {
+        long held = reservation.bytesIn(quota);
+        long activeBytes = quota.usedBytes - quota.waiters.heldBytes();
+        boolean alone = activeBytes == (reservation.waiter == null ? held : 0);
+        return bytes - held <= freeBytes(quota) - bytesKeptForOthers(reservation, quota, bytes)
+                || (alone && quota.kind.mode == Mode.WAITING);
     }
 
-    /**
-     * Begun responses that wait to grow can fill their lane. One at a time, each at the speed of
-     * its client, they would take very long, so several may overdraw it.
-     */
-    private static boolean drainsLane(ReservationLane lane, long bytes) {
-        long heldByWaiters = lane.usedBytes - lane.activeBytes();
-        return lane.kind == MemoryKind.RESPONSES
-                && lane.activeBytes() + bytes <= heldByWaiters / WAITING_BYTES_PER_ACTIVE_BYTE;
+    private boolean fits(Waiter waiter) {
+        return fits(waiter.reservation(), waiter.quota(), waiter.bytes());
     }
 
     /** A large upload leaves room for a smaller one, because it takes seconds to detect a stall. */
-    private long bytesKeptForOthers(Reservation reservation, ReservationLane lane, long bytes) {
-        if (lane.large) {
-            return lane.kind == MemoryKind.UPLOADS && bytes / 4 > SMALL_BYTES_MAX ? bytes / 4 : 0;
+    private static long bytesKeptForOthers(Reservation reservation, Quota quota, long bytes) {
+        if (quota.large) {
+            long passing = bytes / WaitQueue.PASSING_DIVISOR;
+            return quota.kind == MemoryKind.UPLOADS && passing > SMALL_BYTES_MAX ? passing : 0;
         }
-        long guaranteed = Math.min(lane.guaranteedBytes, lane.usedBytes + freeBytes(lane));
-        return isLight(reservation, lane, bytes) ? 0 : guaranteed / 4;
+        return isLight(reservation, quota, bytes) ? 0 : quota.guaranteedBytes / 4;
     }
 
-    private static boolean isLight(Reservation reservation, ReservationLane lane, long bytes) {
-        long others = reservation.client.usedBytes[lane.index] - reservation.bytesIn(lane);
-        return !lane.large && others + bytes <= LIGHT_CLIENT_BYTES_MAX;
+    private static boolean isLight(Reservation reservation, Quota quota, long bytes) {
+        long others = reservation.client.usedBytes[quota.index] - reservation.bytesIn(quota);
+        return others + bytes <= LIGHT_CLIENT_BYTES_MAX;
     }
 
-    boolean resize(Reservation reservation, long bytes, @Nullable Runnable onGranted) {
+    /**
+     * @param onGranted null if the reservation does not wait
+     */
+    boolean resize(
+            Reservation reservation, MemoryKind kind, long bytes, @Nullable Runnable onGranted) {
         boolean resized;
         List<Runnable> granted;
         synchronized (this) {
             if (reservation.closed) {
                 return true;
             }
-            endWait(reservation, /* served= */ false);
-            ReservationLane lane = laneFor(reservation.lane.kind, bytes);
-            boolean hasTurn = lane.waiterCount() == 0 || isLight(reservation, lane, bytes);
-            resized = bytes <= reservation.bytes || (hasTurn && fits(reservation, lane, bytes));
+            endWait(reservation);
+            Quota quota = quotaFor(kind, bytes);
+            boolean shrinks = bytes <= reservation.bytesIn(quotaFor(kind, reservation.bytes));
+            boolean isNext =
+                    quota.waiters.size() == 0
+                            || (!quota.large && isLight(reservation, quota, bytes));
+            resized = shrinks || (isNext && fits(reservation, quota, bytes));
             if (resized) {
-                move(reservation, bytes);
+                move(reservation, quota, bytes);
             } else if (onGranted == null) {
-                lane.onDenied(reservation.client, nanoClock.getAsLong() + CONTENDED_NANOS);
+                quota.onDenied(reservation.client, nanoClock.getAsLong());
             } else {
-                reservation.waiter =
-                        lane.enqueue(reservation, bytes, onGranted, nanoClock.getAsLong());
+                reservation.waiter = quota.waiters.add(quota, reservation, bytes, onGranted);
                 waiterCount++;
             }
             granted = serveWaiters();
         }
-        runAll(granted);
+        granted.forEach(Runnable::run);
         return resized;
     }
 
+    /** Half of the overdraft is for clients that hold little else. */
     boolean overdraw(Reservation reservation, long bytes) {
         List<Runnable> granted;
         synchronized (this) {
-            if (reservation.closed) {
-                return true;
-            }
-            ReservationLane lane = laneFor(reservation.lane.kind, bytes);
-            if (bytes > reservation.bytes
-                    && !fits(reservation, lane, bytes)
-                    && !fitsOverdraft(reservation, lane, bytes)) {
-                lane.onDenied(reservation.client, nanoClock.getAsLong() + CONTENDED_NANOS);
+            MemoryKind kind = reservation.quota.kind;
+            Quota quota = quotaFor(kind, bytes);
+            long allowed = partBytes * OVERDRAFT_PARTS / (isLight(reservation, quota, 0) ? 1 : 2);
+            long overdrawn = Math.clamp(-roomBytes(kind), 0, pooledBytes(kind));
+            if (!reservation.closed
+                    && bytes > reservation.bytes
+                    && !fits(reservation, quota, bytes)
+                    && bytes - reservation.bytesIn(quota)
+                            > freeBytes(quota) + allowed - overdrawn) {
+                quota.onDenied(reservation.client, nanoClock.getAsLong());
                 return false;
             }
-            endWait(reservation, /* served= */ false);
-            move(reservation, bytes);
-            granted = serveWaiters();
+            granted = set(reservation, quota, bytes);
         }
-        runAll(granted);
+        granted.forEach(Runnable::run);
         return true;
     }
 
-    /** Half of the overdraft is for clients that hold little else. */
-    private boolean fitsOverdraft(Reservation reservation, ReservationLane lane, long bytes) {
-        long held = reservation.bytesIn(lane);
-        boolean light = reservation.client.usedBytes[lane.index] - held <= LIGHT_CLIENT_BYTES_MAX;
-        long aboveFloor =
-                lane(lane.kind, true).bytesAboveFloor() + lane(lane.kind, false).bytesAboveFloor();
-        long overdrawn =
-                Math.max(
-                        Math.clamp(-lendableBytes(lane.kind), 0, borrowedBytes(lane.kind)),
-                        Math.clamp(-roomBytes(), 0, aboveFloor));
-        return bytes - held
-                <= freeBytes(lane) + partBytes * OVERDRAFT_PARTS / (light ? 1 : 2) - overdrawn;
-    }
-
-    long headroomBytes() {
-        return partBytes * HEADROOM_PARTS;
-    }
-
-    /** Grows a reservation whose kind is full, if the headroom's use stays within {@code level}. */
-    synchronized boolean tryGrowIntoHeadroom(Reservation reservation, long bytes, long level) {
-        if (reservation.closed) {
-            return true;
+    /** Moves a small reservation to the quiet reserve, if that stays within {@code level}. */
+    boolean resizeInQuietReserve(Reservation reservation, long bytes, long level) {
+        // Large backlogs get only part of the reserve, so that the rest still admits calls.
+        long limit =
+                bytes > SMALL_BYTES_MAX / 4 ? Math.min(level, quietReserveBytes() / 8 * 5) : level;
+        List<Runnable> granted;
+        synchronized (this) {
+            long growth = bytes - reservation.bytesIn(quietReserve);
+            if (bytes > SMALL_BYTES_MAX
+                    || (growth > 0 && quietReserve.usedBytes + growth > limit)) {
+                return false;
+            }
+            granted = set(reservation, quietReserve, bytes);
         }
-        long growth = bytes - reservation.bytes;
-        // Large backlogs get only part of the headroom, so that the rest still admits calls.
-        long limit = bytes > SMALL_BYTES_MAX / 4 ? Math.min(level, headroomBytes() / 8 * 5) : level;
-        if (bytes > SMALL_BYTES_MAX || usedHeadroomBytes + growth > limit) {
-            return false;
-        }
-        move(reservation, bytes);
-        reservation.headroomBytes += (int) growth;
-        usedHeadroomBytes += growth;
+        granted.forEach(Runnable::run);
         return true;
     }
 
     void force(Reservation reservation, long bytes, boolean close) {
         List<Runnable> granted;
         synchronized (this) {
-            if (reservation.closed) {
-                return;
-            }
-            reservation.closed = close;
-            endWait(reservation, /* served= */ false);
-            if (bytes == 0 && reservation.lane.large) {
-                reservation.lane.onReleased(reservation, nanoClock.getAsLong());
-            }
-            move(reservation, bytes);
-            granted = serveWaiters();
+            granted = set(reservation, quotaFor(reservation.quota.kind, bytes), bytes);
+            reservation.closed |= close;
         }
-        runAll(granted);
+        granted.forEach(Runnable::run);
     }
 
     void expedite(Reservation reservation) {
         List<Runnable> granted;
         synchronized (this) {
-            ReservationLane.Waiter waiter = reservation.waiter;
+            Waiter waiter = reservation.waiter;
             if (waiter != null) {
-                reservation.waiter = waiter.lane().expedite(waiter);
+                waiter.quota().waiters.expedite(waiter);
             }
             granted = serveWaiters();
         }
-        runAll(granted);
+        granted.forEach(Runnable::run);
     }
 
     boolean cancelWait(Reservation reservation) {
         List<Runnable> granted;
         synchronized (this) {
-            ReservationLane.Waiter waiter = reservation.waiter;
+            Waiter waiter = reservation.waiter;
             if (waiter == null) {
                 return false;
             }
-            waiter.lane().onDenied(reservation.client, nanoClock.getAsLong() + CONTENDED_NANOS);
-            endWait(reservation, /* served= */ false);
+            waiter.quota().onDenied(reservation.client, nanoClock.getAsLong());
+            endWait(reservation);
             granted = serveWaiters();
         }
-        runAll(granted);
+        granted.forEach(Runnable::run);
         return true;
     }
 
     /**
-     * A lane that borrows holds memory that any other lane could use.
+     * A quota that takes from the pool holds memory that any other could use.
      *
-     * @param ignored a client whose needs in the reservation's own lane do not count
+     * @param ignored a client whose needs in the reservation's own quota do not count
      */
     synchronized boolean isContended(Reservation reservation, @Nullable ClientMemory ignored) {
-        ReservationLane own = reservation.lane;
+        Quota own = reservation.quota;
         long nowNanos = nanoClock.getAsLong();
-        return own.borrowedBytes() > 0
-                ? lanes.stream()
-                        .anyMatch(lane ->
-                                lane.lacksMemory(lane.equals(own) ? ignored : null, nowNanos))
-                : own.lacksMemory(ignored, nowNanos);
+        return own.lacksMemory(ignored, nowNanos)
+                || (own.pooledBytes() > 0
+                        && quotas.stream()
+                                .anyMatch(each ->
+                                        !each.equals(own) && each.lacksMemory(null, nowNanos)));
     }
 
     synchronized boolean hasUrgentWaiterBehind(Reservation holder) {
-        return holder.bytes > 0 && holder.lane.hasUrgentWaiter();
+        return holder.bytes > 0 && holder.quota.waiters.hasUrgentWaiter();
     }
 
-    /** The holder releases its memory next, which serves the waiters in the new order. */
-    synchronized void onStalled(Reservation holder) {
-        if (holder.bytes > 0) {
-            holder.lane.onHolderStalled();
-        }
-    }
-
-    private void endWait(Reservation reservation, boolean served) {
-        ReservationLane.Waiter waiter = reservation.waiter;
+    private void endWait(Reservation reservation) {
+        Waiter waiter = reservation.waiter;
         if (waiter != null) {
-            waiter.lane().dequeue(waiter, served);
+            waiter.quota().waiters.remove(waiter);
             reservation.waiter = null;
             waiterCount--;
         }
     }
 
-    private void move(Reservation reservation, long bytes) {
-        move(reservation, bytes, /* lifoTurn= */ false);
+    /** Returns the callbacks of the waiters that the change serves. Run them without the lock. */
+    private List<Runnable> set(Reservation reservation, Quota quota, long bytes) {
+        if (reservation.closed) {
+            return List.of();
+        }
+        endWait(reservation);
+        move(reservation, quota, bytes);
+        return serveWaiters();
     }
 
-    private void move(Reservation reservation, long bytes, boolean lifoTurn) {
-        int returned = Math.clamp(reservation.bytes - bytes, 0, reservation.headroomBytes);
-        reservation.headroomBytes -= returned;
-        usedHeadroomBytes -= returned;
-        add(reservation, -reservation.bytes);
-        reservation.grantedInLifoTurn = lifoTurn;
-        reservation.lane = laneFor(reservation.lane.kind, bytes);
-        reservation.bytes = bytes;
-        if (reservation.lane.large) {
-            reservation.resizedNanos = nanoClock.getAsLong();
+    private void move(Reservation reservation, Quota quota, long bytes) {
+        long nowNanos = nanoClock.getAsLong();
+        if (bytes == 0 && reservation.bytes > 0) {
+            reservation.quota.waiters.onReleased(reservation, nowNanos);
         }
+        add(reservation, -reservation.bytes);
+        if (bytes == 0 || !quota.equals(reservation.quota)) {
+            reservation.servedBy = null;
+        }
+        reservation.quota = quota;
+        reservation.bytes = bytes;
+        reservation.resizedNanos = nowNanos;
         add(reservation, bytes);
     }
 
     private void add(Reservation reservation, long bytes) {
-        ReservationLane lane = reservation.lane;
-        borrowedBytes -= lane.borrowedBytes();
-        bytesAboveFloors -= lane.bytesAboveFloor();
-        lane.usedBytes += reservation.client.add(lane, bytes);
-        bytesAboveFloors += lane.bytesAboveFloor();
-        lane.lifoBytes += reservation.grantedInLifoTurn ? bytes : 0;
-        borrowedBytes += lane.borrowedBytes();
-    }
-
-    /** Without an iterator, because each call of a client gets here twice. */
-    private static void runAll(List<Runnable> granted) {
-        for (int i = 0; i < granted.size(); i++) {
-            granted.get(i).run();
+        Quota quota = reservation.quota;
+        long pooledBefore = quota.pooledBytes();
+        quota.usedBytes += reservation.client.add(quota, bytes);
+        if (quota.kind.mode == Mode.LASTING) {
+            lastingBytes += quota.pooledBytes() - pooledBefore;
+        } else {
+            transientBytes += quota.pooledBytes() - pooledBefore;
+        }
+        if (reservation.servedBy != null) {
+            reservation.servedBy.heldBytes += bytes;
         }
     }
 
@@ -461,28 +437,29 @@ public final class MemoryAccount {
             return List.of();
         }
         List<Runnable> granted = new ArrayList<>();
-        for (ReservationLane.Waiter next = nextThatFits(); next != null; next = nextThatFits()) {
-            boolean lifoTurn = next.lane().isLifoTurn();
-            endWait(next.reservation(), /* served= */ true);
-            move(next.reservation(), next.bytes(), lifoTurn);
+        for (Order order = nextThatFits(); order != null; order = nextThatFits()) {
+            Waiter next = order.waiters.getFirst();
+            endWait(next.reservation());
+            move(next.reservation(), next.quota(), next.bytes());
+            next.quota().waiters.onServed(order, next.reservation());
             granted.add(next.onGranted());
         }
         return granted;
     }
 
     /**
-     * Of the waiters that fit, prefers the one whose lane has borrowed least. A long queue would
-     * otherwise take back all that its lane frees. Among equals it prefers the later kinds, whose
-     * calls release the earlier ones.
+     * Prefers the quota that holds least of the pool, because a long queue would otherwise take
+     * back all that its kind frees. Among equals it prefers the later kinds, whose calls release
+     * the earlier ones.
      */
-    private ReservationLane.@Nullable Waiter nextThatFits() {
-        ReservationLane.Waiter best = null;
-        for (ReservationLane lane : lanes) {
-            ReservationLane.Waiter next = lane.next();
-            if (next != null
-                    && (best == null || lane.borrowedBytes() <= best.lane().borrowedBytes())
-                    && fits(next.reservation(), lane, next.bytes())) {
-                best = next;
+    private @Nullable Order nextThatFits() {
+        Order best = null;
+        long leastBytes = Long.MAX_VALUE;
+        for (Quota quota : quotas) {
+            Order order = quota.pooledBytes() <= leastBytes ? quota.waiters.next(this::fits) : null;
+            if (order != null) {
+                best = order;
+                leastBytes = quota.pooledBytes();
             }
         }
         return best;

@@ -3,70 +3,74 @@ package io.jangada.frontend.memory;
 import java.util.Locale;
 
 /**
- * What the bytes in a {@link MemoryAccount} are for. Each kind has a guaranteed share, and beyond
- * it may borrow from the common share, which is what the guarantees leave. The kinds that last may
- * go further: see {@link MemoryAccount}.
+ * What the bytes in a {@link MemoryAccount} are for. Each kind has a fixed limit, and a small
+ * guarantee that no other kind can take.
  *
  * <p>A call that holds one kind waits only for a later one, so calls cannot wait for each other in
  * a cycle.
  */
 public enum MemoryKind {
     /** Replicated state on the heap, such as leases. */
-    STATE(4, 84, Mode.LASTING),
+    STATE(4, 88, Mode.LASTING),
     CONNECTIONS(4, Integer.MAX_VALUE, Mode.LASTING),
 
     /** Calls that stay open, such as watches and locks, and their watchers. */
     STREAMS(8, Integer.MAX_VALUE, Mode.LASTING),
 
     /** Lease renewals and health checks that find no other room. */
-    RESERVE(2, 0, Mode.LASTING),
+    RESERVE(2, 2, Mode.LASTING),
 
     /** Calls in flight, each with room for a short request and response. */
-    CALLS(4, 72, Mode.TRANSIENT),
+    CALLS(1, 69, Mode.TRANSIENT),
 
     /** What a waiting request has sent before flow control stopped it. */
-    BACKLOG(4, 24, Mode.TRANSIENT),
+    BACKLOG(4, 28, Mode.TRANSIENT),
 
     /** Requests that are arriving. */
-    UPLOADS(6, 24, Mode.WAITING),
+    UPLOADS(6, 30, Mode.WAITING),
 
     /** Parsed requests, with the copies that executing them makes. */
-    REQUESTS(8, 48, Mode.WAITING),
+    REQUESTS(8, 56, Mode.WAITING),
 
     /** Watch events that their clients have not read. */
-    EVENTS(4, 48, Mode.WAITING),
+    EVENTS(4, 52, Mode.WAITING),
 
     /** Responses that their clients have not read. */
-    RESPONSES(12, 72, Mode.WAITING);
+    RESPONSES(12, 70, Mode.WAITING);
 
-    /** Shares are counted in this many parts of the account. */
+    /** Guarantees and limits are counted in this many parts of the account. */
     static final int PARTS = 128;
 
+    /** How long a kind is held, and so how far it may fill the pool. */
     enum Mode {
         /** Held for as long as the client likes, so a wait for it might never end. */
-        LASTING(0),
+        LASTING(Integer.MAX_VALUE, 16),
 
         /** Soon released, but needed in order to wait, so a lack of it means a full queue. */
-        TRANSIENT(4),
+        TRANSIENT(94, 15),
 
         /** Soon released, so a call waits for it. */
-        WAITING(14);
+        WAITING(80, 13);
 
-        /** What a burst leaves of the common share for the modes above, which cannot wait. */
-        final int sparedParts;
+        /** Calls make garbage, so they never fill the whole pool. */
+        final int poolPartsMax;
 
-        Mode(int sparedParts) {
-            this.sparedParts = sparedParts;
+        /** Of what the lasting kinds leave. The rest is for the modes above, which cannot wait. */
+        final int poolSixteenths;
+
+        Mode(int poolPartsMax, int poolSixteenths) {
+            this.poolPartsMax = poolPartsMax;
+            this.poolSixteenths = poolSixteenths;
         }
     }
 
     final int guaranteedParts;
-    final int borrowedPartsMax;
+    final int partsMax;
     final Mode mode;
 
-    MemoryKind(int guaranteedParts, int borrowedPartsMax, Mode mode) {
+    MemoryKind(int guaranteedParts, int partsMax, Mode mode) {
         this.guaranteedParts = guaranteedParts;
-        this.borrowedPartsMax = borrowedPartsMax;
+        this.partsMax = partsMax;
         this.mode = mode;
     }
 

@@ -11,15 +11,14 @@ public final class Reservation implements AutoCloseable {
     final ClientMemory client;
 
     // Guarded by the account's lock.
-    ReservationLane lane;
+    Quota quota;
     volatile long bytes;
-    ReservationLane.@Nullable Waiter waiter;
+    WaitQueue.@Nullable Waiter waiter;
     boolean closed;
-    int headroomBytes;
-    boolean grantedInLifoTurn;
-
-    /** When it last got its size, if that is large. */
     long resizedNanos;
+
+    /** The order that has granted the bytes, if they were waited for. */
+    WaitQueue.@Nullable Order servedBy;
 
     /** Whether its call can wait only briefly. Set before the first change of size. */
     boolean urgent;
@@ -27,22 +26,27 @@ public final class Reservation implements AutoCloseable {
     /** Called when the call's deadline ends a wait. Guarded by the owning call's lock. */
     CallMemory.@Nullable WaitListener deadlineListener;
 
-    Reservation(ClientMemory client, ReservationLane lane) {
+    Reservation(ClientMemory client, Quota quota) {
         this.client = client;
-        this.lane = lane;
+        this.quota = quota;
     }
 
     public long bytes() {
         return bytes;
     }
 
-    long bytesIn(ReservationLane other) {
-        return lane.index == other.index ? bytes : 0;
+    long bytesIn(Quota other) {
+        return quota.equals(other) ? bytes : 0;
     }
 
     /** Returns false, and keeps the size, if there is no room. Shrinking always succeeds. */
     public boolean tryResize(long newBytes) {
-        return client.account().resize(this, newBytes, null);
+        return client.account().resize(this, quota.kind, newBytes, null);
+    }
+
+    /** Like {@link #tryResize}, but also changes the kind. */
+    boolean tryResizeAs(MemoryKind kind, long newBytes) {
+        return client.account().resize(this, kind, newBytes, null);
     }
 
     /**
@@ -52,7 +56,7 @@ public final class Reservation implements AutoCloseable {
      *     to another thread, and take no lock
      */
     public boolean resizeOrWait(long newBytes, Runnable onGranted) {
-        return client.account().resize(this, newBytes, onGranted);
+        return client.account().resize(this, quota.kind, newBytes, onGranted);
     }
 
     /** Returns false if the reservation does not wait, for instance because it was just granted. */
@@ -68,12 +72,12 @@ public final class Reservation implements AutoCloseable {
     public boolean tryOverdraw(long newBytes) {
         boolean resized = client.account().overdraw(this, newBytes);
         if (!resized) {
-            client.account().reportShortage(lane.kind);
+            client.account().reportShortage(quota.kind);
         }
         return resized;
     }
 
-    /** Moves a wait, if any, to the front of its queue. It is for owners that release soon. */
+    /** Lets a wait, if any, pass most of its queue. It is for owners that release soon. */
     public void expedite() {
         client.account().expedite(this);
     }
@@ -93,7 +97,7 @@ public final class Reservation implements AutoCloseable {
         return bytes > 0 && client.account().isContended(this, null);
     }
 
-    /** Like {@link #isContended}, but leaves out its client's other needs in the same lane. */
+    /** Like {@link #isContended}, but leaves out its client's other needs in the same quota. */
     boolean isContendedByOtherClients() {
         return bytes > 0 && client.account().isContended(this, client);
     }

@@ -3,6 +3,7 @@ package io.jangada.frontend.admission;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.frontend.memory.CallMemory;
+import io.jangada.frontend.memory.CallSlot;
 import io.jangada.frontend.memory.ClientMemory;
 import io.jangada.frontend.memory.MemoryAccount;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -51,8 +52,8 @@ final class ProposalQueueTest {
     }
 
     private CallMemory newCall(ClientMemory client) {
-        CallMemory call = new CallMemory(client, loop.eventLoop(), 0, () -> false);
-        assertThat(call.tryAdmit()).isTrue();
+        CallMemory call = new CallSlot(client, loop.eventLoop()).memory();
+        assertThat(call.slot().tryTakeSlot(0)).isTrue();
         return call;
     }
 
@@ -119,7 +120,7 @@ final class ProposalQueueTest {
         assertThat(write(lastOfCalls(1))).containsExactly(BUSY);
 
         CallMemory first = lastOfCalls(1);
-        first.close();
+        first.slot().releaseSlot();
         List<String> second = write(newCall(first.client()));
         poll();
         room = ProposalQueue.WAITERS_MAX;
@@ -130,7 +131,7 @@ final class ProposalQueueTest {
     @Test
     void waitIsLimited() {
         CallMemory hurried = lastOfCalls(1);
-        hurried.setTimeout(0);
+        hurried.slot().setTimeout(0);
         List<String> withTimeout = write(hurried);
         List<String> withoutTimeout = write(lastOfCalls(1));
         poll();
@@ -146,7 +147,7 @@ final class ProposalQueueTest {
     void cancelledCallIsNeverProposed() {
         CallMemory call = lastOfCalls(1);
         List<String> outcomes = write(call);
-        call.close();
+        call.slot().releaseSlot();
         room = 1;
         poll();
         assertThat(outcomes).containsExactly(BUSY);

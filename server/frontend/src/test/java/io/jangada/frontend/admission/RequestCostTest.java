@@ -7,7 +7,7 @@ import com.google.protobuf.Descriptors.Descriptor;
 
 import io.jangada.api.etcdserverpb.TxnRequest;
 import io.jangada.api.etcdserverpb.WatchCreateRequest;
-import io.jangada.frontend.memory.CallMemory;
+import io.jangada.frontend.memory.CallSlot;
 import io.jangada.frontend.memory.MemoryAccount;
 import io.jangada.frontend.memory.MemoryBudget;
 import io.jangada.frontend.memory.MemoryKind;
@@ -50,9 +50,7 @@ final class RequestCostTest {
     }
 
     private static long affordable(MemoryAccount account, long textBytes) {
-        var call =
-                new CallMemory(
-                        account.newClient(), new EmbeddedChannel().eventLoop(), 0, () -> false);
+        var call = new CallSlot(account.newClient(), new EmbeddedChannel().eventLoop()).memory();
         long elements = RequestCost.elementsMax(account.totalBytes());
         assertThat(call.reserveUpload(textBytes, _ -> {})).isTrue();
         assertThat(call.reserveRequest(RequestCost.of(textBytes, elements), _ -> {})).isTrue();

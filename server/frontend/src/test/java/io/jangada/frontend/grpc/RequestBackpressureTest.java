@@ -18,6 +18,7 @@ import io.jangada.api.etcdserverpb.TxnResponse;
 import io.jangada.frontend.admission.AdmissionController;
 import io.jangada.frontend.admission.RequestCost;
 import io.jangada.frontend.http.HttpServer;
+import io.jangada.frontend.memory.CallSlot;
 import io.jangada.frontend.memory.MemoryAccount;
 import io.jangada.frontend.memory.MemoryKind;
 import io.jangada.frontend.memory.Reservation;
@@ -131,6 +132,8 @@ final class RequestBackpressureTest {
     @EnumSource(names = {"BACKLOG", "CALLS"})
     void fullQueueRefusesOnlyTheCall(MemoryKind queue) throws Exception {
         assertThat(sizeOf(put(1))).isOne(); // A connected channel keeps the order of calls.
+        Await.until(() -> account.usedBytes(MemoryKind.CALLS) == 0);
+        List<CallSlot> slots = TestHttpServer.takeAllSlots(account);
         try (var _ = holdAll(MemoryKind.UPLOADS);
                 var _ = holdAll(queue)) {
             for (int i = 0; i < 4; i++) {
@@ -139,6 +142,7 @@ final class RequestBackpressureTest {
             assertThatThrownBy(() -> sizeOf(put(LARGE)))
                     .hasMessageEndingWith("RESOURCE_EXHAUSTED: etcdserver: too many requests");
         }
+        slots.forEach(CallSlot::releaseSlot);
         assertThat(sizeOf(put(LARGE))).isEqualTo(LARGE);
     }
 

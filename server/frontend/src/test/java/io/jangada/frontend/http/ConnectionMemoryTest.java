@@ -15,6 +15,7 @@ import io.jangada.frontend.http.codec.ConnectionLimits;
 import io.jangada.frontend.memory.MemoryAccount;
 import io.jangada.frontend.memory.MemoryKind;
 import io.jangada.frontend.memory.Reservation;
+import io.jangada.testing.frontend.TestHttpServer;
 import io.jangada.tls.internal.Authority;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http2.Http2Error;
@@ -144,6 +145,7 @@ final class ConnectionMemoryTest {
     void refusedCallDoesNotWaitForAWindow() {
         TestConnection client =
                 connect(PREFACE + frame(Http2FrameTypes.SETTINGS, 0, 0, "\0\4" + int32(0)));
+        TestHttpServer.takeAllSlots(account);
         var _ = fill(MemoryKind.CALLS);
         client.send(call(1) + call(3) + call(5) + call(7) + call(9));
         assertThat(client.received()).endsWith(reset(9, Http2Error.REFUSED_STREAM));

@@ -6,9 +6,9 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.jangada.frontend.http.RequestBody.Failure;
 import io.jangada.frontend.memory.CallMemory;
+import io.jangada.frontend.memory.CallSlot;
 import io.jangada.frontend.memory.MemoryAccount;
 import io.jangada.frontend.memory.MemoryKind;
-import io.jangada.testing.frontend.TestHttpServer;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -27,8 +27,9 @@ import java.util.concurrent.TimeUnit;
 final class StalledRequestTest implements RequestBody.Listener {
     private static final int LENGTH = 1 << 20;
 
-    private final MemoryAccount account = TestHttpServer.newAccount();
     private final EmbeddedChannel client = new EmbeddedChannel();
+    private final MemoryAccount account =
+            new MemoryAccount(100 << 20, "", client.eventLoop().ticker()::nanoTime);
     private final List<HttpExchange> exchanges = new ArrayList<>();
     private final List<Failure> failures = new ArrayList<>();
 
@@ -117,9 +118,8 @@ final class StalledRequestTest implements RequestBody.Listener {
     private CallMemory newWaitingCall(Duration timeout) {
         // Its own event loop never runs, so the wait does not time out.
         CallMemory call =
-                new CallMemory(
-                        account.newClient(), new EmbeddedChannel().eventLoop(), 0, () -> false);
-        call.setTimeout(timeout.toNanos());
+                new CallSlot(account.newClient(), new EmbeddedChannel().eventLoop()).memory();
+        call.slot().setTimeout(timeout.toNanos());
         assertThat(call.reserveUpload(account.totalBytes(), _ -> {})).isFalse();
         return call;
     }
@@ -140,7 +140,7 @@ final class StalledRequestTest implements RequestBody.Listener {
     @Test
     void clientKeepsItsFullTimeWhileNoWaitingCallHasAShortTimeout() {
         var _ = newWaitingCall(Duration.ofHours(1));
-        newWaitingCall(Duration.ofSeconds(5)).close();
+        newWaitingCall(Duration.ofSeconds(5)).slot().releaseSlot();
         sendFor(Transfer.STEP_SECONDS_MAX, 0);
         assertThat(failures).isEmpty();
     }

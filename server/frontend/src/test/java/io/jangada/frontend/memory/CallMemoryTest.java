@@ -15,7 +15,12 @@ final class CallMemoryTest {
     private final EmbeddedChannel loop = new EmbeddedChannel();
 
     private CallMemory newCall(boolean vital) {
-        return new CallMemory(account.newClient(), loop.eventLoop(), 0, () -> vital);
+        return new CallSlot(account.newClient(), loop.eventLoop()) {
+            @Override
+            protected boolean isVital() {
+                return vital;
+            }
+        }.memory();
     }
 
     private void fill(MemoryKind kind) {
@@ -29,15 +34,32 @@ final class CallMemoryTest {
     }
 
     @Test
+    void shortCallsTakeOnlySlotsUntilNoneIsLeft() {
+        List<CallSlot> calls = new ArrayList<>();
+        do {
+            calls.add(new CallSlot(account.newClient(), loop.eventLoop()));
+            assertThat(calls.getLast().tryTakeSlot(0)).isTrue();
+        } while (!calls.getLast().hasMemory());
+
+        assertThat(calls).hasSize(769);
+        assertThat(account.usedBytes(MemoryKind.CALLS)).isEqualTo(769 * CallMemory.CALL_BYTES);
+        calls.forEach(CallSlot::releaseSlot);
+        assertThat(account.usedBytes(MemoryKind.CALLS)).isZero();
+        assertThat(calls.getFirst().memory().reserveRequest(1 << 20, _ -> {})).isTrue();
+        assertThat(account.usedBytes(MemoryKind.REQUESTS)).as("after the call's end").isZero();
+    }
+
+    @Test
     void onlyAVitalCallIsAdmittedWhenAllIsTaken() {
         fill(MemoryKind.STREAMS);
         fill(MemoryKind.CALLS);
-        for (long used = 0; used < account.headroomBytes() / 2; used += CallMemory.CALL_BYTES) {
-            assertThat(newCall(false).tryAdmit()).isTrue();
+        account.freeSlotBytes.set(0);
+        for (long used = 0; used < account.quietReserveBytes() / 2; used += CallMemory.CALL_BYTES) {
+            assertThat(newCall(false).slot().tryTakeSlot(0)).isTrue();
         }
-        assertThat(newCall(false).tryAdmit()).isFalse();
+        assertThat(newCall(false).slot().tryTakeSlot(0)).isFalse();
         CallMemory renewal = newCall(true);
-        assertThat(renewal.tryAdmit()).isTrue();
+        assertThat(renewal.slot().tryTakeSlot(0)).isTrue();
         assertThat(renewal.tryStayOpen(100)).isTrue();
         assertThat(account.usedBytes(MemoryKind.RESERVE)).isEqualTo(CallMemory.CALL_BYTES + 100);
     }
@@ -46,13 +68,13 @@ final class CallMemoryTest {
     void openCallHoldsNothingThatOthersWaitForAndSurvivesAFullQueue() {
         fill(MemoryKind.BACKLOG);
         CallMemory lock = newCall(false);
-        assertThat(lock.tryAdmit()).isTrue();
+        assertThat(lock.slot().tryTakeSlot(0)).isTrue();
         assertThat(lock.reserveRequest(1 << 20, _ -> {})).isTrue();
         assertThat(lock.tryReserveBacklog(60_000)).isFalse();
         assertThat(lock.tryStayOpen(1 << 20)).isTrue();
         assertThat(lock.tryReserveBacklog(60_000)).isTrue();
         assertThat(account.usedBytes(MemoryKind.STREAMS)).isEqualTo(lock.bytes());
-        lock.close();
+        lock.slot().releaseSlot();
         assertThat(account.usedBytes(MemoryKind.STREAMS)).isZero();
     }
 
@@ -67,13 +89,14 @@ final class CallMemoryTest {
     }
 
     @Test
-    void detachedCallStaysChargedAfterItsEnd() {
+    void pinnedCallStaysChargedAfterItsEnd() {
         CallMemory call = newCall(false);
-        assertThat(call.tryAdmit()).isTrue();
-        try (Reservation _ = call.detachCall()) {
-            call.close();
-            assertThat(account.usedBytes(MemoryKind.CALLS)).isEqualTo(CallMemory.CALL_BYTES);
-        }
+        assertThat(call.slot().tryTakeSlot(0)).isTrue();
+        Runnable unpin = call.pinCall();
+        call.slot().releaseSlot();
+        assertThat(account.usedBytes(MemoryKind.CALLS)).isEqualTo(CallMemory.CALL_BYTES);
+        unpin.run();
+        unpin.run();
         assertThat(account.usedBytes(MemoryKind.CALLS)).isZero();
     }
 
@@ -82,7 +105,7 @@ final class CallMemoryTest {
         fill(MemoryKind.UPLOADS);
         List<Boolean> outcomes = new ArrayList<>();
         CallMemory limited = newCall(false);
-        limited.setTimeout(TimeUnit.HOURS.toNanos(100));
+        limited.slot().setTimeout(TimeUnit.HOURS.toNanos(100));
         assertThat(limited.reserveUpload(1 << 20, outcomes::add)).isFalse();
         assertThat(newCall(false).reserveUpload(1 << 20, outcomes::add)).isFalse();
         advanceHours(74);

@@ -19,23 +19,24 @@ final class FairShareTest {
 
     @BeforeEach
     void fill() {
+        account.freeSlotBytes.set(0);
         for (MemoryKind kind : List.of(MemoryKind.CALLS, MemoryKind.BACKLOG)) {
             account.newClient().newReservation(kind).forceResize(account.freeBytes(kind));
         }
     }
 
     private CallMemory newCall(ClientMemory owner) {
-        return new CallMemory(owner, loop.eventLoop(), 0, () -> false);
+        return new CallSlot(owner, loop.eventLoop()).memory();
     }
 
     private List<CallMemory> admitUntilRefused(Supplier<ClientMemory> clients) {
         List<CallMemory> admitted = new ArrayList<>();
         CallMemory next = newCall(clients.get());
-        while (next.tryAdmit()) {
+        while (next.slot().tryTakeSlot(0)) {
             admitted.add(next);
             next = newCall(clients.get());
         }
-        next.close();
+        next.slot().releaseSlot();
         return admitted;
     }
 
@@ -43,7 +44,7 @@ final class FairShareTest {
     void admitsAFewCallsOfAConnectionBesideItsOpenStreams() {
         for (int round = 0; round < 2; round++) {
             assertThat(admitUntilRefused(() -> client))
-                    .hasSize(FairShare.CALLS_MAX)
+                    .hasSize(ClientMemory.QUIET_CALLS_MAX)
                     .allMatch(call -> call.tryStayOpen(0));
         }
     }
@@ -52,35 +53,37 @@ final class FairShareTest {
     void newConnectionsTakeHalfOfTheHeadroomAndReturnIt() {
         for (int round = 0; round < 2; round++) {
             List<CallMemory> flood = admitUntilRefused(account::newClient);
-            assertThat(flood.size() * CallMemory.CALL_BYTES).isEqualTo(account.headroomBytes() / 2);
-            flood.forEach(CallMemory::close);
+            assertThat(flood.size() * CallMemory.CALL_BYTES)
+                    .isEqualTo(account.quietReserveBytes() / 2);
+            flood.forEach(call -> call.slot().releaseSlot());
         }
     }
 
     @Test
     void backlogsOfEstablishedConnectionsLeaveRoomForACall() {
-        admitUntilRefused(() -> client).forEach(CallMemory::close);
+        admitUntilRefused(() -> client).forEach(call -> call.slot().releaseSlot());
         // These calls with their backlogs are as large as the headroom.
-        for (long used = 0; used < account.headroomBytes(); used += MemoryAccount.SMALL_BYTES_MAX) {
+        for (long used = 0;
+                used < account.quietReserveBytes();
+                used += MemoryAccount.SMALL_BYTES_MAX) {
             ClientMemory other = account.newClient();
-            other.share.beginCall();
-            other.share.endCall(/* admitted= */ true);
+            other.established = true;
             CallMemory upload = newCall(other);
-            assertThat(upload.tryAdmit()).isTrue();
+            assertThat(upload.slot().tryTakeSlot(0)).isTrue();
             boolean _ =
                     upload.tryReserveBacklog(MemoryAccount.SMALL_BYTES_MAX - CallMemory.CALL_BYTES);
         }
 
-        assertThat(newCall(client).tryAdmit()).isTrue();
+        assertThat(newCall(client).slot().tryTakeSlot(0)).isTrue();
     }
 
     @Test
     void establishedConnectionGetsASmallCallDuringAFloodOfNewOnes() {
-        admitUntilRefused(() -> client).forEach(CallMemory::close);
+        admitUntilRefused(() -> client).forEach(call -> call.slot().releaseSlot());
         var _ = admitUntilRefused(account::newClient);
 
         CallMemory call = newCall(client);
-        assertThat(call.tryAdmit()).isTrue();
+        assertThat(call.slot().tryTakeSlot(0)).isTrue();
         assertThat(call.tryReserveBacklog(MemoryAccount.SMALL_BYTES_MAX)).isTrue();
         assertThat(call.tryReserveBacklog(MemoryAccount.SMALL_BYTES_MAX + 1)).isFalse();
     }

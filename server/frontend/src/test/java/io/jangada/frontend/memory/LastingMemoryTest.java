@@ -28,12 +28,12 @@ final class LastingMemoryTest {
     }
 
     private CallMemory newCall() {
-        return new CallMemory(
-                account.newClient(), new EmbeddedChannel().eventLoop(), 0, () -> false);
+        return new CallSlot(account.newClient(), new EmbeddedChannel().eventLoop()).memory();
     }
 
     @Test
     void clientsTakeTheLoanAndLeaveAQuarterOfTheOtherGuarantees() {
+        account.freeSlotBytes.set(0);
         Reservation streams = fill(MemoryKind.STREAMS);
         assertThat(streams.bytes()).isEqualTo(account.bytesMax(MemoryKind.STREAMS));
         assertThat(account.attainableBytes(MemoryKind.RESPONSES))
@@ -91,8 +91,8 @@ final class LastingMemoryTest {
     @Test
     void compactedCallPaysForItsInputWhileItHoldsIt() {
         CallMemory call = newCall();
-        call.setCompactable(() -> 1000);
-        assertThat(call.tryAdmit() && call.tryStayOpen(0)).isTrue();
+        call.slot().setCompactable(() -> 1000);
+        assertThat(call.slot().tryTakeSlot(0) && call.tryStayOpen(0)).isTrue();
         long idle = call.bytes();
         assertThat(idle).isEqualTo(1000 + CallMemory.OPEN_INCLUDED_BYTES);
         assertThat(call.reserveUpload(600, _ -> {}) && call.tryReserveBacklog(700)).isTrue();
@@ -111,7 +111,7 @@ final class LastingMemoryTest {
             assertThat(newCall().tryStayOpen(0)).isFalse();
             assertThat(new StateMemory(account).tryGrow(StateMemory.Use.LEASES, 10 * MIB)).isNull();
         }
-        nowNanos += ShortageLog.INTERVAL_NANOS;
+        nowNanos += MemoryAccount.WARNING_INTERVAL.toNanos();
         assertThat(newCall().tryStayOpen(0)).isFalse();
         assertThat(warnings)
                 .allMatch(line -> line.endsWith("; raise the flag"))

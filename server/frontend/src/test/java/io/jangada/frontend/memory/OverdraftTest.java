@@ -35,9 +35,12 @@ final class OverdraftTest {
     @Test
     void onlyLastingKindsLowerWhatIsAttainable() {
         long all = account.freeBytes(RESPONSES);
-        empty(RESPONSES).forceResize(30 * MIB);
+        Reservation responses = empty(RESPONSES);
+        responses.forceResize(30 * MIB);
         assertThat(account.attainableBytes(RESPONSES)).isEqualTo(all);
-        empty(MemoryKind.STATE).forceResize(account.guaranteedBytes(MemoryKind.STATE) + 10 * MIB);
-        assertThat(account.attainableBytes(RESPONSES)).isEqualTo(all - 10 * MIB);
+        empty(MemoryKind.STATE).forceResize(50 * MIB);
+        long attainable = account.attainableBytes(RESPONSES);
+        responses.close();
+        assertThat(attainable).isLessThan(all).isEqualTo(account.freeBytes(RESPONSES));
     }
 }

@@ -14,7 +14,8 @@ import java.util.stream.IntStream;
 final class QueueAfterStallTest {
     private static final long MIB = 1 << 20;
 
-    private final MemoryAccount account = new MemoryAccount(128 * MIB, "", () -> 0);
+    private long nowNanos;
+    private final MemoryAccount account = new MemoryAccount(128 * MIB, "", () -> nowNanos);
     private final List<Integer> granted = new ArrayList<>();
 
     private List<Reservation> startUploads(int count, long bytes) {
@@ -32,8 +33,8 @@ final class QueueAfterStallTest {
     }
 
     private void stallHolders(List<Reservation> uploads) {
+        nowNanos += 3_000_000_000L;
         for (Reservation holder : holders(uploads)) {
-            account.onStalled(holder);
             holder.close();
         }
     }

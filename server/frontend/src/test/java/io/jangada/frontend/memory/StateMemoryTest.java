@@ -51,11 +51,11 @@ final class StateMemoryTest {
     @Test
     void pendingProposalKeepsItsRequestChargedAfterTheCall() {
         try (var eventLoop = Executors.newSingleThreadScheduledExecutor()) {
-            CallMemory call = new CallMemory(account.newClient(), eventLoop, 0, () -> false);
+            CallMemory call = new CallSlot(account.newClient(), eventLoop).memory();
             assertThat(call.reserveRequest(1 << 20, _ -> {})).isTrue();
             Runnable unpin = call.pinRequest();
             call.releaseRequest(); // as a transport does when its client cancels
-            call.close();
+            call.slot().releaseSlot();
             assertThat(account.usedBytes(MemoryKind.REQUESTS)).isEqualTo(1 << 20);
             unpin.run();
             assertThat(account.usedBytes(MemoryKind.REQUESTS)).isZero();

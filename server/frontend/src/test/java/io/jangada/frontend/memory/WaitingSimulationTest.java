@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Simulates a minute of clients that wait for one lane, of which most stall. Each test has a load
- * under which prompt clients starve without one of the rules of {@link ReservationLane}.
+ * under which prompt clients starve without one of the rules of {@link WaitQueue}.
  */
 final class WaitingSimulationTest {
     private static final long KIB = 1 << 10;
@@ -73,21 +73,13 @@ final class WaitingSimulationTest {
                     () -> {
                         waitingSinceMillis.remove(since);
                         longestWaitMillis = Math.max(longestWaitMillis, nowMillis - since);
-                        schedule(nowMillis + holdMillis, () -> finish(reservation));
+                        schedule(nowMillis + holdMillis, reservation::close);
                     };
             if (reservation.resizeOrWait(bytes, onGranted)) {
                 onGranted.run();
             } else if (expedited) {
                 reservation.expedite();
             }
-        }
-
-        /** As in a member, only uploads tell the account that they have stalled. */
-        private void finish(Reservation reservation) {
-            if (kind == MemoryKind.UPLOADS && holdMillis == STALL_MILLIS) {
-                account.onStalled(reservation);
-            }
-            reservation.close();
         }
     }
 
@@ -113,14 +105,14 @@ final class WaitingSimulationTest {
     }
 
     @Test
-    void fairQueueingLetsSmallerCallsPassAFlood() {
+    void smallerCallsPassAFlood() {
         stalled(MemoryKind.UPLOADS).startAt(0, 100).startEvery(50, 1);
         Calls smaller = new Calls(MemoryKind.UPLOADS, 100 * KIB, PROMPT_MILLIS).startEvery(500, 1);
         assertThat(longestWaitMillis(smaller)).isLessThanOrEqualTo(2 * STALL_MILLIS);
     }
 
     @Test
-    void lifoTurnsLetNewUploadsPassStalledOnesThatWait() {
+    void newUploadsPassStalledOnesThatWait() {
         stalled(MemoryKind.UPLOADS).startAt(0, 500);
         Calls bursts =
                 new Calls(MemoryKind.UPLOADS, 1536 * KIB, PROMPT_MILLIS).startEvery(10_000, 40);
@@ -128,7 +120,7 @@ final class WaitingSimulationTest {
     }
 
     @Test
-    void bonusTurnsServeAReaderWithManyCalls() {
+    void promptReaderWithManyCallsIsServed() {
         stalled(MemoryKind.RESPONSES).startAt(0, 500).startEvery(50, 1);
         Calls reader = new Calls(MemoryKind.RESPONSES, 512 * KIB, PROMPT_MILLIS).startAt(5000, 40);
         reader.connection = account.newClient();
@@ -136,7 +128,7 @@ final class WaitingSimulationTest {
     }
 
     @Test
-    void agingServesALargeCallAmongSmallerNewcomers() {
+    void largeCallIsServedAmongSmallerNewcomers() {
         stalled(MemoryKind.RESPONSES).startAt(0, 100).startEvery(20, 1);
         Calls large = new Calls(MemoryKind.RESPONSES, 4096 * KIB, PROMPT_MILLIS).startAt(1000, 1);
         assertThat(longestWaitMillis(large)).isLessThanOrEqualTo(6 * STALL_MILLIS);

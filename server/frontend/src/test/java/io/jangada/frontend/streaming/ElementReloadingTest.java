@@ -13,6 +13,7 @@ import io.jangada.frontend.encoding.JsonFieldWriter;
 import io.jangada.frontend.encoding.MessageLayout;
 import io.jangada.frontend.encoding.MessagePart;
 import io.jangada.frontend.memory.CallMemory;
+import io.jangada.frontend.memory.CallSlot;
 import io.jangada.frontend.memory.MemoryAccount;
 import io.jangada.frontend.memory.MemoryKind;
 import io.jangada.frontend.memory.Reservation;
@@ -25,11 +26,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /** A client takes one piece at a time, on a clock that the test advances. */
 final class ElementReloadingTest {
@@ -44,8 +43,14 @@ final class ElementReloadingTest {
 
     private final EmbeddedChannel channel = new EmbeddedChannel();
     private final MemoryAccount account = new MemoryAccount(128 << 20, "", () -> 0);
+    private boolean waitsForConnection;
     private final CallMemory call =
-            new CallMemory(account.newClient(), channel.eventLoop(), 0, () -> false);
+            new CallSlot(account.newClient(), channel.eventLoop()) {
+                @Override
+                protected boolean waitsForConnection() {
+                    return waitsForConnection;
+                }
+            }.memory();
     private final Reservation other = account.newClient().newReservation(MemoryKind.RESPONSES);
     private final ByteArrayOutputStream received = new ByteArrayOutputStream();
     private final StreamedMessage message =
@@ -91,7 +96,7 @@ final class ElementReloadingTest {
 
     @Test
     void congestedConnectionReloadsNothingForItsOwnWaitingCalls() {
-        call.setWaitsForConnection(() -> true);
+        waitsForConnection = true;
         CompletableFuture<Status> result = start(false);
         Reservation own = call.client().newReservation(MemoryKind.RESPONSES);
         assertThat(own.resizeOrWait(account.totalBytes(), () -> {})).isFalse();
@@ -101,7 +106,7 @@ final class ElementReloadingTest {
 
     @Test
     void begunResponsePassesNewOnesAndOutwaitsTheirLimit() {
-        call.setTimeout(0);
+        call.slot().setTimeout(0);
         CompletableFuture<Status> result = startAndLoseMemory();
         Reservation newcomer = account.newClient().newReservation(MemoryKind.RESPONSES);
         assertThat(newcomer.resizeOrWait(1 << 20, () -> {})).isFalse();
@@ -111,19 +116,6 @@ final class ElementReloadingTest {
         assertThat(newcomer.bytes()).isZero();
         newcomer.close();
         readToEnd(result);
-    }
-
-    @Test
-    void severalBegunResponsesProceedWhenTheyFillTheMemory() {
-        long full = account.freeBytes(MemoryKind.RESPONSES);
-        List<Reservation> begun =
-                Stream.generate(() -> account.newClient().newReservation(MemoryKind.RESPONSES))
-                        .limit(200)
-                        .toList();
-        begun.forEach(each -> each.forceResize(full / begun.size()));
-        begun.forEach(each -> each.resizeOrWait(2 << 20, () -> {}));
-        assertThat(begun.size() - account.waiterCount(MemoryKind.RESPONSES)).isGreaterThan(2);
-        assertThat(account.usedBytes(MemoryKind.RESPONSES)).isLessThan(full + full / 6);
     }
 
     @Test

@@ -10,6 +10,7 @@ import io.jangada.frontend.encoding.FieldWriter;
 import io.jangada.frontend.encoding.MessageLayout;
 import io.jangada.frontend.encoding.MessagePart;
 import io.jangada.frontend.memory.CallMemory;
+import io.jangada.frontend.memory.CallSlot;
 import io.jangada.frontend.memory.MemoryAccount;
 import io.jangada.frontend.memory.MemoryKind;
 import io.jangada.frontend.memory.Reservation;
@@ -49,8 +50,7 @@ final class PieceWriterTest {
     private final EmbeddedChannel channel = new EmbeddedChannel();
     private final UnpooledByteBufAllocator allocator = new UnpooledByteBufAllocator(true);
     private final MemoryAccount account = new MemoryAccount(128 << 20, "", () -> 0);
-    private final CallMemory call =
-            new CallMemory(account.newClient(), channel.eventLoop(), 0, () -> false);
+    private final CallMemory call = new CallSlot(account.newClient(), channel.eventLoop()).memory();
     private final Reservation other = account.newClient().newReservation(MemoryKind.RESPONSES);
     private final Queue<Runnable> tasks = new ArrayDeque<>();
     private final Queue<Write> unsent = new ArrayDeque<>();

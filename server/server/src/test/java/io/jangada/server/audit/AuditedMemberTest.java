@@ -32,6 +32,7 @@ import io.jangada.server.support.RawCalls;
 import io.jangada.server.support.RawHttp2Client;
 import io.jangada.server.support.TestMember;
 import io.jangada.testing.Await;
+import io.jangada.testing.frontend.TestHttpServer;
 import io.jangada.testing.tls.TestCertificates;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.DefaultHttp2HeadersFrame;
@@ -339,6 +340,7 @@ final class AuditedMemberTest {
         try (TestMember member = start();
                 RawHttp2Client raw = new RawHttp2Client(member.address());
                 Reservation all = member.memory().newClient().newReservation(MemoryKind.CALLS)) {
+            TestHttpServer.takeAllSlots(member.memory());
             all.forceResize(member.memory().freeBytes(MemoryKind.CALLS));
             // The first calls of a connection get the headroom, and keep it because they have no
             // body.

@@ -23,11 +23,13 @@ import io.jangada.api.v3electionpb.CampaignRequest;
 import io.jangada.api.v3electionpb.ElectionGrpc;
 import io.jangada.api.v3electionpb.LeaderRequest;
 import io.jangada.api.v3electionpb.LeaderResponse;
+import io.jangada.frontend.memory.CallSlot;
 import io.jangada.frontend.memory.MemoryAccount;
 import io.jangada.frontend.memory.MemoryKind;
 import io.jangada.frontend.memory.Reservation;
 import io.jangada.server.support.TestMember;
 import io.jangada.testing.Await;
+import io.jangada.testing.frontend.TestHttpServer;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -133,6 +135,7 @@ public final class OpenCallsTest {
     @Test
     void leasesAreRenewedWhenOnlyTheReserveIsLeft() throws Exception {
         var request = LeaseKeepAliveRequest.newBuilder().setID(grant()).build();
+        List<CallSlot> slots = TestHttpServer.takeAllSlots(memory);
         fill(
                 MemoryKind.STREAMS,
                 MemoryKind.CALLS,
@@ -153,6 +156,7 @@ public final class OpenCallsTest {
         Await.until(
                 "the renewals have returned the reserve",
                 () -> memory.usedBytes(MemoryKind.RESERVE) <= streamBytes);
+        slots.forEach(CallSlot::releaseSlot);
     }
 
     @Test

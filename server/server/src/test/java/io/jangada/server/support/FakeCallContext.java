@@ -3,6 +3,7 @@ package io.jangada.server.support;
 import io.jangada.frontend.call.CallContext;
 import io.jangada.frontend.http.EventLoops;
 import io.jangada.frontend.memory.CallMemory;
+import io.jangada.frontend.memory.CallSlot;
 import io.jangada.testing.frontend.TestHttpServer;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.Http2Headers;
@@ -43,8 +44,7 @@ public final class FakeCallContext extends CallContext {
     public synchronized CallMemory memory() {
         if (callMemory == null) {
             callMemory =
-                    new CallMemory(
-                            TestHttpServer.newAccount().newClient(), eventLoop(), 0, () -> false);
+                    new CallSlot(TestHttpServer.newAccount().newClient(), eventLoop()).memory();
         }
         return callMemory;
     }

@@ -13,13 +13,16 @@ import io.jangada.frontend.http.HttpServer;
 import io.jangada.frontend.http.RefusalListener;
 import io.jangada.frontend.http.RequestTarget;
 import io.jangada.frontend.http.RouteHandler;
+import io.jangada.frontend.memory.CallSlot;
 import io.jangada.frontend.memory.MemoryAccount;
+import io.netty.util.concurrent.GlobalEventExecutor;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
@@ -48,6 +51,16 @@ public final class TestHttpServer {
     /** Returns an account of the default budget's size. */
     public static MemoryAccount newAccount() {
         return new MemoryAccount(100 << 20, "raise the budget", System::nanoTime);
+    }
+
+    /** Takes all slots of {@code account}, so that each further call needs a reservation. */
+    public static List<CallSlot> takeAllSlots(MemoryAccount account) {
+        List<CallSlot> slots = new ArrayList<>();
+        do {
+            slots.add(new CallSlot(account.newClient(), GlobalEventExecutor.INSTANCE));
+        } while (slots.getLast().tryTakeSlot(0) && !slots.getLast().hasMemory());
+        slots.removeLast().releaseSlot();
+        return slots;
     }
 
     public static HttpServer start(

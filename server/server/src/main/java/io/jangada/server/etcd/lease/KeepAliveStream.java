@@ -91,7 +91,7 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
     private final Reservation reserve;
 
     /** Set when the call has ended, since its unanswered renewals still refer to it. */
-    private @Nullable Reservation callMemory;
+    private @Nullable Runnable unpinCall;
 
     /** When the leader last gave a result for this stream. */
     private long answeredNanos = System.nanoTime();
@@ -117,7 +117,7 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
         this.out.disableAutoRequest();
         this.out.setOnReadyHandler(this::resumeReading);
         call.whenEnded(() -> {
-            callMemory = call.memory().detachCall();
+            unpinCall = call.memory().pinCall();
             end();
         });
         resumeReading();
@@ -301,8 +301,8 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
 
     private void releaseAnswered() {
         shrinkMemory(unanswered);
-        if (unanswered == 0 && callMemory != null) {
-            callMemory.close();
+        if (unanswered == 0 && unpinCall != null) {
+            unpinCall.run();
         }
     }
 

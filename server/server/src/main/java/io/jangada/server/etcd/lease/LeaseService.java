@@ -14,7 +14,6 @@ import io.jangada.api.etcdserverpb.LeaseTimeToLiveRequest;
 import io.jangada.api.etcdserverpb.LeaseTimeToLiveResponse;
 import io.jangada.database.internal.timer.LeaseExpirer;
 import io.jangada.frontend.call.CallContext;
-import io.jangada.frontend.memory.Reservation;
 import io.jangada.kv.Lease;
 import io.jangada.kv.LeaseGrant;
 import io.jangada.kv.LeaseRevoke;
@@ -93,13 +92,13 @@ public record LeaseService(RequestExecutor executor, LeaseRenewalBatcher renewal
             executor.afterRead(out, () -> respondWithTimeToLive(call, request, 0, out));
             return;
         }
-        Reservation callMemory = call.memory().detachCall();
+        Runnable unpinCall = call.memory().pinCall();
         CompletableFuture<Long> remaining = new CompletableFuture<>();
         renewals.submit(
                 new PendingQuery(/* renew= */ false, request.getID()) {
                     @Override
                     void onResult(long seconds) {
-                        call.whenEnded(callMemory::close);
+                        call.whenEnded(unpinCall);
                         remaining.complete(seconds);
                     }
                 });

@@ -13,6 +13,7 @@ import io.jangada.api.etcdserverpb.WatchResponse;
 import io.jangada.frontend.call.CallContext;
 import io.jangada.frontend.call.ResponseStream;
 import io.jangada.frontend.memory.CallMemory;
+import io.jangada.frontend.memory.CallSlot;
 import io.jangada.frontend.memory.MemoryAccount;
 import io.jangada.frontend.memory.MemoryKind;
 import io.jangada.frontend.memory.Reservation;
@@ -444,7 +445,7 @@ final class WatchSenderTest {
         @Override
         public synchronized CallMemory memory() {
             if (callMemory == null) {
-                callMemory = new CallMemory(memory.newClient(), eventLoop(), 0, () -> false);
+                callMemory = new CallSlot(memory.newClient(), eventLoop()).memory();
             }
             return callMemory;
         }

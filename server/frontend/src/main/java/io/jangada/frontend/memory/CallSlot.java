@@ -1,0 +1,182 @@
+package io.jangada.frontend.memory;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.concurrent.ScheduledExecutorService;
+
+/**
+ * The admission of one call. The object that carries the call extends this class, so a call with a
+ * short request and response takes no lock and allocates nothing. Only a call that needs more has a
+ * {@link #memory}. Owned by the call's event loop, unless a method says otherwise.
+ */
+public class CallSlot {
+    /** Up to this request size, the fixed cost of a call outweighs the cost of its bytes. */
+    public static final int SMALL_REQUEST_BYTES = 384;
+
+    /** A transport that can make a call smaller when it stays open. */
+    public interface Compactable {
+        /** Drops what only the start of the call needs, and returns the heap of the rest. */
+        long compact();
+    }
+
+    final ClientMemory client;
+    final ScheduledExecutorService loop;
+
+    /** The heap of the call with its headers. */
+    int callBytes = (int) CallMemory.CALL_BYTES;
+
+    /** What the call holds of the account's slots. */
+    int slotBytes;
+
+    @Nullable Compactable transport;
+    @Nullable CallCounter counter;
+    boolean countedInReserve;
+    private int excessRequestBytes;
+
+    // Set before another thread sees the call.
+    boolean hasTimeout;
+    long waitEndNanos;
+
+    private boolean admitted;
+    private volatile boolean inFlight;
+    private volatile boolean released;
+    private volatile @Nullable CallMemory memory;
+
+    public CallSlot(ClientMemory client, ScheduledExecutorService eventLoop) {
+        this.client = client;
+        this.loop = eventLoop;
+    }
+
+    /** Returns whether the call may use {@link MemoryKind#RESERVE}. */
+    protected boolean isVital() {
+        return false;
+    }
+
+    /** Returns whether the client is ready for more than its connection carries. */
+    protected boolean waitsForConnection() {
+        return false;
+    }
+
+    /**
+     * Admits the call, which gets a reservation if all slots are taken. Returns false if too many
+     * calls are in flight. {@link #releaseSlot} must follow either way.
+     *
+     * @param headerBytes the heap of the request's headers
+     */
+    public final boolean tryTakeSlot(long headerBytes) {
+        callBytes += (int) headerBytes;
+        slotBytes = callBytes;
+        inFlight = true;
+        client.callsInFlight.incrementAndGet();
+        admitted = client.account().freeSlotBytes.addAndGet(-slotBytes) >= 0 || tryReserveInstead();
+        return admitted;
+    }
+
+    private boolean tryReserveInstead() {
+        client.account().freeSlotBytes.addAndGet(slotBytes);
+        slotBytes = 0;
+        return memory().tryReserveCall();
+    }
+
+    /** Releases all that the call holds, unless it is pinned. Idempotent. */
+    public final void releaseSlot() {
+        released = true;
+        endFlight();
+        CallMemory reserved = memory;
+        if (reserved != null) {
+            reserved.close();
+        }
+    }
+
+    /** The call has ended, or stays open and has a reservation for that. */
+    final void endFlight() {
+        stopCounting();
+        if (inFlight) {
+            inFlight = false;
+            client.established |= admitted;
+            client.callsInFlight.decrementAndGet();
+            client.account().freeSlotBytes.addAndGet(slotBytes);
+            slotBytes = 0;
+        }
+    }
+
+    /**
+     * Counts the length of the request for the call's {@link CallCounter}. The account paces large
+     * requests, so they are no reason to shed other calls.
+     */
+    public final void countRequest(int bytes) {
+        int growth = bytes - SMALL_REQUEST_BYTES - excessRequestBytes;
+        if (bytes > MemoryAccount.SMALL_BYTES_MAX) {
+            stopCounting();
+        } else if (counter != null && growth > 0) {
+            counter.excessBytes.addAndGet(growth);
+            excessRequestBytes += growth;
+        }
+    }
+
+    /** Takes the call out of its {@link CallCounter}, so that a slow client blocks no others. */
+    public final void stopCounting() {
+        if (counter == null) {
+            return;
+        }
+        counter.calls.decrementAndGet();
+        if (excessRequestBytes > 0) {
+            counter.excessBytes.addAndGet(-excessRequestBytes);
+        }
+        if (countedInReserve) {
+            counter.callsInReserve.decrementAndGet();
+        }
+        counter = null;
+    }
+
+    /**
+     * Returns the level up to which this call may fill the reserve of a limit that is reached. It
+     * is 0 if its connection has many calls in flight, or if the call stays open or has ended.
+     * Thread-safe.
+     */
+    public final long shareOf(long reserve) {
+        return inFlight ? client.shareOf(reserve) : 0;
+    }
+
+    /**
+     * Ends all waits when three quarters of the call's timeout have passed. Under lasting overload,
+     * every call would otherwise get its turn just too late to finish.
+     */
+    public final void setTimeout(long timeoutNanos) {
+        hasTimeout = true;
+        waitEndNanos = System.nanoTime() + timeoutNanos / 4 * 3;
+    }
+
+    /** Returns false once the call has ended, or its timeout ends its waits. Thread-safe. */
+    public final boolean mayWait() {
+        return !released && (!hasTimeout || System.nanoTime() - waitEndNanos < 0);
+    }
+
+    /** Sets the transport that {@link CallMemory#tryStayOpen} compacts. */
+    public final void setCompactable(Compactable compactable) {
+        transport = compactable;
+    }
+
+    /** Returns false if the call holds nothing but its slot. Thread-safe. */
+    public final boolean hasMemory() {
+        return memory != null;
+    }
+
+    /** Returns the owner of what the call holds beyond its slot. Thread-safe. */
+    public final CallMemory memory() {
+        CallMemory existing = memory;
+        return existing != null ? existing : createMemory();
+    }
+
+    private synchronized CallMemory createMemory() {
+        CallMemory created = memory;
+        if (created == null) {
+            created = new CallMemory(this);
+            memory = created;
+            if (released) {
+                created.close(); // releaseSlot may have missed it.
+            }
+        }
+        return created;
+    }
+}
