@@ -92,8 +92,9 @@ public interface DurableStateMachine<R> extends StateMachine<R> {
     }
 
     /**
-     * Whether an idle member must call {@link #maintain} twice a second. While this is false, the
-     * apply thread sleeps, and the Raft thread asks again at least at each heartbeat. A quiet group
+     * Whether the member must call {@link #maintain} between any two batches, and twice a second
+     * while it is idle. While this is false, it calls that within a second of a batch. The apply
+     * thread then sleeps, and the Raft thread asks again at least at each heartbeat. A quiet group
      * of a {@code RaftHost} has none, and asks at its next request. It must also be true when
      * {@link #damage} or the {@link #patcher} has something new to report.
      *
@@ -126,7 +127,8 @@ public interface DurableStateMachine<R> extends StateMachine<R> {
 
     /**
      * Returns the means to repair {@link #damage} without a snapshot, or null if this member
-     * neither takes nor supplies patches now. The apply thread calls this in each turn.
+     * neither takes nor supplies patches now. The apply thread calls this after each {@link
+     * #maintain}.
      */
     default @Nullable Patcher patcher() {
         return null;

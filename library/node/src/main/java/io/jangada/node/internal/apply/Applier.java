@@ -7,6 +7,7 @@ import io.jangada.node.StateMachine;
 import io.jangada.node.internal.apply.ApplyQueue.EntryBatch;
 import io.jangada.node.internal.apply.ApplyQueue.Rebase;
 import io.jangada.node.internal.apply.ApplyQueue.Restore;
+import io.jangada.node.internal.apply.ApplyQueue.Work;
 import io.jangada.node.internal.apply.ApplyStatus.Activity;
 import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.internal.queue.PendingProposals;
@@ -32,8 +33,8 @@ import java.util.function.LongUnaryOperator;
  * it takes snapshots, and it restores a snapshot when one replaces log entries.
  *
  * <p>This class decides when these happen, and {@link BatchApplier}, {@link ReadCompleter}, {@link
- * CaptureScheduler} and {@link StateRestorer} do them. The constructor chooses a {@link
- * MachineAdapter} and a {@link SnapshotCapture} for the kind of state machine.
+ * CaptureScheduler} and {@link StateRestorer} do them. All but entries are rare, so a turn calls
+ * for the rest only what has asked for it.
  *
  * <p>The driver fills the work queue and bounds its size in bytes. A turn, and with it a batch,
  * ends at a time limit, so that a backlog does not hold back the results of entries that are
@@ -51,6 +52,7 @@ public final class Applier<R> implements Agent {
     private final ApplyStatus status;
     private final BatchApplier<R> batches;
     private final StateRestorer restores;
+    private final SnapshotCapture capture;
     private final CaptureScheduler captures;
     private final ReadCompleter reads;
     private final DriverInbox inbox;
@@ -64,7 +66,13 @@ public final class Applier<R> implements Agent {
     /** The last turn left nothing that waits for time to pass. */
     private volatile boolean asleep;
 
-    private long turnStartNanos;
+    /** Whether the next turn maintains the state machine, even if that does not ask for it. */
+    private volatile boolean maintenanceRequested = true;
+
+    /** Whether a batch has followed the last maintenance, which is then due within a poll. */
+    private boolean maintenanceOwed;
+
+    private long maintainedNanos;
 
     /**
      * The last turn ran out of time. Its work is finished before the state machine's maintenance,
@@ -76,7 +84,7 @@ public final class Applier<R> implements Agent {
     private final PatchMailbox patches;
 
     public Applier(
-            StateMachine<R> machine,
+            MachineAdapter<R> adapter,
             PendingProposals<R> proposals,
             PendingReads reads,
             ServerId self,
@@ -87,36 +95,24 @@ public final class Applier<R> implements Agent {
             Clock clock,
             long turnNanosMax,
             Runnable wake) {
-        this.machine = machine;
+        this.adapter = adapter;
+        this.machine = adapter.machine();
         this.own = state;
-        SnapshotCapture capture;
-        if (machine instanceof DurableMachineAdapter<R> durable) {
-            this.adapter = durable;
-            capture = new Checkpointer(durable, snapshotGuard, inbox, wake, own);
-        } else {
-            this.adapter = new MachineAdapter.InMemory<>(machine);
-            capture = new FullSnapshotCapture(machine, own, snapshotGuard, inbox);
-        }
+        this.capture =
+                adapter.durable() == null
+                        ? new FullSnapshotCapture(machine, own, snapshotGuard, inbox)
+                        : new Checkpointer(adapter, snapshotGuard, inbox, wake, own);
         this.status = new ApplyStatus(adapter.calls());
         this.entries =
                 new EntryApplier<>(adapter, own, proposals, self, boot, this::requestSnapshot);
         this.damage = new MachineDamage(adapter);
-        this.patches = new PatchMailbox(adapter, inbox, wake);
+        this.patches = new PatchMailbox(adapter, inbox, this::wake);
         this.captures = new CaptureScheduler(capture, snapshotGuard, status);
         this.digests = new StateDigests(machine, own.timers(), snapshotGuard);
         this.batches =
                 new BatchApplier<>(
-                        adapter,
-                        own,
-                        entries,
-                        proposals,
-                        queue,
-                        status,
-                        damage,
-                        captures,
-                        digests,
-                        inbox,
-                        this::isTurnOver);
+                        adapter, own, entries, proposals, queue, status, damage, captures, digests,
+                        inbox, clock);
         this.restores =
                 new StateRestorer(adapter, own, entries, capture, queue, status, damage, inbox);
         this.reads = new ReadCompleter(reads, adapter, status, restores, damage, wake);
@@ -134,7 +130,7 @@ public final class Applier<R> implements Agent {
 
     /** Queues committed payloads, the first of which has index {@code first}. Driver thread. */
     public void apply(long first, List<Payload> payloads, LongUnaryOperator termAt) {
-        queue.addEntries(EntryBatch.copyingTerms(first, payloads, termAt));
+        queue.addEntries(first, payloads, termAt);
         wake.run();
     }
 
@@ -156,7 +152,8 @@ public final class Applier<R> implements Agent {
 
     /** See {@link DurableStateMachine#isDiskFull}. Any thread. */
     public boolean isDiskFull() {
-        return adapter.isDiskFull();
+        DurableStateMachine<R> durable = adapter.durable();
+        return durable != null && durable.isDiskFull();
     }
 
     /** See {@link StateMachine#spaceEffect}. Any thread. */
@@ -165,7 +162,7 @@ public final class Applier<R> implements Agent {
     }
 
     public SnapshotCapture capture() {
-        return captures.capture();
+        return capture;
     }
 
     public EntryApplier<R> entries() {
@@ -191,7 +188,9 @@ public final class Applier<R> implements Agent {
         return patches;
     }
 
+    /** Requests a turn that includes the state machine's maintenance. Any thread. */
     public void wake() {
+        maintenanceRequested = true;
         wake.run();
     }
 
@@ -256,8 +255,9 @@ public final class Applier<R> implements Agent {
 
     @Override
     public long patience(long usualNanos) {
-        boolean untimed = asleep && !adapter.needsMaintenance();
-        return captures.capture().patience(untimed ? usualNanos : Math.min(usualNanos, POLL_NANOS));
+        boolean untimed = asleep && !maintenanceOwed && !adapter.needsMaintenance();
+        long nanos = untimed ? usualNanos : Math.min(usualNanos, POLL_NANOS);
+        return capture.isPending() ? capture.patience(nanos) : nanos;
     }
 
     /** Wakes a sleeping apply thread if the state machine has found work meanwhile. Any thread. */
@@ -287,38 +287,14 @@ public final class Applier<R> implements Agent {
             if (!cutShort) {
                 queue.admit();
             }
-            reads.admit();
+            if (reads.isAnyWaiting()) {
+                reads.admit();
+            }
         }
-        boolean worked = cutShort; // the incoming work needs another turn
+        boolean resumes = cutShort; // the incoming work needs another turn
         cutShort = false;
-        turnStartNanos = clock.now();
         try {
-            if (restores.isImporting()) {
-                backups.serve(status.lastApplied(), true);
-                return restores.continueImport() || worked;
-            }
-            while (!cutShort && step()) {
-                worked = true;
-                cutShort = isTurnOver() && !queue.isEmpty();
-            }
-            if (damage.isHalted()) {
-                backups.serve(status.lastApplied(), true);
-                return (!restores.isRestoring() && patches.respond()) || worked;
-            }
-            if (!restores.isRestoring()) {
-                captures.captureIfRequested();
-                backups.serve(status.lastApplied(), adapter.isReplaying());
-            }
-            reads.completeReads();
-            if (!restores.isRestoring() && !status.isStopped() && !cutShort) {
-                status.setActivity(Activity.MAINTAINING, status.lastApplied());
-                worked |= adapter.calls().call("maintain", machine::maintain);
-                worked |= adapter.calls().call("patcher", patches::respond);
-                worked |= adapter.calls().call("patcher", patches::advance);
-                adapter.calls().run("damage", damage::poll);
-                worked |= captures.continueCapture();
-                asleep = !worked && !captures.isRequested() && !adapter.needsMaintenance();
-            }
+            return takeTurn(clock.now()) || resumes;
         } catch (RuntimeException | VirtualMachineError thrown) {
             if (!status.isLoading() && damage.tryHalt(thrown)) {
                 cutShort = false;
@@ -330,11 +306,69 @@ public final class Applier<R> implements Agent {
             inbox.report(status.fail(thrown));
             throw thrown;
         }
+    }
+
+    private boolean takeTurn(long now) {
+        if (restores.isImporting()) {
+            backups.serve(status.lastApplied(), true);
+            return restores.continueImport();
+        }
+        boolean worked = false;
+        long deadline = now + turnNanosMax;
+        while (!cutShort && step(deadline)) {
+            worked = true;
+            cutShort = queue.peek() != null && clock.now() - deadline >= 0;
+        }
+        boolean restoring = restores.isRestoring();
+        if (damage.isHalted()) {
+            backups.serve(status.lastApplied(), true);
+            return (!restoring && patches.respond()) || worked;
+        }
+        if (!restoring && captures.isRequested()) {
+            captures.captureIfRoom();
+        }
+        if (!restoring && backups.queue().size() > 0) {
+            status.setActivity(Activity.SNAPSHOTTING, status.lastApplied());
+            backups.serve(status.lastApplied(), adapter.isReplaying());
+        }
+        if (reads.isAnyWaiting()) {
+            reads.completeReads();
+        }
+        if (!restoring && !status.isStopped()) {
+            worked |= capture.isPending() && captures.continueCapture();
+            worked |= !cutShort && maintainIfDue(now, worked);
+        }
         return worked;
     }
 
-    private boolean isTurnOver() {
-        return clock.now() - turnStartNanos >= turnNanosMax;
+    /** Ends a turn, and returns whether the state machine had work. */
+    private boolean maintainIfDue(long now, boolean hasWorked) {
+        boolean isDue =
+                maintenanceRequested
+                        || adapter.needsMaintenance()
+                        || (maintenanceOwed && now - maintainedNanos >= POLL_NANOS);
+        boolean worked = isDue && maintain(now);
+        asleep =
+                !hasWorked
+                        && !worked
+                        && !captures.isRequested()
+                        && !(isDue && adapter.needsMaintenance());
+        return worked;
+    }
+
+    private boolean maintain(long now) {
+        maintenanceRequested = false;
+        maintenanceOwed = false;
+        maintainedNanos = now;
+        status.setActivity(Activity.MAINTAINING, status.lastApplied());
+        boolean worked = adapter.calls().call("maintain", machine::maintain);
+        worked |= adapter.calls().call("patcher", patches::respond);
+        worked |= adapter.calls().call("patcher", patches::advance);
+        adapter.calls().run("damage", damage::poll);
+        if (worked) {
+            maintenanceRequested = true;
+        }
+        return worked;
     }
 
     /** The index of the entry whose application threw {@code cause}, or else 0. Any thread. */
@@ -343,14 +377,20 @@ public final class Applier<R> implements Agent {
     }
 
     /** Processes one batch of entries or one snapshot chunk. Returns false if there is no work. */
-    private boolean step() {
-        return switch (queue.peek()) {
-            case null -> false;
-            case EntryBatch ignored when damage.isHalted() -> queue.discardIfSuperseded();
-            case EntryBatch ignored -> {
-                batches.applyBatch();
-                yield !status.isStopped();
-            }
+    private boolean step(long deadline) {
+        Work next = queue.peek();
+        if (next instanceof EntryBatch && !damage.isHalted()) {
+            maintenanceOwed = adapter.hasBackgroundWork();
+            batches.applyBatch(deadline);
+            return !status.isStopped();
+        }
+        return next != null && replaceState(next);
+    }
+
+    private boolean replaceState(Work next) {
+        maintenanceRequested = true;
+        return switch (next) {
+            case EntryBatch _ -> queue.discardIfSuperseded();
             case Restore restore -> restores.restoreNextChunk(restore);
             case Rebase ignored when damage.isHalted() -> false;
             case Rebase(Checkpointer checkpointer, Position position) -> {

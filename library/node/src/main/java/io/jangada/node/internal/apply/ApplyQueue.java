@@ -9,7 +9,6 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.function.LongUnaryOperator;
 
@@ -23,20 +22,8 @@ final class ApplyQueue {
     /** {@code bytesBefore} is the value of {@link #queuedBytes} when it was queued. */
     record Restore(SnapshotChunkQueue chunks, long bytesBefore) implements Work {}
 
-    /** {@code terms} gives the term at an index. */
-    record EntryBatch(long first, List<Payload> payloads, LongUnaryOperator terms) implements Work {
-        /** Copies the terms out of the log, which only the driver may read. */
-        static EntryBatch copyingTerms(
-                long first, List<Payload> payloads, LongUnaryOperator termAt) {
-            long firstTerm = termAt.applyAsLong(first);
-            if (firstTerm == termAt.applyAsLong(first + payloads.size() - 1)) {
-                return new EntryBatch(first, payloads, _ -> firstTerm); // Terms never decrease.
-            }
-            long[] terms = new long[payloads.size()];
-            Arrays.setAll(terms, offset -> termAt.applyAsLong(first + offset));
-            return new EntryBatch(first, payloads, index -> terms[(int) (index - first)]);
-        }
-    }
+    /** Consecutive entries of one term. */
+    record EntryBatch(long first, long term, List<Payload> payloads) implements Work {}
 
     /** Guarded by this. */
     private final List<Work> incoming = new ArrayList<>();
@@ -52,9 +39,21 @@ final class ApplyQueue {
 
     // The driver calls the following methods.
 
-    void addEntries(EntryBatch batch) {
-        queuedBytes += Payloads.totalBytes(batch.payloads());
-        add(batch);
+    /** Copies the terms out of the log, which only the driver may read. */
+    void addEntries(long first, List<Payload> payloads, LongUnaryOperator termAt) {
+        queuedBytes += Payloads.totalBytes(payloads);
+        long lastTerm = termAt.applyAsLong(first + payloads.size() - 1);
+        int start = 0;
+        for (long term; (term = termAt.applyAsLong(first + start)) != lastTerm; ) {
+            int end = start + 1;
+            while (termAt.applyAsLong(first + end) == term) {
+                end++;
+            }
+            add(new EntryBatch(first + start, term, payloads.subList(start, end)));
+            start = end;
+        }
+        List<Payload> rest = start == 0 ? payloads : payloads.subList(start, payloads.size());
+        add(new EntryBatch(first + start, lastTerm, rest));
     }
 
     void addRestore(SnapshotChunkQueue chunks) {
@@ -75,10 +74,6 @@ final class ApplyQueue {
         }
     }
 
-    boolean isEmpty() {
-        return admitted.isEmpty();
-    }
-
     @Nullable Work peek() {
         return admitted.peek();
     }
@@ -87,9 +82,14 @@ final class ApplyQueue {
         admitted.remove();
     }
 
-    /** Puts the rest of a batch back. */
-    void addFirst(EntryBatch rest) {
-        admitted.addFirst(rest);
+    /** Removes the first {@code count} entries, of the first item. */
+    void remove(EntryBatch batch, int count) {
+        admitted.remove();
+        int size = batch.payloads.size();
+        if (count < size) {
+            List<Payload> rest = batch.payloads.subList(count, size);
+            admitted.addFirst(new EntryBatch(batch.first + count, batch.term, rest));
+        }
     }
 
     /** An entry that cannot be applied is passed only by a snapshot that contains it. */

@@ -6,14 +6,13 @@ import io.jangada.node.internal.apply.ApplyQueue.EntryBatch;
 import io.jangada.node.internal.apply.ApplyStatus.Activity;
 import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.internal.queue.PendingProposals;
-import io.jangada.node.internal.wire.EntryCodec;
-import io.jangada.node.internal.wire.EntryContent;
+import io.jangada.node.internal.runtime.Clock;
+import io.jangada.node.internal.wire.ProposalId;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.internal.check.Check;
 
-import java.util.List;
-import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** Applies and publishes one batch of entries. Owned by the apply thread. */
 final class BatchApplier<R> {
@@ -27,8 +26,19 @@ final class BatchApplier<R> {
     private final CaptureScheduler captures;
     private final StateDigests digests;
     private final DriverInbox inbox;
-    private final BooleanSupplier isTurnOver;
+    private final Clock clock;
     private final StateMachine<R> machine;
+
+    // The current batch: its last entry, its size, and what its entries have asked for.
+    private long index;
+    private long term;
+    private long bytes;
+    private boolean snapshotDue;
+    private boolean concernsDriver;
+    private @Nullable Bytes marker;
+
+    /** Whether the state of a snapshot may have another size than {@link #snapshotBytes}. */
+    private boolean resized;
 
     // Any thread may read these.
     private volatile long lingerNanos;
@@ -45,7 +55,7 @@ final class BatchApplier<R> {
             CaptureScheduler captures,
             StateDigests digests,
             DriverInbox inbox,
-            BooleanSupplier isTurnOver) {
+            Clock clock) {
         this.adapter = adapter;
         this.own = own;
         this.entries = entries;
@@ -56,18 +66,26 @@ final class BatchApplier<R> {
         this.captures = captures;
         this.digests = digests;
         this.inbox = inbox;
-        this.isTurnOver = isTurnOver;
-        this.machine = adapter.target();
+        this.clock = clock;
+        this.machine = adapter.machine();
     }
 
     /**
-     * Applies the queued entries up to the next snapshot point or restore, or until the turn is
-     * over, then completes their proposals.
+     * Applies the queued entries up to the next snapshot point or restore, or until {@code
+     * deadline}, then completes their proposals.
      */
-    void applyBatch() {
+    void applyBatch(long deadline) {
+        boolean followsRestore = index != status.lastApplied();
+        resized = followsRestore || adapter.durable() == null;
+        index = status.lastApplied();
+        bytes = 0;
+        concernsDriver = false;
+        marker = null;
         Reason failure = Reason.STOPPED;
         try {
-            if (applyAndPublish()) {
+            while (queue.peek() instanceof EntryBatch next && applyEntries(next, deadline)) {}
+            if (!status.isStopped()) { // The results must otherwise not be delivered.
+                publish();
                 failure = null;
             }
         } catch (RuntimeException thrown) {
@@ -80,51 +98,46 @@ final class BatchApplier<R> {
         }
     }
 
-    /** Returns false if the member stopped meanwhile; the results must then not be delivered. */
-    private boolean applyAndPublish() {
-        long index = status.lastApplied();
-        long bytes = 0;
-        boolean snapshotDue = false;
-        boolean full = false;
-        boolean concernsDriver = false;
-        Bytes marker = null;
-        while (!snapshotDue && !full && queue.peek() instanceof EntryBatch batch) {
-            status.setActivity(Activity.APPLYING, batch.first());
-            Check.that(
-                    batch.first() == index + 1,
-                    "entries reached the applier out of order or twice");
-            int done = 0;
-            while (!snapshotDue && !full && done < batch.payloads().size()) {
-                Payload payload = batch.payloads().get(done++);
-                status.setActivity(Activity.APPLYING, ++index);
-                bytes += payload.size();
-                EntryContent content = EntryCodec.decode(payload);
-                concernsDriver |= !(content instanceof EntryContent.Proposed);
-                entries.apply(index, content);
-                long term = batch.terms().applyAsLong(index);
-                own.onEntryApplied(index, term, payload);
-                adapter.onEntryApplied(index, term);
-                marker = digests.expectedMarker(content);
-                full = marker != null || adapter.isBatchFull();
-                full |= isTurnOver.getAsBoolean();
-                snapshotDue = own.trigger.recordEntry(payload.size(), machine);
-            }
-            queue.remove();
-            if (done < batch.payloads().size()) {
-                List<Payload> rest = batch.payloads().subList(done, batch.payloads().size());
-                queue.addFirst(new EntryBatch(index + 1, rest, batch.terms()));
-            }
+    /** Returns whether the batch may take more entries after these. */
+    private boolean applyEntries(EntryBatch queued, long deadline) {
+        status.setActivity(Activity.APPLYING, queued.first());
+        Check.that(
+                queued.first() == index + 1, "entries reached the applier out of order or twice");
+        term = queued.term();
+        boolean hasRoom = true;
+        int done = 0;
+        while (hasRoom && done < queued.payloads().size()) {
+            applyEntry(queued.payloads().get(done++));
+            hasRoom = marker == null && !adapter.isBatchFull() && clock.now() - deadline < 0;
+            hasRoom &= !snapshotDue;
         }
-        if (status.isStopped()) {
-            return false;
+        queue.remove(queued, done);
+        return hasRoom;
+    }
+
+    private void applyEntry(Payload payload) {
+        status.setActivity(Activity.APPLYING, ++index);
+        EntryApplier.Kind kind = entries.apply(index, payload);
+        if (kind == EntryApplier.Kind.MARKER) {
+            Bytes command = payload.bytes().slice(ProposalId.BYTES, payload.size());
+            marker = digests.expects(command) ? command : null;
         }
+        resized |= kind != EntryApplier.Kind.COMMAND;
+        concernsDriver |= kind == EntryApplier.Kind.OTHER;
+        if (term != own.recordedTerm()) {
+            own.recordTerm(index, term, payload);
+        }
+        if (adapter.isReplaying()) {
+            adapter.replay(index, term);
+        }
+        bytes += payload.size();
+        snapshotDue = own.trigger.recordEntry(payload.size(), machine);
+    }
+
+    private void publish() {
         status.setActivity(Activity.PUBLISHING, index);
-        adapter.publish(index);
-        lingerNanos = adapter.calls().call("linger", machine::linger);
-        snapshotBytes =
-                adapter.calls().call("snapshotBytes", machine::snapshotBytes)
-                        + own.sessions().snapshotBytes()
-                        + own.timers().snapshotBytes();
+        adapter.publish(index, term);
+        measure();
         status.publish(index);
         entries.onPublished();
         queue.onApplied(bytes);
@@ -138,8 +151,27 @@ final class BatchApplier<R> {
             status.setActivity(Activity.SNAPSHOTTING, index);
             digests.capture(marker, index);
         }
-        captures.onBatchPublished(snapshotDue);
-        return true;
+        if (snapshotDue) {
+            captures.onSnapshotPoint();
+        }
+    }
+
+    /** A checkpoint holds nothing of a durable machine, so it needs no room for it. */
+    private void measure() {
+        String call = "linger";
+        try {
+            lingerNanos = machine.linger();
+            call = "snapshotBytes";
+            if (resized) {
+                snapshotBytes =
+                        (adapter.durable() == null ? machine.snapshotBytes() : 0)
+                                + own.sessions().snapshotBytes()
+                                + own.timers().snapshotBytes();
+            }
+        } catch (Throwable thrown) {
+            adapter.calls().onFailure(call, thrown);
+            throw thrown;
+        }
     }
 
     long lingerNanos() {

@@ -20,10 +20,6 @@ final class CaptureScheduler {
         this.status = status;
     }
 
-    SnapshotCapture capture() {
-        return capture;
-    }
-
     void request() {
         snapshotRequested = true;
     }
@@ -36,27 +32,24 @@ final class CaptureScheduler {
         snapshotPointsSuspended = suspended;
     }
 
-    void captureIfRequested() {
-        status.setActivity(Activity.SNAPSHOTTING, status.lastApplied());
-        if (snapshotRequested && guard.hasRoom()) {
+    /** Called if {@link #isRequested}. */
+    void captureIfRoom() {
+        if (guard.hasRoom()) {
             snapshotRequested = false;
-            capture.request(status.lastApplied());
-        }
-    }
-
-    /**
-     * @param snapshotDue whether the batch has ended at a point of the {@link SnapshotTrigger}
-     */
-    void onBatchPublished(boolean snapshotDue) {
-        if (snapshotDue && !snapshotPointsSuspended && guard.hasRoom()) {
             status.setActivity(Activity.SNAPSHOTTING, status.lastApplied());
             capture.request(status.lastApplied());
-        } else {
-            continueCapture();
         }
     }
 
-    /** Returns whether a capture in progress had work. */
+    /** Called after a batch that has ended at a point of the {@link SnapshotTrigger}. */
+    void onSnapshotPoint() {
+        if (!snapshotPointsSuspended && guard.hasRoom()) {
+            status.setActivity(Activity.SNAPSHOTTING, status.lastApplied());
+            capture.request(status.lastApplied());
+        }
+    }
+
+    /** Continues a capture that {@linkplain SnapshotCapture#isPending is pending}. */
     boolean continueCapture() {
         status.setActivity(Activity.SNAPSHOTTING, status.lastApplied());
         return capture.doWork(status.lastApplied());

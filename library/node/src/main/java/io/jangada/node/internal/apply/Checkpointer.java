@@ -9,6 +9,8 @@ import io.jangada.raft.Bytes;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Objects;
+
 /**
  * Captures the checkpoints of a member with a durable state machine, and its full snapshots for
  * followers. A checkpoint reaches the driver only when the machine has made its index durable,
@@ -19,7 +21,7 @@ public final class Checkpointer implements SnapshotCapture {
     /** How often the machine is asked whether its flush is complete. */
     private static final long FLUSH_POLL_NANOS = 10_000_000L;
 
-    private final DurableMachineAdapter<?> adapter;
+    private final MachineAdapter<?> adapter;
     private final DurableStateMachine<?> machine;
     private final SnapshotGuard guard;
     private final DriverInbox inbox;
@@ -33,13 +35,13 @@ public final class Checkpointer implements SnapshotCapture {
     private volatile boolean exportRequested;
 
     Checkpointer(
-            DurableMachineAdapter<?> adapter,
+            MachineAdapter<?> adapter,
             SnapshotGuard guard,
             DriverInbox inbox,
             Runnable wake,
             NodeState own) {
         this.adapter = adapter;
-        this.machine = adapter.machine();
+        this.machine = Objects.requireNonNull(adapter.durable());
         this.guard = guard;
         this.inbox = inbox;
         this.wake = wake;
@@ -52,7 +54,7 @@ public final class Checkpointer implements SnapshotCapture {
         wake.run();
     }
 
-    public DurableMachineAdapter<?> adapter() {
+    public MachineAdapter<?> adapter() {
         return adapter;
     }
 
@@ -60,6 +62,11 @@ public final class Checkpointer implements SnapshotCapture {
     public void request(long lastApplied) {
         checkpointRequested = true;
         doWork(lastApplied);
+    }
+
+    @Override
+    public boolean isPending() {
+        return pending != null || checkpointRequested || exportRequested;
     }
 
     @Override
@@ -101,7 +108,7 @@ public final class Checkpointer implements SnapshotCapture {
     /** Captures the member's own state as that of {@code position}, and moves the machine there. */
     void captureAt(Position position) {
         own.skipEntries();
-        adapter.advanceTo(position);
+        adapter.advanceTo(machine, position);
         capture(position.index());
     }
 

@@ -8,12 +8,12 @@ import io.jangada.raft.ServerId;
 import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
-import java.util.NavigableMap;
+import java.util.Set;
 import java.util.SortedSet;
-import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * Makes proposals apply at most once, by keeping the highest applied sequence number for each boot
@@ -30,59 +30,65 @@ public final class DeduplicationTable {
     static final int BOOTS_MAX = 64;
     static final int REMOVED_MEMBER_BOOTS_MAX = 4096;
 
-    private record Boot(ServerId member, long boot) {
-        private static final Comparator<Boot> ORDER =
-                Comparator.comparing(Boot::member).thenComparingLong(Boot::boot);
-    }
-
-    private static final class BootState {
-        private final long ordinal;
+    private static final class Row {
+        private final ServerId member;
+        private final long boot;
         private long sequence;
 
-        private BootState(long ordinal) {
-            this.ordinal = ordinal;
+        private Row(ServerId member, long boot) {
+            this.member = member;
+            this.boot = boot;
         }
     }
 
-    private final TreeMap<Boot, BootState> bootStates = new TreeMap<>(Boot.ORDER);
-    private long nextOrdinal;
+    private static final Comparator<Row> BY_MEMBER = Comparator.comparing(row -> row.member);
+
+    /** Each member's boots in the order of their first appearance, so live ones are late. */
+    private final List<Row> rows = new ArrayList<>();
+
     private volatile boolean empty = true;
 
     /** The row of the last command, because each batch in the log comes from one boot. */
-    private Map.@Nullable Entry<Boot, BootState> lastUsed;
+    private @Nullable Row lastUsed;
 
     /**
      * Records a command and returns whether to apply it: false if it is a duplicate or out of
      * order.
      */
-    boolean admit(ProposalId id) {
-        BootState known = stateOf(id);
-        if (id.sequence() <= known.sequence) {
+    boolean admit(long member, long boot, long sequence) {
+        Row row = lastUsed;
+        if (row == null || row.boot != boot || row.member.value() != member) {
+            Row known = find(member, boot);
+            row = known == null ? add(new ServerId(member), boot) : known;
+            lastUsed = row;
+        }
+        if (sequence <= row.sequence) {
             return false;
         }
-        known.sequence = id.sequence();
+        row.sequence = sequence;
         if (empty) {
             empty = false;
         }
         return true;
     }
 
-    private BootState stateOf(ProposalId id) {
-        Map.Entry<Boot, BootState> last = lastUsed;
-        if (last != null
-                && last.getKey().boot == id.boot()
-                && last.getKey().member.equals(id.member())) {
-            return last.getValue();
+    private @Nullable Row find(long member, long boot) {
+        for (int i = rows.size() - 1; i >= 0; i--) {
+            Row row = rows.get(i);
+            if (row.boot == boot && row.member.value() == member) {
+                return row;
+            }
         }
-        Boot boot = new Boot(id.member(), id.boot());
-        BootState known = bootStates.get(boot);
-        if (known == null) {
-            known = new BootState(nextOrdinal++);
-            bootStates.put(boot, known);
-            evictOldestBoot(id.member());
+        return null;
+    }
+
+    private Row add(ServerId member, long boot) {
+        List<Row> boots = rows.stream().filter(row -> row.member.equals(member)).toList();
+        if (boots.size() == BOOTS_MAX) {
+            rows.remove(boots.getFirst());
         }
-        lastUsed = Map.entry(boot, known);
-        return known;
+        rows.add(new Row(member, boot));
+        return rows.getLast();
     }
 
     /**
@@ -91,38 +97,23 @@ public final class DeduplicationTable {
     void onConfiguration(Members configuration) {
         lastUsed = null;
         SortedSet<ServerId> all = configuration.all();
-        List<Boot> removedBoots =
-                bootStates.keySet().stream().filter(boot -> !all.contains(boot.member)).toList();
-        removedBoots.stream()
-                .limit(Math.max(0, removedBoots.size() - REMOVED_MEMBER_BOOTS_MAX))
-                .forEach(bootStates::remove);
-    }
-
-    private void evictOldestBoot(ServerId member) {
-        NavigableMap<Boot, BootState> boots = boots(member);
-        if (boots.size() <= BOOTS_MAX) {
-            return;
-        }
-        boots.entrySet().stream()
-                .min(Comparator.comparingLong(entry -> entry.getValue().ordinal))
-                .map(Map.Entry::getKey)
-                .ifPresent(bootStates::remove);
-    }
-
-    private NavigableMap<Boot, BootState> boots(ServerId member) {
-        return bootStates.subMap(
-                new Boot(member, Long.MIN_VALUE), true, new Boot(member, Long.MAX_VALUE), true);
+        List<Row> removed =
+                rows.stream()
+                        .filter(row -> !all.contains(row.member))
+                        .sorted(BY_MEMBER.thenComparingLong(row -> row.boot))
+                        .toList();
+        rows.removeAll(removed.subList(0, Math.max(0, removed.size() - REMOVED_MEMBER_BOOTS_MAX)));
     }
 
     /** The highest applied sequence number of this boot, or 0 if there is none. */
     long highestSequence(ServerId member, long boot) {
-        BootState known = bootStates.get(new Boot(member, boot));
+        Row known = find(member.value(), boot);
         return known == null ? 0 : known.sequence;
     }
 
     /** The members that have a boot in the table, in ascending order. */
     List<ServerId> members() {
-        return bootStates.keySet().stream().map(Boot::member).distinct().toList();
+        return rows.stream().map(row -> row.member).distinct().sorted().toList();
     }
 
     /** Whether no command has been admitted. Any thread. */
@@ -131,7 +122,7 @@ public final class DeduplicationTable {
     }
 
     int size() {
-        return bootStates.size();
+        return rows.size();
     }
 
     /**
@@ -139,16 +130,10 @@ public final class DeduplicationTable {
      * member and then oldest boot first, so equal tables have equal bytes.
      */
     Bytes encode() {
-        ByteBuffer to = ByteBuffer.allocate(bootStates.size() * ProposalId.BYTES);
-        bootStates.entrySet().stream()
-                .sorted(
-                        Comparator.comparing(
-                                        (Map.Entry<Boot, BootState> each) -> each.getKey().member)
-                                .thenComparingLong(each -> each.getValue().ordinal))
-                .forEach(each ->
-                        to.putLong(each.getKey().member.value())
-                                .putLong(each.getKey().boot)
-                                .putLong(each.getValue().sequence));
+        ByteBuffer to = ByteBuffer.allocate(rows.size() * ProposalId.BYTES);
+        for (Row row : rows.stream().sorted(BY_MEMBER).toList()) {
+            to.putLong(row.member.value()).putLong(row.boot).putLong(row.sequence);
+        }
         return Bytes.owned(to.array());
     }
 
@@ -161,18 +146,20 @@ public final class DeduplicationTable {
         ByteBuffer from = bytes.buffer();
         check(from.remaining() % ProposalId.BYTES == 0, "the last row is truncated");
         DeduplicationTable table = new DeduplicationTable();
-        ServerId last = null;
+        Set<Long> boots = new TreeSet<>(); // those of the last member
         while (from.hasRemaining()) {
-            ServerId member = new ServerId(from.getLong());
-            check(last == null || last.compareTo(member) <= 0, "the members are out of order");
-            last = member;
-            BootState known = new BootState(table.nextOrdinal++);
-            Boot boot = new Boot(member, from.getLong());
-            known.sequence = from.getLong();
-            check(known.sequence >= 0, "a sequence number is negative");
-            table.empty &= known.sequence == 0;
-            check(table.bootStates.put(boot, known) == null, "a boot appears twice");
-            check(table.boots(member).size() <= BOOTS_MAX, "a member has too many boots");
+            Row row = new Row(new ServerId(from.getLong()), from.getLong());
+            int order = table.rows.isEmpty() ? 0 : BY_MEMBER.compare(table.rows.getLast(), row);
+            check(order <= 0, "the members are out of order");
+            if (order < 0) {
+                boots.clear();
+            }
+            row.sequence = from.getLong();
+            check(row.sequence >= 0, "a sequence number is negative");
+            check(boots.add(row.boot), "a boot appears twice");
+            check(boots.size() <= BOOTS_MAX, "a member has too many boots");
+            table.empty &= row.sequence == 0;
+            table.rows.add(row);
         }
         return table;
     }

@@ -1,6 +1,5 @@
 package io.jangada.node.internal.apply;
 
-import io.jangada.node.ClusterVersion;
 import io.jangada.node.Reason;
 import io.jangada.node.SessionOutcome;
 import io.jangada.node.StateMachine;
@@ -17,7 +16,9 @@ import io.jangada.node.internal.wire.EntryContent;
 import io.jangada.node.internal.wire.Fragment;
 import io.jangada.node.internal.wire.NodeCommand;
 import io.jangada.node.internal.wire.ProposalId;
+import io.jangada.node.internal.wire.ProposalReader;
 import io.jangada.node.internal.wire.SessionCommand;
+import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
@@ -35,8 +36,17 @@ import java.util.Objects;
  * apply thread.
  */
 public final class EntryApplier<R> {
-    /** An applied proposal of this member. */
-    private record Applied<R>(PendingProposal<R> pending, ProposalReply<R> reply) {}
+    /** What an entry was, as far as the rest of its batch depends on that. */
+    enum Kind {
+        /** A proposal that has left the size of the {@link NodeState} as it was. */
+        COMMAND,
+        /** A proposal that may have changed the sessions or the timers. */
+        STATEFUL_COMMAND,
+        /** A command with the sequence number 0, which {@link StateDigests} may expect. */
+        MARKER,
+        /** Anything but a whole proposal. The driver must learn of it at once. */
+        OTHER
+    }
 
     private final MachineAdapter<R> adapter;
     private final StateMachine<R> machine;
@@ -47,7 +57,14 @@ public final class EntryApplier<R> {
     private final ServerId self;
     private final long boot;
     private final Runnable requestSnapshot;
-    private List<Applied<R>> applied = new ArrayList<>();
+    private final ProposalReader reader = new ProposalReader();
+    private final boolean timed;
+
+    // This member's proposals in the current batch, their replies, and the callers that took them.
+    private final List<PendingProposal<R>> applied = new ArrayList<>();
+    private final List<ProposalReply<R>> replies = new ArrayList<>();
+    private final List<ProposalCompletion<R>> answered = new ArrayList<>();
+
     private volatile long duplicates;
 
     /** The newest fragment of this member's incomplete command after the last batch, or null. */
@@ -61,11 +78,12 @@ public final class EntryApplier<R> {
             long boot,
             Runnable requestSnapshot) {
         this.adapter = adapter;
-        this.machine = adapter.target();
+        this.machine = adapter.machine();
         this.own = own;
         SavedResults saved = adapter.newSavedResults();
-        this.sessions = new SessionApplier<>(adapter.machine(), own.sessions(), saved);
-        this.timers = new TimerApplier(adapter.machine(), saved, adapter.calls());
+        this.sessions = new SessionApplier<>(machine, own.sessions(), saved);
+        this.timers = new TimerApplier(machine, saved, adapter.calls());
+        this.timed = timers.isTimed();
         own.setTimers(timers.table());
         this.proposals = proposals;
         this.self = self;
@@ -73,10 +91,26 @@ public final class EntryApplier<R> {
         this.requestSnapshot = requestSnapshot;
     }
 
-    void apply(long index, EntryContent content) {
-        own.fragments().discardIdle(index);
+    Kind apply(long index, Payload payload) {
+        if (!own.fragments().isEmpty()) {
+            own.fragments().discardIdle(index);
+        }
+        if (!reader.tryRead(payload)) {
+            applyOther(index, EntryCodec.decode(payload));
+            return Kind.OTHER;
+        }
+        Bytes command = payload.bytes().slice(ProposalId.BYTES, payload.bytes().size());
+        boolean inSession = reader.inSession();
+        applyProposal(index, reader.member(), reader.boot(), reader.sequence(), inSession, command);
+        if (reader.sequence() == 0 && !inSession) {
+            return Kind.MARKER;
+        }
+        return inSession || timed ? Kind.STATEFUL_COMMAND : Kind.COMMAND;
+    }
+
+    private void applyOther(long index, EntryContent content) {
         switch (content) {
-            case EntryContent.Proposed proposal -> applyProposal(index, proposal);
+            case EntryContent.Proposed _ -> throw new IllegalStateException("an unread proposal");
             case Fragment fragment -> applyFragment(index, fragment);
             case NodeCommand command -> applyNodeCommand(index, command);
             case EntryContent.Configuration(Members members) -> {
@@ -98,57 +132,72 @@ public final class EntryApplier<R> {
         }
         Bytes command = own.fragments().add(index, fragment);
         if (command != null) {
-            applyProposal(index, EntryCodec.decode(id, command));
+            applyProposal(
+                    index, id.member().value(), id.boot(), id.sequence(), id.session(), command);
         }
     }
 
-    private void applyProposal(long index, EntryContent.Proposed proposal) {
-        ProposalId id = proposal.id();
-        if (!own.deduplication().admit(id)) {
+    private void applyProposal(
+            long index,
+            long member,
+            long itsBoot,
+            long sequence,
+            boolean inSession,
+            Bytes command) {
+        if (!own.admit(index, member, itsBoot, sequence)) {
             duplicates = duplicates() + 1;
             return;
         }
         if (index <= own.codecs().usedUntil()) { // This member may have started within the batch.
             requireCodec(index, own.codecs().usedVersion());
         }
-        own.fragments().onCommand(id);
-        own.onProposal(index, id);
-        if (isOwn(id)) {
+        boolean isOwn = itsBoot == boot && member == self.value();
+        if (isOwn && adapter.isReplaying()) {
             adapter.requireCoversStored(index - 1);
         }
-        timers.beginEntry();
+        if (timed) {
+            timers.beginEntry();
+        }
         try {
-            switch (proposal) {
-                case EntryContent.Command plain -> applyCommand(index, id, plain.command());
-                case EntryContent.InSession session -> applyInSession(index, id, session.command());
+            if (inSession) {
+                applyInSession(index, itsBoot, sequence, isOwn, SessionCommand.decode(command));
+            } else if (isOwn) {
+                hold(sequence, ProposalReply.applied(index, machine.apply(index, command)));
+            } else if (index > adapter.stored().index()) {
+                machine.applyWithoutResult(index, command);
             }
         } catch (Throwable thrown) {
             adapter.calls().onFailure("apply", thrown);
             throw thrown;
         }
-        timers.endEntry(index, own.clusterVersion());
-    }
-
-    private void applyCommand(long index, ProposalId id, Bytes command) {
-        if (!isOwn(id)) {
-            machine.applyWithoutResult(index, command);
-            return;
+        if (timed) {
+            timers.endEntry(index, own.clusterVersion());
         }
-        hold(id, ProposalReply.applied(index, machine.apply(index, command)));
     }
 
-    private void applyInSession(long index, ProposalId id, @Nullable SessionCommand command) {
+    private void applyInSession(
+            long index,
+            long itsBoot,
+            long sequence,
+            boolean isOwn,
+            @Nullable SessionCommand command) {
         if (command == null || own.clusterVersion() < SessionCommand.CLUSTER_VERSION) {
             return; // No member proposes this, and every member drops it alike.
         }
-        hold(id, sessions.apply(index, command, id.boot(), isOwn(id)));
+        ProposalReply<R> reply = sessions.apply(index, command, itsBoot, isOwn);
+        if (isOwn) {
+            hold(sequence, reply);
+        } else {
+            release(reply);
+        }
     }
 
     /** Keeps a reply until the batch ends, or releases its result if no caller waits for it. */
-    private void hold(ProposalId id, @Nullable ProposalReply<R> reply) {
-        PendingProposal<R> pending = isOwn(id) ? proposals.onApplied(id.sequence()) : null;
+    private void hold(long sequence, @Nullable ProposalReply<R> reply) {
+        PendingProposal<R> pending = proposals.onApplied(sequence);
         if (pending != null) {
-            applied.add(new Applied<>(pending, Objects.requireNonNull(reply)));
+            applied.add(pending);
+            replies.add(Objects.requireNonNull(reply));
         } else {
             release(reply);
         }
@@ -164,14 +213,14 @@ public final class EntryApplier<R> {
             own.onCodecUsed(index, use);
         }
         if (own.clusterVersion() > before) {
-            announceClusterVersion();
+            adapter.announceClusterVersion();
         }
     }
 
     /** A durable machine skips the commands that it has stored, so it need not read them. */
     private void requireCodec(long index, int needed) {
         int version =
-                adapter.machine() instanceof TypedStateMachine<?, ?> typed
+                machine instanceof TypedStateMachine<?, ?> typed
                         ? typed.commandCodec().version()
                         : 1;
         if (version < needed && index > adapter.stored().index()) {
@@ -181,20 +230,13 @@ public final class EntryApplier<R> {
         }
     }
 
-    private void announceClusterVersion() {
-        int version = own.clusterVersion();
-        adapter.calls().run("clusterVersionRaised", () -> machine.clusterVersionRaised(version));
-    }
-
     /** Called when a snapshot has taken the place of the entries that it includes. */
     void onRestored(Snapshot snapshot) {
         sessions.onRestored();
         timers.onRestored();
         own.onConfiguration(snapshot.members());
-        if (own.clusterVersion() > ClusterVersion.INITIAL) {
-            announceClusterVersion();
-        }
-        adapter.onEntryApplied(snapshot.lastIncludedIndex(), snapshot.lastIncludedTerm());
+        adapter.announceClusterVersion();
+        adapter.replay(snapshot.lastIncludedIndex(), snapshot.lastIncludedTerm());
         // The snapshot may contain proposals of this member. They were applied, but their results
         // are unknown here.
         proposals.onSnapshotRestored(own.deduplication().highestSequence(self, boot));
@@ -202,29 +244,31 @@ public final class EntryApplier<R> {
 
     /** Called when the state machine has published a batch or a restored snapshot. */
     void onPublished() {
-        ownFragment = own.fragments().last(self);
+        ownFragment = own.fragments().isEmpty() ? null : own.fragments().last(self);
     }
 
     /** Answers the batch's proposals with their results, or with {@code failure} if not null. */
     void completeProposals(@Nullable Reason failure) {
-        List<Applied<R>> batch = applied;
-        if (batch.isEmpty()) {
+        if (applied.isEmpty()) {
             return;
         }
-        applied = new ArrayList<>(batch.size());
-        List<ProposalCompletion<R>> answered = new ArrayList<>(batch.size());
-        for (Applied<R> each : batch) {
+        for (int i = 0; i < applied.size(); i++) {
             if (failure != null) {
-                each.pending().fail(failure);
+                applied.get(i).fail(failure);
             }
-            ProposalCompletion<R> caller = each.pending().claimCompletion();
-            if (caller != null && caller.complete(each.reply())) {
+            ProposalCompletion<R> caller = applied.get(i).claimCompletion();
+            if (caller != null && caller.complete(replies.get(i))) {
                 answered.add(caller);
             } else {
-                release(each.reply());
+                release(replies.get(i));
             }
         }
-        answered.forEach(ProposalCompletion::flush);
+        for (int i = 0; i < answered.size(); i++) {
+            answered.get(i).flush();
+        }
+        applied.clear();
+        replies.clear();
+        answered.clear();
         proposals.onDelivered();
     }
 
@@ -246,17 +290,13 @@ public final class EntryApplier<R> {
                 : null;
     }
 
-    private boolean isOwn(ProposalId id) {
-        return id.boot() == boot && id.member().equals(self);
-    }
-
     /**
      * Returns how many bytes of this boot's proposal {@code sequence} are applied as fragments; 0
      * once it is complete. Any thread.
      */
     public int assembledBytes(long sequence) {
         Fragment last = ownFragment;
-        return last != null && isOwn(last.id()) && last.id().sequence() == sequence
+        return last != null && last.id().boot() == boot && last.id().sequence() == sequence
                 ? last.end()
                 : 0;
     }

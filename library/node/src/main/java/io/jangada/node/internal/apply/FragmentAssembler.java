@@ -66,9 +66,11 @@ final class FragmentAssembler {
 
     /** Discards the commands of proposers that have fallen silent. Called for each log entry. */
     void discardIdle(long index) {
-        if (!incomplete.isEmpty()) {
-            incomplete.values().removeIf(held -> index - held.getLast().index() > IDLE_ENTRIES_MAX);
-        }
+        incomplete.values().removeIf(held -> index - held.getLast().index() > IDLE_ENTRIES_MAX);
+    }
+
+    boolean isEmpty() {
+        return incomplete.isEmpty();
     }
 
     /** Boots have no order. If {@code next} is a late one, the current boot starts over. */

@@ -43,8 +43,8 @@ final class ImportLoader {
         this.commit = commit;
     }
 
-    Stage stage() {
-        return shared.stage();
+    SnapshotImport shared() {
+        return shared;
     }
 
     long index() {

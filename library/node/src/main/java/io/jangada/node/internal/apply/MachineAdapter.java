@@ -1,5 +1,6 @@
 package io.jangada.node.internal.apply;
 
+import io.jangada.node.ClusterVersion;
 import io.jangada.node.DurableStateMachine;
 import io.jangada.node.DurableStateMachine.Position;
 import io.jangada.node.Loader;
@@ -8,27 +9,60 @@ import io.jangada.node.StateMachine;
 import io.jangada.node.internal.queue.SnapshotChunkQueue;
 import io.jangada.node.internal.runtime.MachineCalls;
 import io.jangada.node.internal.session.SavedResults;
+import io.jangada.node.internal.timer.LostTimersException;
+import io.jangada.raft.Bytes;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
+import java.util.stream.Stream;
 
 /**
- * Gives the apply thread one view of both kinds of state machine. The defaults describe a machine
- * in memory: it starts empty, needs no disk, and is never damaged. Methods without a comment stand
- * for those of {@link DurableStateMachine}.
+ * Gives the apply thread one view of both kinds of state machine. A machine in memory starts empty,
+ * needs no disk, and is never damaged. Methods without a comment stand for those of {@link
+ * DurableStateMachine}.
+ *
+ * <p>After a start, the applier <em>replays</em> the entries up to the position that a durable
+ * machine has stored, to rebuild the member's own state. The machine does not see them, and this
+ * class checks that they are the entries that it once applied. From there on it commits the
+ * position after each batch. Owned by the apply thread.
  */
-sealed interface MachineAdapter<R> permits MachineAdapter.InMemory, DurableMachineAdapter {
-    record InMemory<R>(StateMachine<R> target, boolean needsMaintenance, MachineCalls calls)
-            implements MachineAdapter<R> {
-        InMemory(StateMachine<R> target) {
-            this(target, overrides(target, "maintain"), new MachineCalls());
-        }
+public final class MachineAdapter<R> {
+    private final StateMachine<R> machine;
+    private final @Nullable DurableStateMachine<R> durable;
+    private final NodeState state;
+    private final MachineCalls calls = new MachineCalls();
+
+    /** False if maintenance would reach only default methods. */
+    private final boolean hasBackgroundWork;
+
+    private volatile Position stored;
+    private boolean replaying;
+
+    /** The last index that the log on disk has dropped. Written by the driver. */
+    private volatile long compactedIndex;
+
+    private long discardedIndex;
+
+    /**
+     * @param stored the position of the machine's state; {@link Position#NONE} if it is in memory
+     */
+    public MachineAdapter(StateMachine<R> machine, Position stored, NodeState state) {
+        this.machine = machine;
+        this.durable = machine instanceof DurableStateMachine<R> onDisk ? onDisk : null;
+        this.hasBackgroundWork =
+                durable == null
+                        ? overrides("maintain")
+                        : Stream.of("needsMaintenance", "maintain", "damage", "patcher")
+                                .anyMatch(this::overrides);
+        this.stored = stored;
+        this.replaying = stored.index() > 0;
+        this.state = state;
     }
 
-    /** Whether {@code machine} has its own version of a default method without parameters. */
-    static boolean overrides(StateMachine<?> machine, String method) {
+    /** Whether the machine has its own version of a default method without parameters. */
+    private boolean overrides(String method) {
         try {
             Class<?> owner = machine.getClass().getMethod(method).getDeclaringClass();
             return owner != StateMachine.class && owner != DurableStateMachine.class;
@@ -37,73 +71,166 @@ sealed interface MachineAdapter<R> permits MachineAdapter.InMemory, DurableMachi
         }
     }
 
-    MachineCalls calls();
-
-    boolean needsMaintenance();
-
-    /** The machine that is given every entry after the member's snapshot. */
-    StateMachine<R> target();
-
-    /** The application's machine. */
-    default StateMachine<R> machine() {
-        return target();
+    StateMachine<R> machine() {
+        return machine;
     }
 
-    default @Nullable SavedResults newSavedResults() {
-        return null;
+    /** Null if the machine is in memory. */
+    @Nullable DurableStateMachine<R> durable() {
+        return durable;
     }
 
-    /** Returns the restorer for the machine's part of a snapshot, by its cluster version. */
-    default IntFunction<Loader> restorer(SnapshotChunkQueue chunks) {
-        Loader loader = target().restorer();
-        return version -> loader;
+    MachineCalls calls() {
+        return calls;
     }
 
-    /** Publishes the state at the end of a batch or of a restore. */
-    default void publish(long index) {
-        calls().run("applied", () -> target().applied(index));
+    boolean hasBackgroundWork() {
+        return hasBackgroundWork;
     }
 
     /** The position of the machine's state at the start. Any thread. */
-    default Position stored() {
-        return Position.NONE;
+    public Position stored() {
+        return stored;
     }
 
     /** Whether the member's own state is still behind the machine's. */
-    default boolean isReplaying() {
-        return false;
+    boolean isReplaying() {
+        return replaying;
+    }
+
+    /** Driver thread. */
+    public void setCompactedIndex(long index) {
+        compactedIndex = index;
+    }
+
+    @Nullable SavedResults newSavedResults() {
+        return durable == null ? null : new SavedResults(durable, stored.index(), calls);
+    }
+
+    /**
+     * Called after each entry of the replay, and after a snapshot that ends with this entry. Equal
+     * terms at the stored index prove all earlier entries equal (Raft thesis §3.5).
+     */
+    void replay(long index, long term) {
+        boolean conflicts = index == stored.index() ? term != stored.term() : term > stored.term();
+        if (index <= stored.index() && conflicts) {
+            throw new MachineMismatchException(
+                    stored, "the committed entry " + index + " has term " + term);
+        }
+        boolean wasReplaying = replaying;
+        replaying = index < stored.index();
+        if (wasReplaying) {
+            announceClusterVersion();
+        }
+    }
+
+    /** Tells the machine a raised cluster version. One that is replayed waits for the end. */
+    void announceClusterVersion() {
+        int version = state.clusterVersion();
+        if (!replaying && version > ClusterVersion.INITIAL) {
+            calls.run("clusterVersionRaised", () -> machine.clusterVersionRaised(version));
+        }
     }
 
     /** Checks an index that must cover everything that was committed before this start. */
-    default void requireCoversStored(long commitIndex) {}
+    void requireCoversStored(long commitIndex) {
+        if (commitIndex < stored.index()) {
+            throw new MachineMismatchException(
+                    stored, "the cluster has committed only those up to " + commitIndex);
+        }
+    }
 
-    /** Called after each entry, and after a snapshot that ends with it. */
-    default void onEntryApplied(long entryIndex, long entryTerm) {}
+    /** Returns the restorer for the machine's part of a snapshot, by its cluster version. */
+    IntFunction<Loader> restorer(SnapshotChunkQueue chunks) {
+        if (durable == null) {
+            Loader loader = machine.restorer();
+            return _ -> loader;
+        }
+        return version ->
+                chunks.index() > stored.index() ? durable.restorer(version) : skip(chunks);
+    }
+
+    private static Loader skip(SnapshotChunkQueue chunks) {
+        chunks.skipRest();
+        return new Loader() {
+            @Override
+            public void take(Bytes piece) {}
+
+            @Override
+            public void end() {}
+        };
+    }
+
+    /** Declares the machine's state, as it is, to be that of the later position {@code next}. */
+    void advanceTo(DurableStateMachine<?> target, Position next) {
+        stored = next;
+        replaying = true;
+        calls.run("commit", () -> target.commit(next));
+    }
+
+    /** Commits and publishes the state at the end of a batch or of a restore. */
+    void publish(long index, long term) {
+        if (replaying) {
+            return;
+        }
+        String call = "discardResults";
+        try {
+            if (durable != null && index > stored.index()) {
+                // After a corrupt checkpoint, a replay needs the result of every entry in the log.
+                long dropped = Math.min(compactedIndex, index);
+                if (dropped > discardedIndex) {
+                    discardedIndex = dropped;
+                    durable.discardResults(dropped);
+                }
+                call = "commit";
+                durable.commit(new Position(index, term));
+            }
+            call = "applied";
+            machine.applied(index);
+        } catch (Throwable thrown) {
+            calls.onFailure(call, thrown);
+            throw thrown;
+        }
+    }
 
     /** See {@link Applier#flushMachine}. */
-    default @Nullable BooleanSupplier flush(long lastApplied) {
-        return null;
+    @Nullable BooleanSupplier flush(long lastApplied) {
+        if (durable == null || durable.isDiskFull()) {
+            return null;
+        }
+        durable.flush();
+        return () -> durable.durableIndex() >= lastApplied;
     }
 
-    default boolean isBatchFull() {
-        return false;
+    boolean needsMaintenance() {
+        return hasBackgroundWork && (durable == null || durable.needsMaintenance());
     }
 
-    default boolean isDiskFull() {
-        return false;
+    boolean isBatchFull() {
+        try {
+            return durable != null && durable.isBatchFull();
+        } catch (Throwable thrown) {
+            calls.onFailure("isBatchFull", thrown);
+            throw thrown;
+        }
     }
 
-    default void releaseResult(R result) {}
-
-    default @Nullable String damage() {
-        return null;
+    void releaseResult(R result) {
+        if (durable != null) {
+            calls.run("releaseResult", () -> durable.releaseResult(result));
+        }
     }
 
-    default boolean isCausedByDamage(Throwable thrown) {
-        return false;
+    @Nullable String damage() {
+        return durable == null ? null : durable.damage();
     }
 
-    default @Nullable Patcher patcher() {
-        return null;
+    boolean isCausedByDamage(Throwable thrown) {
+        return durable != null
+                && (thrown instanceof LostTimersException || durable.isCausedByDamage(thrown));
+    }
+
+    @Nullable Patcher patcher() {
+        return durable == null ? null : durable.patcher();
     }
 }

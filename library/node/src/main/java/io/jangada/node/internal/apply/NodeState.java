@@ -12,6 +12,7 @@ import io.jangada.node.internal.wire.ProposalId;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Members;
+import io.jangada.raft.ServerId;
 
 import java.util.List;
 import java.util.Map;
@@ -44,6 +45,7 @@ public final class NodeState {
     private final SessionTable sessions = new SessionTable();
     private TimerTable timers = new TimerTable();
     private volatile TermHistory terms = TermHistory.NONE;
+    private long recordedTerm;
     private volatile CodecRecord codecs = CodecRecord.NONE;
     private volatile Origin origin = Origin.NONE;
 
@@ -127,6 +129,7 @@ public final class NodeState {
             removedMembers = RemovedMembers.of(command.members(), deduplication.members());
         }
         clusterVersion = command.clusterVersion();
+        recordedTerm = 0;
     }
 
     /** Applies a committed configuration, and returns whether it recorded a removal. */
@@ -156,22 +159,33 @@ public final class NodeState {
         return origin;
     }
 
-    void onProposal(long index, ProposalId id) {
-        if (origin.equals(Origin.NONE) && clusterVersion >= Origin.CLUSTER_VERSION) {
-            origin = new Origin(index, id.boot());
+    /** Records a proposal, and returns whether to apply it: false if it is a duplicate. */
+    boolean admit(long index, long member, long boot, long sequence) {
+        if (!deduplication.admit(member, boot, sequence)) {
+            return false;
         }
+        if (!fragments.isEmpty()) {
+            fragments.onCommand(new ProposalId(new ServerId(member), boot, sequence));
+        }
+        if (origin.index() == Origin.NONE.index() && clusterVersion >= Origin.CLUSTER_VERSION) {
+            origin = new Origin(index, boot);
+        }
+        return true;
     }
 
-    @SuppressWarnings("ReferenceEquality") // Comparing the contents would walk all terms.
-    void onEntryApplied(long index, long term, Payload payload) {
-        TermHistory known = terms;
-        TermHistory next =
-                clusterVersion < TermHistory.CLUSTER_VERSION
-                        ? known
-                        : known.after(index, term, payload);
-        if (next != known) { // A volatile write for each entry would cost a fence.
-            terms = next;
+    /** The term whose further entries add nothing to {@link #terms}; 0 if there is none. */
+    long recordedTerm() {
+        return recordedTerm;
+    }
+
+    /** Called after each entry of a term other than {@link #recordedTerm}. */
+    void recordTerm(long index, long term, Payload payload) {
+        if (clusterVersion < TermHistory.CLUSTER_VERSION) {
+            recordedTerm = term;
+            return;
         }
+        terms = terms().after(index, term, payload);
+        recordedTerm = terms.starts().getLast().fingerprint() == 0 ? 0 : term;
     }
 
     void requireSupported(int version) {
@@ -220,6 +234,7 @@ public final class NodeState {
         timers.restore(pending == null ? Bytes.EMPTY : pending.readAll());
         ByteQueue starts = unread.remove(TERMS_SECTION);
         terms = starts == null ? TermHistory.NONE : TermHistory.decode(starts.readAll());
+        recordedTerm = 0;
         ByteQueue record = unread.remove(CODECS_SECTION);
         codecs = record == null ? CodecRecord.NONE : CodecRecord.decode(record.readAll());
         ByteQueue first = unread.remove(ORIGIN_SECTION);
@@ -243,5 +258,6 @@ public final class NodeState {
         sessions.restore(Bytes.EMPTY);
         fragments = new FragmentAssembler();
         terms = TermHistory.NONE;
+        recordedTerm = 0;
     }
 }

@@ -39,7 +39,7 @@ public final class OfflineApplier<R> {
     private static final ServerId SELF = new ServerId(-1);
 
     private final NodeState own = new NodeState(VersionSupport.DEFAULT, SnapshotPolicy.DEFAULT);
-    private final DurableMachineAdapter<R> adapter;
+    private final MachineAdapter<R> adapter;
     private final EntryApplier<R> entries;
     private final Set<SessionId> seenSessions = new HashSet<>();
 
@@ -55,7 +55,7 @@ public final class OfflineApplier<R> {
      * @param stored what {@code machine} returned when it was opened
      */
     public OfflineApplier(DurableStateMachine<R> machine, Position stored) {
-        adapter = new DurableMachineAdapter<>(machine, stored, own);
+        adapter = new MachineAdapter<>(machine, stored, own);
         PendingProposals<R> none = new PendingProposals<>(1, 1, MemoryShare.UNLIMITED);
         entries = new EntryApplier<>(adapter, own, none, SELF, 0, () -> {});
     }
@@ -95,8 +95,8 @@ public final class OfflineApplier<R> {
         if (lastMissingIndex > 0 && !makeUpForMissing(content) && index > stored.index()) {
             return false;
         }
-        entries.apply(index, content);
-        adapter.onEntryApplied(index, term);
+        var _ = entries.apply(index, payload);
+        adapter.replay(index, term);
         position = new Position(index, term);
         batchBytes += payload.size();
         if (batchBytes >= BATCH_BYTES_MAX || adapter.isBatchFull()) {
@@ -119,7 +119,7 @@ public final class OfflineApplier<R> {
         own.apply(new NodeCommand.RaiseVersion(ClusterVersion.LATEST, new TreeSet<>()));
         if (index == adapter.stored().index()) {
             position = adapter.stored();
-            adapter.onEntryApplied(index, position.term());
+            adapter.replay(index, position.term());
         }
     }
 
@@ -153,7 +153,7 @@ public final class OfflineApplier<R> {
     }
 
     private void commit() {
-        adapter.applied(position.index());
+        adapter.publish(position.index(), position.term());
         batchBytes = 0;
     }
 

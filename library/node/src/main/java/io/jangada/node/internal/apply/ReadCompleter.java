@@ -5,17 +5,31 @@ import io.jangada.node.Reason;
 import io.jangada.node.internal.apply.ApplyStatus.Activity;
 import io.jangada.node.internal.queue.PendingReads;
 
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
+import java.util.PriorityQueue;
 
 /** Completes each read once the state machine has published its read index. */
 final class ReadCompleter {
+    private record Read(long readIndex, PendingReads.ReadBatch batch) {}
+
     private final PendingReads reads;
     private final MachineAdapter<?> adapter;
     private final ApplyStatus status;
     private final StateRestorer restores;
     private final MachineDamage damage;
     private final Runnable wake;
-    private final WaitingReads waitingReads = new WaitingReads();
+
+    // The reads whose index is not applied yet, guarded by this. The driver adds and expires them.
+    private final List<Read> incoming = new ArrayList<>();
+    private final PriorityQueue<Read> admitted =
+            new PriorityQueue<>(Comparator.comparingLong(Read::readIndex));
+
+    private volatile boolean anyWaiting;
 
     ReadCompleter(
             PendingReads reads,
@@ -46,7 +60,10 @@ final class ReadCompleter {
             reads.complete(batch, new ReadOutcome.Ready(published));
             return;
         }
-        waitingReads.add(readIndex, batch);
+        synchronized (this) {
+            incoming.add(new Read(readIndex, batch));
+            anyWaiting = true;
+        }
         wake.run();
     }
 
@@ -55,18 +72,22 @@ final class ReadCompleter {
         return index >= adapter.stored().index();
     }
 
-    /** Lets {@link #completeReads} see the reads so far. Apply thread. */
-    void admit() {
-        waitingReads.admit();
+    /** False if the apply thread's methods would find nothing. */
+    boolean isAnyWaiting() {
+        return anyWaiting;
+    }
+
+    /** Starts a turn of the apply thread. Later reads wait for the next, so each turn ends. */
+    synchronized void admit() {
+        if (!incoming.isEmpty()) {
+            admitted.addAll(incoming);
+            incoming.clear();
+        }
     }
 
     /** Apply thread. */
     void completeReads() {
-        while (true) {
-            WaitingReads.Read next = waitingReads.pollReadable(status.lastApplied());
-            if (next == null) {
-                return;
-            }
+        for (Read next = pollReadable(); next != null; next = pollReadable()) {
             if (adapter.isReplaying()) {
                 reads.complete(next.batch(), new ReadOutcome.Refused(Reason.STOPPED));
                 status.setActivity(Activity.PUBLISHING, status.lastApplied());
@@ -76,7 +97,17 @@ final class ReadCompleter {
         }
     }
 
-    List<PendingReads.ReadBatch> removeExpired(long now) {
-        return waitingReads.removeExpired(now);
+    private synchronized @Nullable Read pollReadable() {
+        Read next = admitted.peek();
+        anyWaiting = next != null || !incoming.isEmpty();
+        return next == null || next.readIndex() > status.lastApplied() ? null : admitted.remove();
+    }
+
+    synchronized List<PendingReads.ReadBatch> removeExpired(long now) {
+        List<PendingReads.ReadBatch> late = new ArrayList<>();
+        for (Collection<Read> waiting : List.of(incoming, admitted)) {
+            waiting.removeIf(read -> read.batch().deadline <= now && late.add(read.batch()));
+        }
+        return late;
     }
 }

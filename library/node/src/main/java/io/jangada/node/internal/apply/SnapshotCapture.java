@@ -8,6 +8,11 @@ public sealed interface SnapshotCapture permits FullSnapshotCapture, Checkpointe
     /** Captures the state, which is that of {@code lastApplied}, now or in a later turn. */
     void request(long lastApplied);
 
+    /** Whether {@link #doWork} may have something to do, now or later. */
+    default boolean isPending() {
+        return false;
+    }
+
     /** Continues what is pending between two batches, and returns whether it did anything. */
     default boolean doWork(long lastApplied) {
         return false;

@@ -1,5 +1,6 @@
 package io.jangada.node.internal.apply;
 
+import io.jangada.node.DurableStateMachine;
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.StateMachine;
 
@@ -23,11 +24,13 @@ public final class SnapshotTrigger {
     private static final long CHECKPOINT_BYTES = 32L << 20;
 
     private final SnapshotPolicy policy;
+    private final long checkpointBytes;
     private long bytes;
     private long entries;
 
     public SnapshotTrigger(SnapshotPolicy policy) {
         this.policy = policy;
+        this.checkpointBytes = intervalBytes(policy, true);
     }
 
     /** The bytes of log between two snapshots, or between two checkpoints if {@code durable}. */
@@ -43,11 +46,15 @@ public final class SnapshotTrigger {
     public boolean recordEntry(int payloadBytes, StateMachine<?> machine) {
         bytes += payloadBytes + ENTRY_OVERHEAD_BYTES;
         entries++;
-        boolean durable = machine instanceof DurableMachineAdapter<?>;
+        // A checkpoint holds nothing of the machine, so its size does not matter.
+        boolean durable = machine instanceof DurableStateMachine;
         boolean snapshotDue =
-                bytes >= intervalBytes(policy, durable)
+                bytes >= (durable ? checkpointBytes : policy.bytes())
                         || (entries >= policy.entries()
-                                && bytes >= machine.snapshotBytes() / SNAPSHOT_SIZE_DIVISOR);
+                                && (durable
+                                        || bytes
+                                                >= machine.snapshotBytes()
+                                                        / SNAPSHOT_SIZE_DIVISOR));
         if (snapshotDue) {
             bytes = 0;
             entries = 0;

@@ -7,7 +7,6 @@ import io.jangada.node.internal.runtime.Agent;
 import io.jangada.node.internal.runtime.DigestProgress;
 import io.jangada.node.internal.timer.TimerBackup;
 import io.jangada.node.internal.timer.table.TimerTable;
-import io.jangada.node.internal.wire.EntryContent;
 import io.jangada.raft.Bytes;
 
 import org.jspecify.annotations.Nullable;
@@ -62,16 +61,9 @@ public final class StateDigests {
         return markers.replace(marker, progress) != null;
     }
 
-    /** Returns the marker if the entry is an expected one, which must then end its batch. */
-    @Nullable Bytes expectedMarker(EntryContent content) {
-        if (content instanceof EntryContent.Command entry && entry.id().sequence() == 0) {
-            synchronized (this) {
-                return DigestProgress.EXPECTING.equals(markers.get(entry.command()))
-                        ? entry.command()
-                        : null;
-            }
-        }
-        return null;
+    /** Whether {@code marker} is expected, so that its entry must end its batch. */
+    synchronized boolean expects(Bytes marker) {
+        return DigestProgress.EXPECTING.equals(markers.get(marker));
     }
 
     /** Called on the apply thread, after the batch that ends with the marker at {@code index}. */

@@ -101,7 +101,7 @@ final class StateRestorer {
     }
 
     boolean isImporting() {
-        return importLoader != null && importLoader.stage() != SnapshotImport.Stage.UNUSED;
+        return importLoader != null && importLoader.shared().stage() != SnapshotImport.Stage.UNUSED;
     }
 
     /** Whether the state machine holds an imported state that is not published yet. */
@@ -115,7 +115,7 @@ final class StateRestorer {
      */
     boolean continueImport() {
         ImportLoader loader = Objects.requireNonNull(importLoader);
-        switch (loader.stage()) {
+        switch (loader.shared().stage()) {
             case ABANDONED -> {
                 status.setActivity(Activity.MAINTAINING, status.lastApplied());
                 adapter.calls().run("abortImport", loader::discard);
@@ -127,7 +127,8 @@ final class StateRestorer {
             }
             default -> {
                 status.setActivity(Activity.LOADING, loader.index());
-                return load(() -> loader.advance(status.lastApplied() == 0 && queue.isEmpty()));
+                return load(
+                        () -> loader.advance(status.lastApplied() == 0 && queue.peek() == null));
             }
         }
         importLoader = null;
@@ -176,7 +177,7 @@ final class StateRestorer {
     private void commitRestored(Snapshot snapshot) {
         entries.onRestored(snapshot);
         capture.onRestored();
-        adapter.publish(snapshot.lastIncludedIndex());
+        adapter.publish(snapshot.lastIncludedIndex(), snapshot.lastIncludedTerm());
     }
 
     private void publishRestored(Restore restore) {

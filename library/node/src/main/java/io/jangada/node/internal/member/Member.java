@@ -26,8 +26,8 @@ import io.jangada.node.TransferOutcome;
 import io.jangada.node.Transport;
 import io.jangada.node.VersionSupport;
 import io.jangada.node.internal.apply.Applier;
-import io.jangada.node.internal.apply.DurableMachineAdapter;
 import io.jangada.node.internal.apply.IndexWaiters;
+import io.jangada.node.internal.apply.MachineAdapter;
 import io.jangada.node.internal.apply.NodeState;
 import io.jangada.node.internal.apply.QueryRunner;
 import io.jangada.node.internal.apply.SnapshotGuard;
@@ -279,16 +279,15 @@ public final class Member<R> {
         wal.scrubber().setPolicy(ScrubPolicy.DEFAULT);
     }
 
-    private static <R> StateMachine<R> adapt(
+    private static <R> MachineAdapter<R> adapt(
             StateMachine<R> machine, WriteAheadLog wal, NodeState state) {
         requireFits(machine, wal);
         MachinePosition stored = wal.machinePosition();
-        return machine instanceof DurableStateMachine<R> durable && stored != null
-                ? new DurableMachineAdapter<>(
-                        durable,
-                        new DurableStateMachine.Position(stored.index(), stored.term()),
-                        state)
-                : machine;
+        DurableStateMachine.Position position =
+                stored == null
+                        ? DurableStateMachine.Position.NONE
+                        : new DurableStateMachine.Position(stored.index(), stored.term());
+        return new MachineAdapter<>(machine, position, state);
     }
 
     /** Checks that the storage was opened for this kind of state machine. */

@@ -3,7 +3,7 @@ package io.jangada.node.internal.snapshot;
 import io.jangada.node.DurableStateMachine.Position;
 import io.jangada.node.Image;
 import io.jangada.node.internal.apply.Checkpointer;
-import io.jangada.node.internal.apply.DurableMachineAdapter;
+import io.jangada.node.internal.apply.MachineAdapter;
 import io.jangada.node.internal.protocol.ExportStatus;
 import io.jangada.node.internal.protocol.ProtocolInput;
 import io.jangada.node.internal.queue.DriverInbox;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class CheckpointStrategy implements SnapshotStrategy {
     private final SnapshotContext context;
     private final Checkpointer checkpointer;
-    private final DurableMachineAdapter<?> machine;
+    private final MachineAdapter<?> machine;
     private final SnapshotSaver saver;
     private final SnapshotTransfers transfers;
 

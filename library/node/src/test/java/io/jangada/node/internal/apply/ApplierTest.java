@@ -2,6 +2,7 @@ package io.jangada.node.internal.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.node.DurableStateMachine.Position;
 import io.jangada.node.Image;
 import io.jangada.node.Outcome;
 import io.jangada.node.ReadMode;
@@ -60,15 +61,16 @@ class ApplierTest {
     private final Applier<Long> applier = newApplier(counter, proposals);
 
     private Applier<Long> newApplier(Counter machine, PendingProposals<Long> pending) {
+        NodeState state = new NodeState(VersionSupport.DEFAULT, POLICY);
         return new Applier<>(
-                machine,
+                new MachineAdapter<>(machine, Position.NONE, state),
                 pending,
                 reads,
                 SELF,
                 BOOT,
                 inbox,
                 new SnapshotGuard(inbox, () -> {}),
-                new NodeState(VersionSupport.DEFAULT, POLICY),
+                state,
                 () -> machine.sum * nanosPerUnit,
                 TURN_NANOS_MAX,
                 () -> {});

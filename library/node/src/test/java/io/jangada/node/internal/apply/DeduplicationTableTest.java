@@ -22,66 +22,70 @@ class DeduplicationTableTest {
 
     private final DeduplicationTable table = new DeduplicationTable();
 
+    private static boolean admit(DeduplicationTable table, ProposalId id) {
+        return table.admit(id.member().value(), id.boot(), id.sequence());
+    }
+
     @Test
     void dropsDuplicate() {
-        assertThat(table.admit(new ProposalId(A, 7, 1))).isTrue();
-        assertThat(table.admit(new ProposalId(A, 7, 1))).isFalse();
+        assertThat(admit(table, new ProposalId(A, 7, 1))).isTrue();
+        assertThat(admit(table, new ProposalId(A, 7, 1))).isFalse();
     }
 
     @Test
     void dropsOvertakenCommand() {
-        assertThat(table.admit(new ProposalId(A, 7, 2))).isTrue();
-        assertThat(table.admit(new ProposalId(A, 7, 1))).isFalse();
-        assertThat(table.admit(new ProposalId(A, 7, 3))).isTrue();
+        assertThat(admit(table, new ProposalId(A, 7, 2))).isTrue();
+        assertThat(admit(table, new ProposalId(A, 7, 1))).isFalse();
+        assertThat(admit(table, new ProposalId(A, 7, 3))).isTrue();
     }
 
     @Test
     void forgetsATrimmedBootAlthoughItWasTheLastOneUsed() {
         for (int i = 0; i < DeduplicationTable.REMOVED_MEMBER_BOOTS_MAX; i++) {
-            table.admit(new ProposalId(new ServerId(100 + i), 7, 1));
+            admit(table, new ProposalId(new ServerId(100 + i), 7, 1));
         }
-        assertThat(table.admit(new ProposalId(A, 7, 1))).isTrue();
+        assertThat(admit(table, new ProposalId(A, 7, 1))).isTrue();
 
         table.onConfiguration(Members.of(B));
 
-        assertThat(table.admit(new ProposalId(A, 7, 1))).isTrue();
+        assertThat(admit(table, new ProposalId(A, 7, 1))).isTrue();
     }
 
     @Test
     void tracksMembersAndBootsSeparately() {
-        assertThat(table.admit(new ProposalId(A, 7, 5))).isTrue();
-        assertThat(table.admit(new ProposalId(B, 7, 5))).isTrue();
-        assertThat(table.admit(new ProposalId(A, 8, 1))).isTrue();
-        assertThat(table.admit(new ProposalId(A, 7, 5))).isFalse();
+        assertThat(admit(table, new ProposalId(A, 7, 5))).isTrue();
+        assertThat(admit(table, new ProposalId(B, 7, 5))).isTrue();
+        assertThat(admit(table, new ProposalId(A, 8, 1))).isTrue();
+        assertThat(admit(table, new ProposalId(A, 7, 5))).isFalse();
     }
 
     @Test
     void evictsOldestBootAtLimit() {
         for (int boot = 0; boot <= DeduplicationTable.BOOTS_MAX; boot++) {
-            table.admit(new ProposalId(A, 1000 - boot, 1));
+            admit(table, new ProposalId(A, 1000 - boot, 1));
         }
-        table.admit(new ProposalId(B, 1, 1));
+        admit(table, new ProposalId(B, 1, 1));
 
         assertThat(table.size()).isEqualTo(DeduplicationTable.BOOTS_MAX + 1);
-        assertThat(table.admit(new ProposalId(A, 999, 1))).isFalse();
+        assertThat(admit(table, new ProposalId(A, 999, 1))).isFalse();
     }
 
     @Test
     void remembersRemovedMember() {
-        assertThat(table.admit(new ProposalId(B, 7, 5))).isTrue();
+        assertThat(admit(table, new ProposalId(B, 7, 5))).isTrue();
         table.onConfiguration(Members.of(A));
-        assertThat(table.admit(new ProposalId(B, 7, 5))).isFalse();
-        assertThat(table.admit(new ProposalId(B, 7, 6))).isTrue();
+        assertThat(admit(table, new ProposalId(B, 7, 5))).isFalse();
+        assertThat(admit(table, new ProposalId(B, 7, 6))).isTrue();
     }
 
     @Test
     void limitsBootsOfRemovedMembers() {
         for (int id = 1; id <= DeduplicationTable.REMOVED_MEMBER_BOOTS_MAX + 10; id++) {
-            table.admit(new ProposalId(new ServerId(id), 7, 1));
+            admit(table, new ProposalId(new ServerId(id), 7, 1));
         }
         table.onConfiguration(Members.of(A));
         assertThat(table.size()).isEqualTo(DeduplicationTable.REMOVED_MEMBER_BOOTS_MAX + 1);
-        assertThat(table.admit(new ProposalId(A, 7, 1))).isFalse();
+        assertThat(admit(table, new ProposalId(A, 7, 1))).isFalse();
     }
 
     @Test
@@ -90,13 +94,13 @@ class DeduplicationTableTest {
             Random random = new Random(seed);
             DeduplicationTable original = new DeduplicationTable();
             for (int i = random.nextInt(400); i > 0; i--) {
-                original.admit(randomId(random));
+                admit(original, randomId(random));
             }
             DeduplicationTable copy = DeduplicationTable.decode(original.encode());
             assertThat(copy.encode()).isEqualTo(original.encode());
             for (int i = 0; i < 400; i++) {
                 ProposalId id = randomId(random);
-                assertThat(copy.admit(id)).as("seed %d", seed).isEqualTo(original.admit(id));
+                assertThat(admit(copy, id)).as("seed %d", seed).isEqualTo(admit(original, id));
             }
             assertThat(copy.encode()).as("seed %d", seed).isEqualTo(original.encode());
         }
@@ -111,21 +115,21 @@ class DeduplicationTableTest {
     @Test
     void evictsOldestBootAfterDecoding() {
         for (int boot = 0; boot < DeduplicationTable.BOOTS_MAX; boot++) {
-            table.admit(new ProposalId(A, 1000 - boot, 1));
+            admit(table, new ProposalId(A, 1000 - boot, 1));
         }
         DeduplicationTable copy = DeduplicationTable.decode(table.encode());
-        copy.admit(new ProposalId(A, 2000, 1));
+        admit(copy, new ProposalId(A, 2000, 1));
 
         assertThat(copy.size()).isEqualTo(DeduplicationTable.BOOTS_MAX);
-        assertThat(copy.admit(new ProposalId(A, 937, 1))).isFalse();
-        assertThat(copy.admit(new ProposalId(A, 1000, 1))).isTrue();
+        assertThat(admit(copy, new ProposalId(A, 937, 1))).isFalse();
+        assertThat(admit(copy, new ProposalId(A, 1000, 1))).isTrue();
     }
 
     @Test
     void encodesByMemberThenAge() {
-        table.admit(new ProposalId(B, 1, 3));
-        table.admit(new ProposalId(A, 8, 2));
-        table.admit(new ProposalId(A, 7, 1));
+        admit(table, new ProposalId(B, 1, 3));
+        admit(table, new ProposalId(A, 8, 2));
+        admit(table, new ProposalId(A, 7, 1));
 
         assertThat(table.encode()).isEqualTo(longs(1, 8, 2, 1, 7, 1, 2, 1, 3));
     }

@@ -10,17 +10,23 @@ import io.jangada.node.internal.budget.MemoryShare;
 import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.internal.queue.PendingProposals;
 import io.jangada.node.internal.queue.PendingReads;
+import io.jangada.node.internal.wire.EntryCodec;
+import io.jangada.node.storage.Payload;
 import io.jangada.node.support.Counter;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
 
 import org.junit.jupiter.api.Test;
 
+import java.util.List;
+
 final class IdleApplierTest {
     private static final long FOREVER = Long.MAX_VALUE;
 
     private final NodeState state = new NodeState(VersionSupport.DEFAULT, SnapshotPolicy.DEFAULT);
     private int wakes;
+    private int maintenances;
+    private long now;
     private boolean needsMaintenance;
 
     private static class Bare implements DurableStateMachine<Long> {
@@ -48,6 +54,12 @@ final class IdleApplierTest {
 
     private final class Durable extends Bare {
         @Override
+        public boolean maintain() {
+            maintenances++;
+            return false;
+        }
+
+        @Override
         public boolean needsMaintenance() {
             return needsMaintenance;
         }
@@ -57,7 +69,7 @@ final class IdleApplierTest {
         DriverInbox inbox = new DriverInbox(16, 1000, 150, () -> {}, MemoryShare.UNLIMITED);
         Applier<Long> applier =
                 new Applier<>(
-                        machine,
+                        new MachineAdapter<>(machine, DurableStateMachine.Position.NONE, state),
                         new PendingProposals<>(16, 1000, MemoryShare.UNLIMITED),
                         new PendingReads(16),
                         new ServerId(1),
@@ -65,7 +77,7 @@ final class IdleApplierTest {
                         inbox,
                         new SnapshotGuard(inbox, () -> {}),
                         state,
-                        () -> 0,
+                        () -> now,
                         100,
                         () -> wakes++);
         assertThat(applier.doWork()).isFalse();
@@ -81,7 +93,7 @@ final class IdleApplierTest {
     @Test
     void sleepsUntilADurableMachineNeedsMaintenance() {
         Durable machine = new Durable();
-        var applier = idleApplier(new DurableMachineAdapter<>(machine, machine.open(), state));
+        var applier = idleApplier(machine);
         applier.wakeForMaintenance();
         assertThat(wakes).isZero();
         assertThat(applier.patience(FOREVER)).isEqualTo(FOREVER);
@@ -95,9 +107,62 @@ final class IdleApplierTest {
     }
 
     @Test
+    void maintainsAfterABatchAtOnceOnlyIfTheMachineAsks() {
+        var applier = idleApplier(new Durable());
+        maintenances = 0;
+
+        applyEmptyEntry(applier);
+        assertThat(maintenances).isZero();
+        assertThat(applier.patience(FOREVER)).isEqualTo(Applier.POLL_NANOS);
+
+        now += Applier.POLL_NANOS;
+        assertThat(applier.doWork()).isFalse();
+        assertThat(maintenances).isOne();
+        assertThat(applier.patience(FOREVER)).isEqualTo(FOREVER);
+
+        needsMaintenance = true;
+        applyEmptyEntry(applier);
+        assertThat(maintenances).isGreaterThan(1);
+    }
+
+    @Test
+    void maintainsAMachineOnRequest() {
+        var applier = idleApplier(new Durable());
+        maintenances = 0;
+
+        applier.wake();
+        applier.doWork();
+        applier.doWork();
+
+        assertThat(maintenances).isOne();
+    }
+
+    private static void applyEmptyEntry(Applier<Long> applier) {
+        Payload entry = EntryCodec.emptyEntry(new ServerId(2), 1);
+        applier.apply(applier.lastApplied() + 1, List.of(entry), _ -> 1);
+        while (applier.doWork()) {}
+    }
+
+    @Test
+    void reservesNoDiskSpaceForTheStateOfADurableMachine() {
+        var applier =
+                idleApplier(
+                        new Bare() {
+                            @Override
+                            public long snapshotBytes() {
+                                return 1 << 30;
+                            }
+                        });
+
+        applyEmptyEntry(applier);
+
+        assertThat(applier.snapshotBytes()).isEqualTo(state.sessions().snapshotBytes());
+    }
+
+    @Test
     void doesNotPollADurableMachineWithoutBackgroundWork() {
         Bare machine = new Bare();
-        var applier = idleApplier(new DurableMachineAdapter<>(machine, machine.open(), state));
+        var applier = idleApplier(machine);
 
         assertThat(applier.patience(FOREVER)).isEqualTo(FOREVER);
     }

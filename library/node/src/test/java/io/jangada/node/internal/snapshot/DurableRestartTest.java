@@ -16,10 +16,6 @@ import io.jangada.node.Reason;
 import io.jangada.node.SaveSnapshotOutcome;
 import io.jangada.node.SessionOutcome;
 import io.jangada.node.SnapshotPolicy;
-import io.jangada.node.StateMachine;
-import io.jangada.node.VersionSupport;
-import io.jangada.node.internal.apply.DurableMachineAdapter;
-import io.jangada.node.internal.apply.NodeState;
 import io.jangada.node.internal.apply.SnapshotTrigger;
 import io.jangada.node.session.RequestId;
 import io.jangada.node.session.RequestTracker;
@@ -64,15 +60,9 @@ class DurableRestartTest extends DurableClusterTestBase {
     void takesACheckpointAfter32MiBAtMost() {
         SnapshotTrigger trigger = new SnapshotTrigger(SnapshotPolicy.DEFAULT);
         DurableCounter machine = new DurableCounter(new Counter(), new DurableCounter.Storage());
-        StateMachine<Long> adapter =
-                new DurableMachineAdapter<>(
-                        machine,
-                        new Position(1, 1),
-                        new NodeState(VersionSupport.DEFAULT, SnapshotPolicy.DEFAULT));
 
-        assertThat(trigger.recordEntry(31 << 20, adapter)).isFalse();
-        assertThat(trigger.recordEntry(1 << 20, adapter)).isTrue();
-        assertThat(adapter.snapshotBytes()).as("the disk space to reserve").isZero();
+        assertThat(trigger.recordEntry(31 << 20, machine)).isFalse();
+        assertThat(trigger.recordEntry(1 << 20, machine)).isTrue();
     }
 
     @Test
