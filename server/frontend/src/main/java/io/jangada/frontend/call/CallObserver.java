@@ -36,8 +36,10 @@ public interface CallObserver {
     /**
      * The call's status is decided: by a check, the service, a timer, the transport or the client's
      * cancellation. Called once, before the status is written.
+     *
+     * @param elapsedNanos the time since the call's headers
      */
-    default void onClosed(Status status) {}
+    default void onClosed(Status status, long elapsedNanos) {}
 
     /** Returns the size in protobuf's encoding of a request or a response. */
     static int bytesOf(Object message) {

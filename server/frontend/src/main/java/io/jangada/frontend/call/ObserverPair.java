@@ -33,8 +33,8 @@ record ObserverPair(CallObserver first, CallObserver second) implements CallObse
     }
 
     @Override
-    public void onClosed(Status status) {
-        first.onClosed(status);
-        second.onClosed(status);
+    public void onClosed(Status status, long elapsedNanos) {
+        first.onClosed(status, elapsedNanos);
+        second.onClosed(status, elapsedNanos);
     }
 }

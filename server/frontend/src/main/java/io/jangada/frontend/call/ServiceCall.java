@@ -10,6 +10,7 @@ import io.jangada.frontend.http.HttpExchange;
 import io.jangada.frontend.memory.CallMemory;
 import io.jangada.frontend.streaming.StreamedMessage;
 import io.jangada.node.internal.timing.Phase;
+import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
 
@@ -54,6 +55,7 @@ public abstract class ServiceCall extends CallContext
 
     protected final HttpExchange exchange;
     private final ServiceMethod method;
+    private final long startNanos = System.nanoTime();
 
     /** Known before the exchange drops its headers. A race only repeats the guess. */
     private @Nullable ClientKind clientKind;
@@ -208,6 +210,26 @@ public abstract class ServiceCall extends CallContext
         }
     }
 
+    /**
+     * Offers the only request to the method's {@link ServiceMethod.WireHandler}, and returns
+     * whether that has served it.
+     *
+     * @param prefixBytes what precedes the message in {@code body}, whose index does not move
+     */
+    protected final boolean tryServeUnparsed(ByteBuf body, int prefixBytes) {
+        if (method.wireHandler == null || !admitted || isClosed()) {
+            return false;
+        }
+        int start = body.readerIndex();
+        try {
+            started = method.wireHandler.tryServe(this, body.skipBytes(prefixBytes));
+        } catch (RuntimeException | OutOfMemoryError fault) {
+            fail(fault);
+        }
+        body.readerIndex(start);
+        return started || isClosed();
+    }
+
     /** Receives the end of the client's requests. */
     public final void onHalfClose() {
         inputEnded = true;
@@ -274,7 +296,7 @@ public abstract class ServiceCall extends CallContext
         }
         if (nanos != GrpcTimeout.NONE) {
             exchange.setTimeout(nanos);
-            deadlineNanos = System.nanoTime() + nanos;
+            deadlineNanos = startNanos + nanos;
             hasDeadline = true;
             if (!exchange.isYoung() || nanos <= YOUNG_NANOS_MAX) {
                 scheduleDeadline();
@@ -498,7 +520,7 @@ public abstract class ServiceCall extends CallContext
         if (isClosed() || !STATE.compareAndSet(this, State.OPEN, next)) {
             return false;
         }
-        observer().onClosed(status);
+        observer().onClosed(status, System.nanoTime() - startNanos);
         return true;
     }
 

@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 
 import io.grpc.MethodDescriptor;
 import io.grpc.stub.StreamObserver;
+import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
 
@@ -20,15 +21,31 @@ public final class ServiceMethod {
                 @Nullable Object request, StreamObserver<Object> out);
     }
 
+    /** Serves the commonest requests of a method from their bytes, without a protobuf object. */
+    public interface WireHandler {
+        /**
+         * Runs on the event loop, for a call that has passed its checks. No call is current, and no
+         * observer has seen the request.
+         *
+         * @param message a short request, which is valid only until this returns
+         * @return false if the request has to be parsed
+         */
+        boolean tryServe(ServiceCall call, ByteBuf message);
+    }
+
     private final MethodDescriptor<?, ?> descriptor;
     private final Message requestPrototype;
     private final boolean singleRequest;
     private final boolean singleResponse;
     final Consumer<ServiceCall> checks;
     final Handler handler;
+    final @Nullable WireHandler wireHandler;
 
     private ServiceMethod(
-            MethodDescriptor<?, ?> descriptor, Consumer<ServiceCall> checks, Handler handler) {
+            MethodDescriptor<?, ?> descriptor,
+            Consumer<ServiceCall> checks,
+            Handler handler,
+            @Nullable WireHandler wireHandler) {
         var marshaller =
                 (MethodDescriptor.PrototypeMarshaller<?>) descriptor.getRequestMarshaller();
         this.descriptor = descriptor;
@@ -37,6 +54,7 @@ public final class ServiceMethod {
         this.singleResponse = descriptor.getType().serverSendsOneMessage();
         this.checks = checks;
         this.handler = handler;
+        this.wireHandler = wireHandler;
     }
 
     /** Returns a method that takes one request. Its service may throw the call's status. */
@@ -50,7 +68,8 @@ public final class ServiceMethod {
                 (request, out) -> {
                     service.accept((Q) Objects.requireNonNull(request), (StreamObserver<A>) out);
                     return null;
-                });
+                },
+                null);
     }
 
     /** Returns a method that takes a stream of requests. */
@@ -61,7 +80,8 @@ public final class ServiceMethod {
         return new ServiceMethod(
                 descriptor,
                 ServiceCall::serve,
-                (_, out) -> (StreamObserver<Object>) service.apply((StreamObserver<A>) out));
+                (_, out) -> (StreamObserver<Object>) service.apply((StreamObserver<A>) out),
+                null);
     }
 
     /**
@@ -69,7 +89,12 @@ public final class ServiceMethod {
      * event loop. They throw its status, or {@linkplain ServiceCall#serve serve} it, now or later.
      */
     public ServiceMethod withChecks(Consumer<ServiceCall> newChecks) {
-        return new ServiceMethod(descriptor, newChecks, handler);
+        return new ServiceMethod(descriptor, newChecks, handler, wireHandler);
+    }
+
+    /** Returns this method, which takes one request, with a handler that sees a short one first. */
+    public ServiceMethod withWireHandler(WireHandler first) {
+        return new ServiceMethod(descriptor, checks, handler, first);
     }
 
     public MethodDescriptor<?, ?> descriptor() {

@@ -81,8 +81,12 @@ final class GrpcCall extends ServiceCall implements CallSlot.Compactable {
 
     @Override
     public boolean tryReadWholeBody(ByteBuf data) {
-        if (earlyDemand == 0 || !method().hasSingleRequest()) {
+        if (earlyDemand == 0 || !method().hasSingleRequest() || !parser.isShort(data)) {
             return false;
+        }
+        exchange.countRequest(data.readableBytes() - MessageDeframer.PREFIX_BYTES);
+        if (tryServeUnparsed(data, MessageDeframer.PREFIX_BYTES)) {
+            return true;
         }
         Object request;
         try {
@@ -92,7 +96,6 @@ final class GrpcCall extends ServiceCall implements CallSlot.Compactable {
             return true;
         }
         if (request != null) {
-            exchange.countRequest(data.readableBytes() - MessageDeframer.PREFIX_BYTES);
             onRequest(request);
             onHalfClose();
         }

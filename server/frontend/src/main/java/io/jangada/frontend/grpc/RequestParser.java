@@ -68,20 +68,24 @@ final class RequestParser {
                         : DiscardUnknownFieldsParser.wrap(prototype.getParserForType());
     }
 
+    /** Whether a body is one uncompressed message, so short that its call's memory covers it. */
+    boolean isShort(ByteBuf body) {
+        int start = body.readerIndex();
+        int length = body.readableBytes() - MessageDeframer.PREFIX_BYTES;
+        return length >= 0
+                && length <= messageBytesMax
+                && RequestCost.of(length, 0) <= CallMemory.INCLUDED_BYTES
+                && body.getByte(start) == 0
+                && body.getInt(start + 1) == length;
+    }
+
     /**
-     * Parses a body that is one uncompressed message, and so small that its call's own memory
-     * covers it. Returns null for any other body. It does not move the index of {@code body}.
+     * Parses a {@linkplain #isShort short} body, or returns null if its elements take too much
+     * memory. It does not move the index of {@code body}.
      */
     @Nullable Message tryParseShort(ByteBuf body) {
         int start = body.readerIndex();
         int length = body.readableBytes() - MessageDeframer.PREFIX_BYTES;
-        if (length < 0
-                || length > messageBytesMax
-                || RequestCost.of(length, 0) > CallMemory.INCLUDED_BYTES
-                || body.getByte(start) != 0
-                || body.getInt(start + 1) != length) {
-            return null;
-        }
         byte[] array = new byte[length];
         body.getBytes(start + MessageDeframer.PREFIX_BYTES, array);
         ByteString bytes = UnsafeByteOperations.unsafeWrap(array);

@@ -51,7 +51,7 @@ final class ServiceCallTest {
                 }
 
                 @Override
-                public void onClosed(Status status) {
+                public void onClosed(Status status, long elapsedNanos) {
                     events.add(status.getCode().name());
                 }
             };

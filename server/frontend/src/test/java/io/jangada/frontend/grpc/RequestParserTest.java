@@ -70,6 +70,7 @@ class RequestParserTest {
     @Test
     void parsesOneShortMessageFromItsFrame() {
         var parser = new RequestParser(PutRequest.getDefaultInstance(), 3);
+        assertThat(parser.isShort(frame("00000000030a016b"))).isTrue();
         assertThat(parser.tryParseShort(frame("00000000030a016b")))
                 .isEqualTo(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build());
     }
@@ -86,7 +87,7 @@ class RequestParserTest {
             })
     void leavesOtherBodiesToTheReader(String hex) {
         var parser = new RequestParser(PutRequest.getDefaultInstance(), 3);
-        assertThat(parser.tryParseShort(frame(hex))).isNull();
+        assertThat(parser.isShort(frame(hex))).isFalse();
     }
 
     @Test

@@ -96,7 +96,7 @@ public final class CallAudit implements CallObserver {
     }
 
     @Override
-    public void onClosed(Status status) {
+    public void onClosed(Status status, long elapsedNanos) {
         finish(status);
     }
 

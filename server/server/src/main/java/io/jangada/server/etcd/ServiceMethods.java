@@ -22,11 +22,12 @@ import java.util.List;
 public final class ServiceMethods {
     private ServiceMethods() {}
 
-    public static List<ServiceMethod> kv(KVGrpc.AsyncService kv) {
+    public static List<ServiceMethod> kv(
+            KVGrpc.AsyncService kv, ServiceMethod.WireHandler get, ServiceMethod.WireHandler put) {
         return List.of(
-                ServiceMethod.of(KVGrpc.getRangeMethod(), kv::range),
+                ServiceMethod.of(KVGrpc.getRangeMethod(), kv::range).withWireHandler(get),
                 ServiceMethod.of(KVGrpc.getRangeStreamMethod(), kv::rangeStream),
-                ServiceMethod.of(KVGrpc.getPutMethod(), kv::put),
+                ServiceMethod.of(KVGrpc.getPutMethod(), kv::put).withWireHandler(put),
                 ServiceMethod.of(KVGrpc.getDeleteRangeMethod(), kv::deleteRange),
                 ServiceMethod.of(KVGrpc.getTxnMethod(), kv::txn),
                 ServiceMethod.of(KVGrpc.getCompactMethod(), kv::compact));

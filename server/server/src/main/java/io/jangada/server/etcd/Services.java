@@ -1,6 +1,5 @@
 package io.jangada.server.etcd;
 
-import io.jangada.frontend.call.CallContext;
 import io.jangada.frontend.call.ServiceCall;
 import io.jangada.frontend.call.ServiceMethod;
 import io.jangada.kv.auth.AuthStore;
@@ -89,26 +88,25 @@ public final class Services {
      * Returns {@code method} checked and counted as the method of the same name, which must exist.
      */
     public ServiceMethod guard(ServiceMethod method) {
-        Consumer<CallContext> count = callCounter.counterOf(method.descriptor());
+        boolean hasLogs = tracer != null || audit != null || slowRequests != null;
         return checks.guard(
                 method,
-                call -> {
-                    count.accept(call);
-                    if (tracer != null) {
-                        tracer.accept(call);
-                    }
-                    if (audit != null) {
-                        call.observe(
-                                new CallAudit(
-                                        audit,
-                                        () -> auth.get().isEnabled(),
-                                        call,
-                                        method.descriptor()));
-                    }
-                    if (slowRequests != null) {
-                        slowRequests.time(call, method.descriptor());
-                    }
-                });
+                callCounter.countersOf(method.descriptor()),
+                hasLogs ? this::observe : null);
+    }
+
+    private void observe(ServiceCall call) {
+        if (tracer != null) {
+            tracer.accept(call);
+        }
+        if (audit != null) {
+            call.observe(
+                    new CallAudit(
+                            audit, () -> auth.get().isEnabled(), call, call.method().descriptor()));
+        }
+        if (slowRequests != null) {
+            slowRequests.time(call, call.method().descriptor());
+        }
     }
 
     /** Returns null if the member has no audit log. */

@@ -223,10 +223,10 @@ final class MemberServices implements AutoCloseable {
                 new ServiceLimits(config.receiveBytesMax(), config.watchProgressInterval());
         Path storeDir = ServerDirectory.storeOf(config.dataDir());
         ActivitySampler activity = new ActivitySampler(memory, state.clock::now);
+        KvService kv = new KvService(executor, machine.compactionProgress());
         List<ServiceMethod> all =
                 Stream.of(
-                                ServiceMethods.kv(
-                                        new KvService(executor, machine.compactionProgress())),
+                                ServiceMethods.kv(kv, kv::tryGet, kv::tryPut),
                                 ServiceMethods.maintenance(
                                         new MaintenanceService(
                                                 executor,

@@ -29,15 +29,13 @@ final class ClientVersionCounters {
     private final ConcurrentHashMap<AsciiString, Requests> versions = new ConcurrentHashMap<>();
 
     void count(@Nullable AsciiString version, boolean unary) {
-        Requests requests = requests(version == null ? UNKNOWN : version);
+        AsciiString name = version == null ? UNKNOWN : version;
+        Requests known = versions.get(name);
+        Requests requests = known != null ? known : add(name);
         (unary ? requests.unary : requests.streams).increment();
     }
 
-    private Requests requests(AsciiString version) {
-        Requests known = versions.get(version);
-        if (known != null) {
-            return known;
-        }
+    private Requests add(AsciiString version) {
         boolean room = versions.size() < VERSIONS_MAX && version.length() <= LENGTH_MAX;
         return versions.computeIfAbsent(room ? version : OTHER, _ -> new Requests());
     }

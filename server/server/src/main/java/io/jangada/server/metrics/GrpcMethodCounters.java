@@ -6,16 +6,26 @@ import com.google.common.base.CaseFormat;
 
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.jangada.api.etcdserverpb.RequestOp;
+import io.jangada.api.etcdserverpb.TxnRequest;
+import io.jangada.frontend.call.CallContext;
 import io.jangada.frontend.call.CallObserver;
+import io.jangada.frontend.call.RequestHeaders;
 import io.jangada.frontend.streaming.MessageBatch;
+import io.netty.util.AsciiString;
 
-import java.util.EnumMap;
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Stream;
 
-/** The call and message counters of one gRPC method. */
-final class GrpcMethodCounters implements CallObserver {
+/** The counters and durations of one gRPC method. All its calls share this observer. */
+public final class GrpcMethodCounters implements CallObserver {
+    private static final AsciiString VERSION = AsciiString.cached("client-api-version");
     private static final Set<String> KEY_VALUE_METHODS =
             Set.of(
                     "etcdserverpb.KV/Range",
@@ -24,7 +34,6 @@ final class GrpcMethodCounters implements CallObserver {
                     "etcdserverpb.KV/Txn");
 
     final String labels;
-    final boolean isKeyValue;
     final LongAdder started = new LongAdder();
     final LongAdder received = new LongAdder();
     final LongAdder sent = new LongAdder();
@@ -35,11 +44,54 @@ final class GrpcMethodCounters implements CallObserver {
     final DurationHistogram latency =
             DurationHistogram.withBounds(0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10);
 
-    /** Filled in the constructor and never changed, so any thread may read it. */
-    private final EnumMap<Status.Code, LongAdder> handled = new EnumMap<>(Status.Code.class);
+    /** By the value of the status code. */
+    private final AtomicLongArray handled = new AtomicLongArray(Status.Code.values().length);
 
-    GrpcMethodCounters(MethodDescriptor<?, ?> method) {
-        this.isKeyValue = KEY_VALUE_METHODS.contains(method.getFullMethodName());
+    private final boolean isUnary;
+    private final boolean measuresLatency;
+    private final ClientVersionCounters versions;
+
+    /** Null unless the method reads or writes keys. */
+    private final @Nullable OnDemandLatency keyValueLatency;
+
+    /** Null if etcd does not time the method. */
+    private final @Nullable Durations durations;
+
+    /** Null unless the method is that of transactions. */
+    private final @Nullable Durations readOnlyTxns;
+
+    /** One type of request in {@code etcd_server_request_duration_seconds} of etcd 3.7. */
+    private record Durations(String type, DurationHistogram succeeded, DurationHistogram failed) {
+        Durations(String type) {
+            this(
+                    type,
+                    DurationHistogram.exponential(0.001, 14),
+                    DurationHistogram.exponential(0.001, 14));
+        }
+
+        /** As in etcd, a series appears with its first call. */
+        void write(boolean success, PrometheusWriter out) {
+            DurationHistogram histogram = success ? succeeded : failed;
+            if (histogram.totals().counts().stream().anyMatch(count -> count > 0)) {
+                out.histogramSamples(
+                        labels("success", Boolean.toString(success), "type", type), histogram);
+            }
+        }
+    }
+
+    GrpcMethodCounters(
+            MethodDescriptor<?, ?> method,
+            boolean measuresLatency,
+            ClientVersionCounters versions,
+            OnDemandLatency keyValueLatency) {
+        String type = requestType(method);
+        this.isUnary = method.getType() == MethodDescriptor.MethodType.UNARY;
+        this.measuresLatency = measuresLatency;
+        this.versions = versions;
+        this.keyValueLatency =
+                KEY_VALUE_METHODS.contains(method.getFullMethodName()) ? keyValueLatency : null;
+        this.durations = type == null ? null : new Durations(type);
+        this.readOnlyTxns = "Txn".equals(type) ? new Durations("ReadonlyTxn") : null;
         this.labels =
                 labels(
                         "grpc_method",
@@ -48,9 +100,22 @@ final class GrpcMethodCounters implements CallObserver {
                         String.valueOf(method.getServiceName()),
                         "grpc_type",
                         type(method.getType()));
-        for (Status.Code code : Status.Code.values()) {
-            handled.put(code, new LongAdder());
+    }
+
+    /** Returns etcd's label for the method, or null if etcd does not time it. */
+    private static @Nullable String requestType(MethodDescriptor<?, ?> method) {
+        String name = String.valueOf(method.getBareMethodName());
+        if (method.getFullMethodName().startsWith("etcdserverpb.Auth/")) {
+            return name.startsWith("Auth") ? name : "Auth" + name;
         }
+        return switch (method.getFullMethodName()) {
+            case "etcdserverpb.Lease/LeaseGrant",
+                    "etcdserverpb.Lease/LeaseRevoke",
+                    "etcdserverpb.Maintenance/Alarm" ->
+                    name;
+            case "etcdserverpb.KV/Compact" -> "Compaction";
+            default -> KEY_VALUE_METHODS.contains(method.getFullMethodName()) ? name : null;
+        };
     }
 
     private static String type(MethodDescriptor.MethodType type) {
@@ -62,10 +127,22 @@ final class GrpcMethodCounters implements CallObserver {
         };
     }
 
+    /** Counts a call from its start to its status. */
+    public void start(CallContext call) {
+        started.increment();
+        versions.count(RequestHeaders.value(call.headers(), VERSION), isUnary);
+        call.observe(readOnlyTxns == null ? this : new TxnCall());
+    }
+
     @Override
     public void onRequest(Object request) {
+        countRequest(CallObserver.bytesOf(request));
+    }
+
+    /** Counts a request that has no protobuf object. */
+    public void countRequest(int bytes) {
         received.increment();
-        bytesReceived.add(CallObserver.bytesOf(request));
+        bytesReceived.add(bytes);
     }
 
     @Override
@@ -75,14 +152,71 @@ final class GrpcMethodCounters implements CallObserver {
     }
 
     @Override
-    public void onClosed(Status status) {
-        Objects.requireNonNull(handled.get(status.getCode())).increment();
+    public void onClosed(Status status, long elapsedNanos) {
+        countStatus(status, elapsedNanos, durations);
+    }
+
+    private void countStatus(Status status, long elapsedNanos, @Nullable Durations ofType) {
+        handled.incrementAndGet(status.getCode().value());
+        if (ofType != null) {
+            (status.isOk() ? ofType.succeeded : ofType.failed).record(elapsedNanos);
+        }
+        if (measuresLatency) {
+            latency.record(elapsedNanos);
+        }
+        if (keyValueLatency != null && keyValueLatency.isMeasuring()) {
+            keyValueLatency.record(elapsedNanos);
+        }
+    }
+
+    /** Only the request tells the type under which a transaction is timed. */
+    private final class TxnCall implements CallObserver {
+        private volatile boolean isReadOnly;
+
+        @Override
+        public void onRequest(Object request) {
+            GrpcMethodCounters.this.onRequest(request);
+            isReadOnly =
+                    request instanceof TxnRequest txn
+                            && hasOnlyRanges(txn.getSuccessList())
+                            && hasOnlyRanges(txn.getFailureList());
+        }
+
+        @Override
+        public void onResponse(Object response) {
+            GrpcMethodCounters.this.onResponse(response);
+        }
+
+        @Override
+        public void onClosed(Status status, long elapsedNanos) {
+            countStatus(status, elapsedNanos, isReadOnly ? readOnlyTxns : durations);
+        }
+
+        /** etcd counts a nested transaction as a write, whatever it contains. */
+        private static boolean hasOnlyRanges(List<RequestOp> branch) {
+            for (RequestOp operation : branch) {
+                if (!operation.hasRequestRange()) {
+                    return false;
+                }
+            }
+            return true;
+        }
+    }
+
+    void writeDurations(PrometheusWriter out) {
+        Stream.of(readOnlyTxns, durations)
+                .filter(Objects::nonNull)
+                .forEach(ofType -> {
+                    ofType.write(/* success= */ false, out);
+                    ofType.write(/* success= */ true, out);
+                });
     }
 
     /** Writes every status code, even at zero, because a rate needs an initial sample. */
     void writeHandled(PrometheusWriter out) {
-        handled.forEach((code, count) ->
-                out.sample(labels("grpc_code", goName(code)) + "," + labels, count.sum()));
+        for (Status.Code code : Status.Code.values()) {
+            out.sample(labels("grpc_code", goName(code)) + "," + labels, handled.get(code.value()));
+        }
     }
 
     /** Returns the name of the status code in Go's gRPC library. */

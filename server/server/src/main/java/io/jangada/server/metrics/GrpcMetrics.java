@@ -1,32 +1,19 @@
 package io.jangada.server.metrics;
 
 import io.grpc.MethodDescriptor;
-import io.grpc.MethodDescriptor.MethodType;
-import io.grpc.Status;
-import io.jangada.frontend.call.CallContext;
-import io.jangada.frontend.call.CallObserver;
-import io.jangada.frontend.call.RequestHeaders;
-import io.netty.util.AsciiString;
 
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.LongConsumer;
-import java.util.function.Supplier;
 
 /** Counts calls, messages and bytes under etcd's metric names. */
 public final class GrpcMetrics {
-    private static final AsciiString VERSION = AsciiString.cached("client-api-version");
-
     private final boolean measuresLatency;
-    private final Map<String, GrpcMethodCounters> methods = new HashMap<>();
+    private final Map<String, GrpcMethodCounters> methods = new TreeMap<>();
     private final ClientVersionCounters versions = new ClientVersionCounters();
-    private final RequestDurations durations = new RequestDurations();
 
     private final OnDemandLatency keyValueLatency = new OnDemandLatency(System::nanoTime);
 
@@ -40,38 +27,19 @@ public final class GrpcMetrics {
             Collection<? extends MethodDescriptor<?, ?>> allMethods, boolean measuresLatency) {
         this.measuresLatency = measuresLatency;
         for (MethodDescriptor<?, ?> method : allMethods) {
-            methods.put(method.getFullMethodName(), new GrpcMethodCounters(method));
+            methods.put(
+                    method.getFullMethodName(),
+                    new GrpcMethodCounters(method, measuresLatency, versions, keyValueLatency));
         }
     }
 
-    /** Returns what counts a call of {@code method}, from its start to its status. */
-    public Consumer<CallContext> counterOf(MethodDescriptor<?, ?> method) {
-        GrpcMethodCounters counts = Objects.requireNonNull(methods.get(method.getFullMethodName()));
-        boolean unary = method.getType() == MethodType.UNARY;
-        Supplier<CallObserver> observers = durations.timed(method, counts);
-        return call -> {
-            counts.started.increment();
-            versions.count(RequestHeaders.value(call.headers(), VERSION), unary);
-            call.observe(observers.get());
-            if (measuresLatency) {
-                call.observe(new Stopwatch(counts.latency::record, System.nanoTime()));
-            }
-            if (counts.isKeyValue && keyValueLatency.isMeasuring()) {
-                call.observe(new Stopwatch(keyValueLatency::record, System.nanoTime()));
-            }
-        };
-    }
-
-    private record Stopwatch(LongConsumer onStopped, long startNanos) implements CallObserver {
-        @Override
-        public void onClosed(Status status) {
-            onStopped.accept(System.nanoTime() - startNanos);
-        }
+    public GrpcMethodCounters countersOf(MethodDescriptor<?, ?> method) {
+        return Objects.requireNonNull(methods.get(method.getFullMethodName()));
     }
 
     /** Returns how many calls of {@code method} have started. */
     public long startedCalls(MethodDescriptor<?, ?> method) {
-        return Objects.requireNonNull(methods.get(method.getFullMethodName())).started.sum();
+        return countersOf(method).started.sum();
     }
 
     /** Returns the latency of ranges, puts, deletes and transactions together, for the console. */
@@ -82,7 +50,10 @@ public final class GrpcMetrics {
     /** Writes all counters to {@code out}. */
     public void write(PrometheusWriter out) {
         versions.write(out);
-        durations.write(out);
+        out.beginHistogram(
+                "etcd_server_request_duration_seconds",
+                "Time from the start of a call to its status, by the type of its request.");
+        methods.values().forEach(counts -> counts.writeDurations(out));
         out.counter(
                 "etcd_network_client_grpc_received_bytes_total",
                 "The total number of bytes received from grpc clients.",
@@ -99,7 +70,7 @@ public final class GrpcMetrics {
         out.beginCounter(
                 "grpc_server_handled_total",
                 "Total number of RPCs completed on the server, regardless of success or failure.");
-        sorted().forEach(counts -> counts.writeHandled(out));
+        methods.values().forEach(counts -> counts.writeHandled(out));
         write(
                 "grpc_server_msg_received_total",
                 "Total number of RPC stream messages received on the server.",
@@ -115,7 +86,7 @@ public final class GrpcMetrics {
                     "grpc_server_handling_seconds",
                     "Histogram of response latency (seconds) of gRPC that had been"
                             + " application-level handled by the server.");
-            sorted().forEach(counts -> out.histogramSamples(counts.labels, counts.latency));
+            methods.values().forEach(counts -> out.histogramSamples(counts.labels, counts.latency));
         }
     }
 
@@ -125,10 +96,6 @@ public final class GrpcMetrics {
             Function<GrpcMethodCounters, LongAdder> count,
             PrometheusWriter out) {
         out.beginCounter(name, help);
-        sorted().forEach(counts -> out.sample(counts.labels, count.apply(counts).sum()));
-    }
-
-    private Collection<GrpcMethodCounters> sorted() {
-        return new TreeMap<>(methods).values();
+        methods.values().forEach(counts -> out.sample(counts.labels, count.apply(counts).sum()));
     }
 }

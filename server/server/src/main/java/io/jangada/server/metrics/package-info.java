@@ -4,9 +4,8 @@
  * <ol>
  *   <li>{@link PrometheusWriter} writes the text format, and {@link DurationHistogram} records
  *       durations.
- *   <li>{@link GrpcMetrics} counts the calls. It keeps {@code GrpcMethodCounters} for each method,
- *       {@code ClientVersionCounters} by the client's API version, and {@code RequestDurations} by
- *       the type of request.
+ *   <li>{@link GrpcMetrics} counts the calls. It keeps {@link GrpcMethodCounters} for each method,
+ *       and {@code ClientVersionCounters} by the client's API version.
  * </ol>
  */
 @NullMarked

@@ -107,7 +107,7 @@ public final class SlowRequestLog {
         }
 
         @Override
-        public void onClosed(Status status) {
+        public void onClosed(Status status, long elapsedNanos) {
             code = status.getCode();
             if (code != Status.Code.CANCELLED) {
                 context.enter(Phase.SENDING);

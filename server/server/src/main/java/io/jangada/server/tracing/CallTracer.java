@@ -74,7 +74,7 @@ record CallTracer(Tracer tracer) implements Consumer<ServiceCall> {
 
     private record SpanEnd(Span span) implements CallObserver {
         @Override
-        public void onClosed(Status status) {
+        public void onClosed(Status status, long elapsedNanos) {
             Status.Code code = status.getCode();
             span.setAttribute(CODE, code.value());
             if (SERVER_ERRORS.contains(code)) {

@@ -135,7 +135,7 @@ final class SlowRequestLogTest {
         pass(4);
         call.enter(Phase.APPLY);
         pass(applyMillis);
-        call.execute(() -> call.observer().onClosed(Status.OK));
+        call.execute(() -> call.observer().onClosed(Status.OK, 0));
         pass(1);
         loop.runPendingTasks();
         call.enter(Phase.APPLY); // A late event of the node.

@@ -12,7 +12,6 @@ import io.jangada.kv.auth.AuthStore;
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.Reason;
 import io.jangada.server.etcd.rpc.LocalFallback;
-import io.jangada.server.etcd.rpc.MethodRules;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.rpc.ReturningCalls;
 import io.jangada.server.etcd.state.AuthTokens;
@@ -102,8 +101,7 @@ final class LoginHandler {
             } else if (delayNanos > 0) {
                 Future<?> _ = call.schedule(this::onDelayElapsed, delayNanos, TimeUnit.NANOSECONDS);
             } else {
-                fallback.readOrFallBack(
-                        MethodRules.Kind.LOGIN,
+                fallback.readForLogin(
                         call,
                         read -> passwords.submit(call, out, () -> authenticate(read)),
                         this::authenticateWithoutQuorum);

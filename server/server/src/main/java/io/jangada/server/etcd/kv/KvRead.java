@@ -53,8 +53,12 @@ final class KvRead extends LinearizableRead {
     /**
      * @param operation a valid {@link Range} or read-only {@link Txn}
      */
-    KvRead(RequestExecutor executor, StreamObserver<Object> out, Operation operation) {
-        super(executor, CallContext.current());
+    KvRead(
+            RequestExecutor executor,
+            CallContext call,
+            StreamObserver<Object> out,
+            Operation operation) {
+        super(executor, call);
         this.out = out;
         this.operation = operation;
     }

@@ -15,8 +15,11 @@ import io.jangada.api.etcdserverpb.RangeResponse;
 import io.jangada.api.etcdserverpb.RangeStreamResponse;
 import io.jangada.api.etcdserverpb.TxnRequest;
 import io.jangada.api.etcdserverpb.TxnResponse;
+import io.jangada.database.Commands;
+import io.jangada.database.PutEntry;
 import io.jangada.frontend.call.CallContext;
 import io.jangada.frontend.call.ResponseStream;
+import io.jangada.frontend.call.ServiceCall;
 import io.jangada.frontend.memory.MemoryKind;
 import io.jangada.kv.Command;
 import io.jangada.kv.Compact;
@@ -24,10 +27,18 @@ import io.jangada.kv.Operation;
 import io.jangada.kv.Range;
 import io.jangada.kv.RequestValidator;
 import io.jangada.kv.Txn;
+import io.jangada.kv.auth.Caller;
+import io.jangada.kv.store.Store;
+import io.jangada.raft.Bytes;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.rpc.RequestMapper;
 import io.jangada.server.etcd.state.CompactionProgress;
 import io.jangada.server.etcd.state.EtcdError;
+import io.jangada.server.etcd.state.ServingState;
+import io.jangada.server.metrics.GrpcMethodCounters;
+import io.netty.buffer.ByteBuf;
+
+import org.jspecify.annotations.Nullable;
 
 /**
  * etcd's KV service. Writes go through the Raft log. Reads bypass it, and are linearizable unless
@@ -48,7 +59,53 @@ public final class KvService implements KVGrpc.AsyncService {
 
     @Override
     public void put(PutRequest request, StreamObserver<PutResponse> out) {
-        new KvWrite(executor, untyped(out)).put(request);
+        write(RequestMapper.put(request), out);
+    }
+
+    /** Proposes a put straight from its bytes, unless something may refuse it or has to log it. */
+    public boolean tryPut(ServiceCall call, ByteBuf request) {
+        ServingState state = executor.replica().serving();
+        if (!state.takesWrites() || !(call.observer() instanceof GrpcMethodCounters counters)) {
+            return false;
+        }
+        int requestBytes = request.readableBytes();
+        PutEntry put = WireRequests.toPutEntry(request, state.quotaBytes());
+        if (put == null) {
+            return false;
+        }
+        Bytes entry =
+                state.isAuthEnabled() || !call.userName().isEmpty()
+                        ? authorize(call.caller(), put)
+                        : put.bytes();
+        if (entry != null) {
+            counters.countRequest(requestBytes);
+            new KvWrite(executor, call, call).enqueue(entry, entry.size());
+        }
+        return entry != null;
+    }
+
+    /** Returns the entry with its caller, or null. The check of a lease may need the disk. */
+    private @Nullable Bytes authorize(Caller caller, PutEntry put) {
+        Store store = executor.replica().store();
+        return put.lease() == 0
+                        && executor.guard().checkOperation(caller, put.toPutWithoutValue(), store)
+                                == null
+                ? Commands.withCaller(caller, put.bytes())
+                : null;
+    }
+
+    /** Starts a linearizable read of one key, unless something has to log its request. */
+    public boolean tryGet(ServiceCall call, ByteBuf request) {
+        if (!(call.observer() instanceof GrpcMethodCounters counters)) {
+            return false;
+        }
+        int requestBytes = request.readableBytes();
+        Range get = WireRequests.toGet(request);
+        if (get != null) {
+            counters.countRequest(requestBytes);
+            new KvRead(executor, call, call, get).start(/* serializable= */ false);
+        }
+        return get != null;
     }
 
     @Override
@@ -121,11 +178,11 @@ public final class KvService implements KVGrpc.AsyncService {
     }
 
     private void write(Command command, StreamObserver<?> out) {
-        executor.propose(new KvWrite(executor, untyped(out)), command);
+        executor.propose(new KvWrite(executor, CallContext.current(), untyped(out)), command);
     }
 
     private void read(boolean serializable, Operation operation, StreamObserver<?> out) {
-        new KvRead(executor, untyped(out), operation).start(serializable);
+        new KvRead(executor, CallContext.current(), untyped(out), operation).start(serializable);
     }
 
     @SuppressWarnings("unchecked") // A call also takes a response that is no protobuf object.

@@ -1,15 +1,11 @@
 package io.jangada.server.etcd.kv;
 
 import io.grpc.stub.StreamObserver;
-import io.jangada.api.etcdserverpb.PutRequest;
 import io.jangada.database.DatabaseResultCodec;
 import io.jangada.frontend.call.CallContext;
 import io.jangada.kv.Result;
-import io.jangada.raft.Bytes;
 import io.jangada.server.etcd.rpc.Proposal;
 import io.jangada.server.etcd.rpc.RequestExecutor;
-import io.jangada.server.etcd.rpc.RequestMapper;
-import io.jangada.server.etcd.state.ServingState;
 
 import org.jspecify.annotations.Nullable;
 
@@ -20,22 +16,9 @@ final class KvWrite extends Proposal {
     /** Null if the call's own memory covers the response. */
     private @Nullable LargeWriteResult large;
 
-    KvWrite(RequestExecutor executor, StreamObserver<Object> out) {
-        super(executor, CallContext.current());
+    KvWrite(RequestExecutor executor, CallContext call, StreamObserver<Object> out) {
+        super(executor, call);
         this.out = out;
-    }
-
-    /** A put becomes a command only if something has to be checked before it is proposed. */
-    void put(PutRequest request) {
-        ServingState state = executor.replica().serving();
-        boolean isUnchecked =
-                state.takesAnyWrite() && call.userName().isEmpty() && call.attachment() == null;
-        Bytes entry = isUnchecked ? PutEntry.tryEncode(request, state.quotaBytes()) : null;
-        if (entry != null) {
-            enqueue(entry, entry.size());
-        } else {
-            executor.propose(this, RequestMapper.put(request));
-        }
     }
 
     @Override

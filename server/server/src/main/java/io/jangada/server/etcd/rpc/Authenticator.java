@@ -11,6 +11,7 @@ import io.jangada.kv.auth.AuthStore;
 import io.jangada.kv.auth.Caller;
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.Reason;
+import io.jangada.server.etcd.rpc.MethodRules.Trait;
 import io.jangada.server.etcd.state.AuthTokens;
 import io.jangada.server.etcd.state.ConsoleSessions;
 import io.jangada.server.etcd.state.EtcdError;
@@ -70,7 +71,7 @@ public record Authenticator(
         // A member that has not applied the login may not know either that authentication is on.
         // Status and health must not wait for that.
         if (tokens.isIssuedAfter(token, appliedIndex.getAsLong())
-                && !(rules.isAlwaysServed && isOpen(rules))) {
+                && !(rules.is(Trait.ALWAYS_SERVED) && isOpen(rules))) {
             // A member that is cut off cannot tell whether the token is invalid.
             return outcome -> refuseIf(isTokenRejected(rules, token), outcome);
         }
@@ -143,8 +144,8 @@ public record Authenticator(
         CallerSource source = () -> tokens.local().caller(token, auth.get().state());
         boolean issuedHere = source.caller() != null;
         // A watch stream opens with any token too, but its create requests need a caller.
-        boolean open = rules.isOpen && !rules.takesStream;
-        if (issuedHere && (open || rules.isBackupOrHash() || HeldCalls.isLocalRead(call))) {
+        boolean open = rules.is(Trait.OPEN) && !rules.takesStream();
+        if (issuedHere && (open || rules.is(Trait.BACKUP_OR_HASH) || HeldCalls.isLocalRead(call))) {
             call.setCallerSource(source);
             return null;
         }
@@ -156,7 +157,7 @@ public record Authenticator(
                             outcome);
         }
         call.setCallerSource(() -> null);
-        if (call.clientKind() == ClientKind.GO && rules.takesStream) {
+        if (call.clientKind() == ClientKind.GO && rules.takesStream()) {
             // An invalid token would end its watches. After this it logs in and opens a new stream.
             throw Status.UNAVAILABLE
                     .withDescription("the token is from a login without a quorum")
@@ -185,7 +186,7 @@ public record Authenticator(
     }
 
     private boolean isOpen(MethodRules rules) {
-        return rules.isOpen && !(statusRequiresLogin && rules.showsStatus);
+        return rules.is(Trait.OPEN) && !(statusRequiresLogin && rules.is(Trait.SHOWS_STATUS));
     }
 
     private boolean isTokenRejected(MethodRules rules, String token) {

@@ -13,12 +13,15 @@ import io.jangada.node.ReadOutcome;
 import io.jangada.node.Reason;
 import io.jangada.server.etcd.activity.ActivitySampler;
 import io.jangada.server.etcd.activity.CallActivity;
-import io.jangada.server.etcd.rpc.MethodRules.Kind;
+import io.jangada.server.etcd.rpc.MethodRules.Trait;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.etcd.state.ServingState;
+import io.jangada.server.metrics.GrpcMethodCounters;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.util.AsciiString;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.function.Consumer;
 
@@ -73,43 +76,50 @@ public final class CallChecks {
     }
 
     /**
-     * Returns {@code method} behind the checks, which decide by its name.
+     * Returns {@code method} behind the checks, which decide by its name. Metrics and logs see each
+     * call first, so that they include the refused ones. A member in ordinary service has to check
+     * only the user of an ordinary call.
      *
-     * @param observe sees each call first, so that metrics and logs include the refused ones
+     * @param logs null if audit, tracing and the log of slow requests are off
      */
-    public ServiceMethod guard(ServiceMethod method, Consumer<? super ServiceCall> observe) {
+    public ServiceMethod guard(
+            ServiceMethod method,
+            GrpcMethodCounters counters,
+            @Nullable Consumer<ServiceCall> logs) {
         MethodRules rules = MethodRules.of(method.descriptor());
         return method.withChecks(call -> {
-            observe.accept(call);
+            counters.start(call);
+            if (logs != null) {
+                logs.accept(call);
+            }
             call.startDeadline();
-            if (concernsNoCheck(call.headers(), rules)) {
+            ServingState state = replica.serving();
+            if (!rules.isOrdinary()
+                    || !state.takesWrites()
+                    || SessionHeaderParser.arePresent(call.headers())) {
+                checkHeaders(call, rules);
+            } else if (state.isAuthEnabled() || !servesAnonymousCalls || hasToken(call.headers())) {
+                authenticate(call, rules);
+            } else {
                 CallActivity.count(activity, call);
                 call.serve();
-            } else {
-                checkHeaders(call, rules);
             }
         });
     }
 
-    /** Whether an ordinary call names no user and no session, and the member takes any write. */
-    private boolean concernsNoCheck(Http2Headers headers, MethodRules rules) {
-        return rules.isOrdinary
-                && servesAnonymousCalls
-                && replica.serving().takesAnyWrite()
-                && !headers.contains(RequestHeaders.TOKEN)
-                && !headers.contains(RequestHeaders.AUTHORIZATION)
-                && !SessionHeaderParser.arePresent(headers);
+    private static boolean hasToken(Http2Headers headers) {
+        return headers.contains(RequestHeaders.TOKEN)
+                || headers.contains(RequestHeaders.AUTHORIZATION);
     }
 
     private void checkHeaders(ServiceCall call, MethodRules rules) {
         SessionCheck.check(call, rules);
-        if (rules.kind == Kind.MEMBER_LIST
+        if (rules.is(Trait.MEMBER_LIST)
                 && patroniDiscovery
                 && call.clientKind() == ClientKind.PATRONI) {
             // An older Patroni asks for the members before it logs in, and later with a token that
             // it does not renew for this call. The service gives it only their client URLs.
-            checkReadiness(
-                    call, new MethodRules(call.method().descriptor(), /* needsLogin= */ false));
+            checkReadiness(call, rules.withoutLogin());
         } else if (mayRefuseRenewalOfGoClient(call, rules)) {
             call.awaitRequest(() -> checkReadiness(call, rules), FIRST_RENEWAL_MILLIS);
         } else {
@@ -119,8 +129,8 @@ public final class CallChecks {
 
     /** If the status arrives before that client has sent, it reports EOF and does not retry. */
     private boolean mayRefuseRenewalOfGoClient(ServiceCall call, MethodRules rules) {
-        return rules.takesStream
-                && rules.kind == Kind.KEEP_ALIVE
+        return rules.takesStream()
+                && rules.is(Trait.KEEP_ALIVE)
                 && call.clientKind() == ClientKind.GO
                 && (!replica.serving().isReady() || replica.isStandby());
     }
@@ -137,22 +147,22 @@ public final class CallChecks {
     }
 
     private void checkMember(ServiceCall call, MethodRules rules, ServingState state) {
-        if (rules.isMonitored) {
+        if (rules.isMonitored()) {
             openCalls.watch(call, rules, state);
         }
         if (!state.hasLeader() && requiresLeader(call, rules)) {
             throw EtcdError.NO_LEADER.exception();
         }
-        if (rules.waitsForEvents && requiresLeader(call, rules)) {
+        if (rules.is(Trait.WAITS_FOR_EVENTS) && requiresLeader(call, rules)) {
             openCalls.abortWithoutLeader(call, state.electionTimeoutNanos());
         }
-        if (!rules.isServedByLearner && state.isLearner()) {
+        if (!rules.isServedByLearner() && state.isLearner()) {
             throw EtcdError.NOT_FOR_LEARNERS.exception();
         }
-        if (rules.isAdministrative) {
+        if (rules.isAdministrative()) {
             // The read begins when the request is complete, since a client can delay that at will.
             call.awaitRequest(() -> authenticateAfterRead(call, rules));
-        } else if (rules.showsStatus && permissions.statusRequiresLogin()) {
+        } else if (rules.is(Trait.SHOWS_STATUS) && permissions.statusRequiresLogin()) {
             heldCalls.holdDuringReplay(call, () -> authenticate(call, rules), 0);
         } else {
             authenticate(call, rules);
@@ -168,7 +178,7 @@ public final class CallChecks {
         AsciiString option = RequestHeaders.value(call.headers(), RequestHeaders.HAS_LEADER);
         return option != null
                 && option.contentEquals("true")
-                && !(rules.kind == Kind.LOGIN && call.clientKind() == ClientKind.GO);
+                && !(rules.is(Trait.LOGIN) && call.clientKind() == ClientKind.GO);
     }
 
     /**
@@ -190,9 +200,9 @@ public final class CallChecks {
                                     }
                                     authenticate(call, rules);
                                 });
-        if (rules.isBackupOrHash()) {
+        if (rules.is(Trait.BACKUP_OR_HASH)) {
             fallback.readOrFallBack(
-                    rules.kind,
+                    rules,
                     call,
                     onRead,
                     () -> resume(call, () -> authenticateLocally(call, rules)));
@@ -202,7 +212,7 @@ public final class CallChecks {
     }
 
     private void authenticateLocally(ServiceCall call, MethodRules rules) {
-        boolean backup = rules.kind == Kind.BACKUP;
+        boolean backup = rules.is(Trait.BACKUP);
         if (backup && !LocalBackup.isRequested(call)) {
             throw LocalBackup.refusal("this member reaches no quorum").asRuntimeException();
         }
@@ -219,7 +229,7 @@ public final class CallChecks {
     }
 
     private void authenticate(ServiceCall call, MethodRules rules) {
-        if (rules.kind == Kind.KEEP_ALIVE
+        if (rules.is(Trait.KEEP_ALIVE)
                 && call.clientKind() == ClientKind.PATRONI
                 && authenticator.lacksLogin(call)) {
             standby.checkRenewalOfPatroni(call);
@@ -228,7 +238,7 @@ public final class CallChecks {
         if (recheck != null) {
             authorizeAfterRead(call, rules, recheck);
         } else if (permissions.isLockedDown(rules)
-                && !rules.isAlwaysServed
+                && !rules.is(Trait.ALWAYS_SERVED)
                 && !call.caller().name().equals(AuthStore.ROOT)) {
             // Another member may just have enabled authentication.
             authorizeAfterRead(call, rules, _ -> {});
@@ -257,7 +267,7 @@ public final class CallChecks {
         if (state.isReadOnly()) {
             standby.check(state, rules, call);
         }
-        if (rules.isMonitored) {
+        if (rules.isMonitored()) {
             authenticator.bindToLogin(call);
         }
         if (rateLimiter.limits(caller.name())) {

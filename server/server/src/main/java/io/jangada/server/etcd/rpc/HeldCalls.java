@@ -8,6 +8,7 @@ import io.jangada.frontend.call.RequestHeaders;
 import io.jangada.frontend.call.ServiceCall;
 import io.jangada.node.Readiness;
 import io.jangada.node.Readiness.Cause;
+import io.jangada.server.etcd.rpc.MethodRules.Trait;
 import io.jangada.server.etcd.rpc.ServingTable.Action;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.LocalTokens;
@@ -61,7 +62,9 @@ final class HeldCalls {
     /** Ends the call, or runs {@code next}, now or later. */
     void hold(ServiceCall call, MethodRules rules, ServingState state, Runnable next) {
         Held held = new Held(call, rules, next, System.nanoTime());
-        if (state.isReadable() && rules.isDecidedByRequest && call.clientKind().failsOver()) {
+        if (state.isReadable()
+                && rules.is(Trait.DECIDED_BY_REQUEST)
+                && call.clientKind().failsOver()) {
             call.awaitRequest(() -> start(held));
         } else {
             start(held);
@@ -119,8 +122,8 @@ final class HeldCalls {
         if (ServingTable.isBackupOfCorruptStore(state, rules)) {
             return Action.REJECT;
         }
-        Readiness local = fallback.prepare(rules.kind, call);
-        if (rules.isBackupOrHash()
+        Readiness local = fallback.prepare(rules, call);
+        if (rules.is(Trait.BACKUP_OR_HASH)
                 && local.cause() == Cause.UNVERIFIED
                 && !state.isAboutToServe()) {
             LOG.log(
@@ -156,10 +159,10 @@ final class HeldCalls {
      * retriable, because a program may have other endpoints.
      */
     private Status rejection(Held held, ServingState state) {
-        if (!held.rules.isBackupOrHash() || state.trust() == StoreTrust.DISPUTED) {
+        if (!held.rules.is(Trait.BACKUP_OR_HASH) || state.trust() == StoreTrust.DISPUTED) {
             return ServingTable.refusal(state);
         }
-        Readiness local = fallback.prepare(held.rules.kind, held.call);
+        Readiness local = fallback.prepare(held.rules, held.call);
         return EtcdError.BEHIND.because(
                 local.cause() == Cause.UNVERIFIED ? withAdvice(local) : state.readiness().reason());
     }

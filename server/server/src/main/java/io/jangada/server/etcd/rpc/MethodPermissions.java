@@ -3,6 +3,7 @@ package io.jangada.server.etcd.rpc;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.kv.auth.Caller;
+import io.jangada.server.etcd.rpc.MethodRules.Trait;
 import io.jangada.server.etcd.state.EtcdError;
 
 import org.jspecify.annotations.Nullable;
@@ -25,7 +26,7 @@ public record MethodPermissions(
         BooleanSupplier caughtUp) {
     /** Throws the call's status if {@code caller} may not make it. */
     void check(Caller caller, MethodRules rules) {
-        if (statusRequiresLogin && rules.showsStatus) {
+        if (statusRequiresLogin && rules.is(Trait.SHOWS_STATUS)) {
             checkLogin(caller);
         }
         EtcdError refusal = checkRoot(caller, rules);
@@ -36,7 +37,7 @@ public record MethodPermissions(
 
     /** Only calls that are always served get here before the member has loaded its users. */
     private boolean knowsUsers(MethodRules rules) {
-        return caughtUp.getAsBoolean() || !rules.isAlwaysServed;
+        return caughtUp.getAsBoolean() || !rules.is(Trait.ALWAYS_SERVED);
     }
 
     private void checkLogin(Caller caller) {
@@ -51,14 +52,14 @@ public record MethodPermissions(
 
     /** Returns whether the call is only for root because authentication is not enabled yet. */
     boolean isLockedDown(MethodRules rules) {
-        return strict && !auth.get().isEnabled() && !rules.isHealth;
+        return strict && !auth.get().isEnabled() && !rules.is(Trait.HEALTH);
     }
 
     private @Nullable EtcdError checkRoot(Caller caller, MethodRules rules) {
         if (isLockedDown(rules)) {
             return caller.name().equals(AuthStore.ROOT) ? null : EtcdError.PERMISSION_DENIED;
         }
-        Refusal refusal = rules.isRootOnly ? auth.get().checkRoot(caller) : null;
+        Refusal refusal = rules.isRootOnly() ? auth.get().checkRoot(caller) : null;
         return refusal == null ? null : EtcdError.of(refusal);
     }
 }

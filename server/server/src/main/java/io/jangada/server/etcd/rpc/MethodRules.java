@@ -2,226 +2,151 @@ package io.jangada.server.etcd.rpc;
 
 import io.grpc.MethodDescriptor;
 
-import java.util.List;
+import java.util.EnumSet;
 import java.util.Set;
 
-/** What {@link CallChecks} require of one method's calls. It follows from the method's name. */
-public final class MethodRules {
-    /** The methods that have rules of their own. */
-    public enum Kind {
-        WATCH,
-        KEEP_ALIVE,
-        TIME_TO_LIVE,
-        LOGIN,
-        BACKUP,
-        HASH,
-        MEMBER_LIST,
-        SESSION_CHECK,
-        OTHER
-    }
-
-    static final String KEEP_ALIVE = "etcdserverpb.Lease/LeaseKeepAlive";
-    private static final String CLUSTER = "etcdserverpb.Cluster/";
-    private static final String MAINTENANCE = "etcdserverpb.Maintenance/";
-    private static final String STATUS = MAINTENANCE + "Status";
-    private static final String ALARM = MAINTENANCE + "Alarm";
-    private static final String LEASES = "etcdserverpb.Lease/LeaseLeases";
-    private static final String TOP = "jangadapb.Activity/Top";
-
-    private static final Set<String> CLUSTER_CHANGES =
-            Set.of(
-                    CLUSTER + "MemberAdd",
-                    CLUSTER + "MemberRemove",
-                    CLUSTER + "MemberUpdate",
-                    CLUSTER + "MemberPromote",
-                    "jangadapb.Admin/MemberReadmit",
-                    "jangadapb.Standby/Promote",
-                    "jangadapb.Standby/Switchover",
-                    "jangadapb.Standby/Cancel",
-                    "jangadapb.Standby/Rejoin",
-                    "jangadapb.Standby/Fence",
-                    "jangadapb.Standby/Probe",
-                    MAINTENANCE + "MoveLeader",
-                    MAINTENANCE + "Downgrade");
-    private static final Set<String> ROOT_MAINTENANCE =
-            Set.of(
-                    TOP,
-                    "jangadapb.Admin/BackupNow",
-                    "jangadapb.Standby/Status",
-                    "jangadapb.Standby/Verify",
-                    MAINTENANCE + "Defragment");
-    private static final Set<String> USER_ADMINISTRATION =
-            Set.of(
-                    "etcdserverpb.KV/Compact",
-                    ALARM,
-                    "jangadapb.Session/Open",
-                    "jangadapb.Session/Close");
-
-    /** The request says whether the read is serializable. */
-    private static final Set<String> KEY_READS =
-            Set.of("etcdserverpb.KV/Range", "jangadapb.Keys/List", "jangadapb.Keys/Usage");
-
-    private static final Set<String> LOCKS =
-            Set.of("v3lockpb.Lock/Lock", "v3electionpb.Election/Campaign");
-    private static final List<String> OPERATOR_SERVICES =
-            List.of(MAINTENANCE, CLUSTER, "jangadapb.Admin/");
-    private static final List<String> CLIENT_SERVICES =
-            List.of(
-                    "etcdserverpb.KV/",
-                    "etcdserverpb.Watch/",
-                    "etcdserverpb.Lease/",
-                    "v3lockpb.Lock/",
-                    "v3electionpb.Election/",
-                    "jangadapb.Keys/");
-    private static final List<String> STORE_READS =
-            List.of(
-                    "etcdserverpb.KV/Range",
-                    "etcdserverpb.KV/Txn",
-                    "etcdserverpb.Watch/",
-                    LEASES,
-                    MAINTENANCE + "Snapshot",
-                    "v3electionpb.Election/",
-                    "jangadapb.Keys/");
-
-    final String name;
-    final Kind kind;
-    final boolean isUnary;
-    final boolean takesStream;
-
-    /** A member in strict mode serves it to anyone. */
-    final boolean isHealth;
-
-    /** A member serves it in every state. */
-    final boolean isAlwaysServed;
-
+/**
+ * What {@link CallChecks} require of one method's calls. It follows from the method's name.
+ *
+ * @param isOrdinary whether it is a short call of an application, for which a member in ordinary
+ *     service has no check of its own
+ */
+record MethodRules(
+        String name, boolean isUnary, boolean takesStream, Set<Trait> traits, boolean isOrdinary) {
     /**
-     * A unary read must also be serializable, which its service checks. A learner serves every
-     * stream, because etcd's Go client would not take that to a voter.
+     * A property, with the methods that have it. A name that ends in a slash is a whole service.
      */
-    final boolean isServedByLearner;
+    enum Trait {
+        WATCH("Watch/Watch"),
+        KEEP_ALIVE("Lease/LeaseKeepAlive"),
+        TIME_TO_LIVE("Lease/LeaseTimeToLive"),
+        LOGIN("Auth/Authenticate"),
+        MEMBER_LIST("Cluster/MemberList"),
+        SESSION_CHECK("Session/Check"),
+        BACKUP("Maintenance/Snapshot"),
+        BACKUP_OR_HASH("Maintenance/Snapshot Maintenance/Hash Maintenance/HashKV"),
 
-    /**
-     * It is served even with an invalid token, as in etcd. A watch stream rejects each create
-     * request instead.
-     */
-    final boolean isOpen;
+        /** About keys and leases, and not for an operator. */
+        FOR_APPLICATIONS("KV/ Watch/ Lease/ Lock/ Election/ Keys/"),
 
-    /** It needs a login although it needs no role. */
-    final boolean showsStatus;
+        /** A member in strict mode serves it to anyone. */
+        HEALTH("Health/"),
 
-    /** Only root may call it while authentication is enabled. */
-    final boolean isRootOnly;
+        /** A member serves it in every state. Health and reflection read no replicated state. */
+        ALWAYS_SERVED("Maintenance/Status Session/Check Health/ ServerReflection/"),
 
-    /** Its token and its rights are checked after a linearizable read. */
-    final boolean isAdministrative;
+        /** A learner serves it. A read of keys must be serializable, which its service checks. */
+        LEARNER_READ("KV/Range Keys/ Activity/Top Auth/Authenticate"),
 
-    /** A call can last indefinitely. */
-    final boolean waitsForEvents;
+        /**
+         * Served even with an invalid token, as in etcd. A watch stream rejects each create request
+         * instead.
+         */
+        OPEN(
+                "Health/ Maintenance/Status Cluster/MemberList Auth/Authenticate Watch/"
+                        + " Session/Check"),
 
-    /** {@link OpenCallMonitor} watches its calls. */
-    final boolean isMonitored;
+        /** It needs a login although it needs no role. */
+        SHOWS_STATUS("Maintenance/Status Maintenance/Alarm Cluster/MemberList"),
 
-    /**
-     * It has an effect but is not one command of the state machine. Raft itself changes the
-     * membership and the leader, and a lock takes several commands.
-     */
-    final boolean refusesSession;
+        /** Only for root, and no command of the state machine, so that no session can cover it. */
+        CHANGES_CLUSTER(
+                """
+                Cluster/MemberAdd Cluster/MemberRemove Cluster/MemberUpdate Cluster/MemberPromote
+                Admin/MemberReadmit Maintenance/MoveLeader Maintenance/Downgrade Standby/Promote
+                Standby/Switchover Standby/Cancel Standby/Rejoin Standby/Fence Standby/Probe\
+                """),
 
-    /** It needs no leader, whatever its request. */
-    final boolean isLocal;
+        /** Only for root. */
+        MAINTAINS_MEMBER(
+                """
+                Maintenance/Defragment Maintenance/Snapshot Maintenance/Hash Maintenance/HashKV
+                Activity/Top Admin/BackupNow Standby/Status Standby/Verify\
+                """),
 
-    /** The first request tells whether it needs a leader. */
-    final boolean isDecidedByRequest;
+        /** Administrative, but its service decides who may call it. */
+        ADMINISTERS("Auth/ KV/Compact Maintenance/Alarm Session/Open Session/Close"),
 
-    /** An operator needs it to resolve the CORRUPT alarm. */
-    final boolean resolvesAlarm;
+        /** It takes several commands, so that no session can cover it. */
+        LOCK("Lock/Lock Election/Campaign"),
 
-    /** A standby cannot serve it before it has a copy of its source. */
-    final boolean readsStore;
+        /** A call can last indefinitely. */
+        WAITS_FOR_EVENTS(
+                "Watch/ Lease/LeaseKeepAlive Lock/Lock Election/Campaign Election/Observe"),
 
-    /** A short call of an application, which no check but those of its service concerns. */
-    final boolean isOrdinary;
+        /** It needs no leader, like a backup or a hash. */
+        LOCAL("Lease/LeaseLeases Activity/Top Auth/Authenticate"),
 
-    /**
-     * @param needsLogin false for a call that gets the status without a login
-     */
-    MethodRules(MethodDescriptor<?, ?> method, boolean needsLogin) {
-        name = method.getFullMethodName();
-        kind = kindOf(name);
-        isUnary = method.getType() == MethodDescriptor.MethodType.UNARY;
-        takesStream = !method.getType().clientSendsOneMessage();
-        isHealth = name.startsWith("grpc.health.v1.Health/");
-        // gRPC's health and reflection read no replicated state.
-        isAlwaysServed =
-                name.equals(STATUS) || kind == Kind.SESSION_CHECK || name.startsWith("grpc.");
-        isServedByLearner =
-                isAlwaysServed
-                        || !isUnary
-                        || KEY_READS.contains(name)
-                        || name.equals(TOP)
-                        || kind == Kind.LOGIN;
-        isOpen =
-                isHealth
-                        || name.equals(STATUS)
-                        || Set.of(Kind.LOGIN, Kind.MEMBER_LIST, Kind.WATCH, Kind.SESSION_CHECK)
-                                .contains(kind);
-        showsStatus =
-                needsLogin
-                        && (kind == Kind.MEMBER_LIST || name.equals(ALARM) || name.equals(STATUS));
-        isRootOnly =
-                CLUSTER_CHANGES.contains(name)
-                        || ROOT_MAINTENANCE.contains(name)
-                        || isBackupOrHash();
-        isAdministrative =
-                isRootOnly
-                        || USER_ADMINISTRATION.contains(name)
-                        || (name.startsWith("etcdserverpb.Auth/") && kind != Kind.LOGIN);
-        waitsForEvents =
-                LOCKS.contains(name)
-                        || kind == Kind.WATCH
-                        || kind == Kind.KEEP_ALIVE
-                        || name.equals("v3electionpb.Election/Observe");
-        isMonitored = (!isUnary || waitsForEvents) && !isAlwaysServed;
-        refusesSession = LOCKS.contains(name) || CLUSTER_CHANGES.contains(name);
-        isLocal = name.equals(LEASES) || name.equals(TOP) || kind == Kind.LOGIN || isBackupOrHash();
-        isDecidedByRequest =
-                KEY_READS.contains(name)
-                        || name.equals("etcdserverpb.KV/RangeStream")
-                        || name.equals("etcdserverpb.KV/Txn")
-                        || kind == Kind.MEMBER_LIST
-                        || kind == Kind.WATCH;
-        resolvesAlarm =
-                kind == Kind.LOGIN
-                        || (kind != Kind.BACKUP
-                                && OPERATOR_SERVICES.stream().anyMatch(name::startsWith));
-        readsStore = STORE_READS.stream().anyMatch(name::startsWith);
-        isOrdinary = isForApplications(name) && !isMonitored && !isAdministrative;
+        /** Its first request tells whether it needs a leader. */
+        DECIDED_BY_REQUEST("KV/Range KV/RangeStream KV/Txn Keys/ Cluster/MemberList Watch/"),
+
+        /** An operator needs it, unless it is a backup, to resolve the CORRUPT alarm. */
+        RESOLVES_ALARM("Auth/Authenticate Maintenance/ Cluster/ Admin/"),
+
+        /** A standby cannot serve it before it has a copy of its source. */
+        READS_STORE(
+                """
+                KV/Range KV/RangeStream KV/Txn Keys/ Watch/ Election/ Lease/LeaseLeases
+                Maintenance/Snapshot\
+                """);
+
+        @SuppressWarnings("ImmutableEnumChecker") // Set.of is immutable.
+        private final Set<String> methods;
+
+        Trait(String methods) {
+            this.methods = Set.of(methods.split("\\s"));
+        }
+
+        /** Takes a name such as {@code etcdserverpb.KV/Put}. */
+        boolean includes(String method) {
+            int service = method.lastIndexOf('.') + 1;
+            return methods.contains(method.substring(service))
+                    || methods.contains(method.substring(service, method.indexOf('/') + 1));
+        }
     }
 
     static MethodRules of(MethodDescriptor<?, ?> method) {
-        return new MethodRules(method, /* needsLogin= */ true);
+        String name = method.getFullMethodName();
+        Set<Trait> traits = EnumSet.allOf(Trait.class);
+        traits.removeIf(trait -> !trait.includes(name));
+        boolean isUnary = method.getType() == MethodDescriptor.MethodType.UNARY;
+        boolean isOrdinary =
+                isUnary
+                        && traits.contains(Trait.FOR_APPLICATIONS)
+                        && !traits.contains(Trait.WAITS_FOR_EVENTS)
+                        && !traits.contains(Trait.ADMINISTERS);
+        return new MethodRules(
+                name, isUnary, !method.getType().clientSendsOneMessage(), traits, isOrdinary);
     }
 
-    private static Kind kindOf(String name) {
-        return switch (name) {
-            case "etcdserverpb.Watch/Watch" -> Kind.WATCH;
-            case KEEP_ALIVE -> Kind.KEEP_ALIVE;
-            case "etcdserverpb.Lease/LeaseTimeToLive" -> Kind.TIME_TO_LIVE;
-            case "etcdserverpb.Auth/Authenticate" -> Kind.LOGIN;
-            case MAINTENANCE + "Snapshot" -> Kind.BACKUP;
-            case MAINTENANCE + "Hash", MAINTENANCE + "HashKV" -> Kind.HASH;
-            case CLUSTER + "MemberList" -> Kind.MEMBER_LIST;
-            case "jangadapb.Session/Check" -> Kind.SESSION_CHECK;
-            default -> Kind.OTHER;
-        };
+    /** Returns these rules for a call that gets the status without a login. */
+    MethodRules withoutLogin() {
+        Set<Trait> others = EnumSet.copyOf(traits);
+        others.remove(Trait.SHOWS_STATUS);
+        return new MethodRules(name, isUnary, takesStream, others, isOrdinary);
     }
 
-    /** Whether the method is about keys and leases, and not for an operator. */
-    static boolean isForApplications(String name) {
-        return CLIENT_SERVICES.stream().anyMatch(name::startsWith);
+    boolean is(Trait trait) {
+        return traits.contains(trait);
     }
 
-    boolean isBackupOrHash() {
-        return kind == Kind.BACKUP || kind == Kind.HASH;
+    /** A learner serves every stream, because etcd's Go client would not take that to a voter. */
+    boolean isServedByLearner() {
+        return !isUnary || is(Trait.ALWAYS_SERVED) || is(Trait.LEARNER_READ);
+    }
+
+    /** Whether only root may call it while authentication is enabled. */
+    boolean isRootOnly() {
+        return is(Trait.CHANGES_CLUSTER) || is(Trait.MAINTAINS_MEMBER);
+    }
+
+    /** Whether its token and its rights are checked after a linearizable read. */
+    boolean isAdministrative() {
+        return isRootOnly() || (is(Trait.ADMINISTERS) && !is(Trait.LOGIN));
+    }
+
+    /** Whether {@link OpenCallMonitor} watches its calls. */
+    boolean isMonitored() {
+        return (!isUnary || is(Trait.WAITS_FOR_EVENTS)) && !is(Trait.ALWAYS_SERVED);
     }
 }

@@ -3,6 +3,7 @@ package io.jangada.server.etcd.rpc;
 import io.grpc.Status;
 import io.jangada.frontend.call.ClientKind;
 import io.jangada.frontend.call.ServiceCall;
+import io.jangada.server.etcd.rpc.MethodRules.Trait;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.etcd.state.ServingState;
@@ -106,7 +107,7 @@ final class OpenCallMonitor {
     private void end(OpenCall open, boolean isReadable) {
         if (isReadable
                 && open.client.failsOver()
-                && open.rules.kind == MethodRules.Kind.WATCH
+                && open.rules.is(Trait.WATCH)
                 && replica.store().compactRevision() > 0) {
             open.call.inject(OpenCalls.LAST_PROGRESS);
             Future<?> _ =
@@ -126,7 +127,7 @@ final class OpenCallMonitor {
         }
         Status status = isFenced ? EtcdError.READ_ONLY.status() : ServingTable.refusal(state);
         open.call.abort(
-                open.rules.isUnary && status.getCode() == Status.Code.UNAVAILABLE
+                open.rules.isUnary() && status.getCode() == Status.Code.UNAVAILABLE
                         ? EtcdError.TIMED_OUT.status()
                         : status);
     }

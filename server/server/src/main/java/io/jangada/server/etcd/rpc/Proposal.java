@@ -157,7 +157,7 @@ public abstract class Proposal extends ProposalQueue.Write
      *
      * @param bytes its size without a session's header
      */
-    protected final void enqueue(Bytes encoded, int bytes) {
+    public final void enqueue(Bytes encoded, int bytes) {
         if (bytes > replica.commandBytesMax()) {
             end(Reason.TOO_LARGE);
             return;

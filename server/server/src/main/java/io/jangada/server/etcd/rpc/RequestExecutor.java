@@ -261,9 +261,10 @@ public final class RequestExecutor {
             reject(proposal, caller, Refusal.NO_SPACE);
         } else if (lostRevisions().areNamedBy(command)) {
             afterPinnedRead(
-                    proposal, () -> authorize(proposal, caller, lostRevisions().guard(command)));
+                    proposal,
+                    () -> authorize(proposal, caller, lostRevisions().guard(command), false));
         } else {
-            authorize(proposal, caller, command);
+            authorize(proposal, caller, command, false);
         }
     }
 
@@ -274,15 +275,49 @@ public final class RequestExecutor {
         return new LostRevisions(store.histories(), revision);
     }
 
-    private void authorize(Proposal proposal, Caller caller, Command command) {
-        if (authorizer.isEnabled() || lacksSpace(command)) {
-            checkAndPropose(
-                    proposal,
-                    caller,
-                    next -> check(proposal, caller, command, next),
-                    () -> submit(proposal, caller, command));
+    /**
+     * Checks a write before proposing it, so that a client cannot fill every member's log with
+     * commands that are rejected on apply.
+     *
+     * @param hasRead whether a linearizable read has just preceded the check
+     */
+    private void authorize(Proposal proposal, Caller caller, Command command, boolean hasRead) {
+        ServingState serving = replica.serving();
+        Refusal denied;
+        if (serving.isFull() && Replica.growsStore(command)) {
+            denied = Refusal.NO_SPACE;
+        } else if (!serving.isAuthEnabled()) {
+            denied = null;
+        } else if (caller.name().isEmpty()) {
+            denied = Refusal.USER_EMPTY; // Also for a transaction that names no key.
+        } else if (!usesLease(command)) {
+            denied = authorizer.check(caller, command, replica.store());
         } else {
+            // Using a lease needs permission for all its keys, which may have to be read from disk.
+            StoreReaders.<@Nullable Refusal>readThen(
+                    proposal.call,
+                    readers.executor(),
+                    () -> authorizer.check(caller, command, replica.store()),
+                    verdict -> decide(proposal, caller, command, verdict, hasRead),
+                    proposal::fail);
+            return;
+        }
+        decide(proposal, caller, command, denied, hasRead);
+    }
+
+    /** This member may not have applied a recent grant, compaction or disarm, so it looks again. */
+    private void decide(
+            Proposal proposal,
+            Caller caller,
+            Command command,
+            @Nullable Refusal denied,
+            boolean hasRead) {
+        if (denied == null) {
             submit(proposal, caller, command);
+        } else if (hasRead) {
+            reject(proposal, caller, denied);
+        } else {
+            afterPinnedRead(proposal, () -> authorize(proposal, caller, command, true));
         }
     }
 
@@ -305,36 +340,6 @@ public final class RequestExecutor {
         }
     }
 
-    private boolean lacksSpace(Command command) {
-        return replica.serving().isFull() && Replica.growsStore(command);
-    }
-
-    /** A check of a write that gives its verdict on the call's event loop; null permits. */
-    private interface WriteCheck {
-        void run(Consumer<@Nullable Refusal> next);
-    }
-
-    /** Using a lease needs permission for all its keys, which may have to be read from disk. */
-    private void check(
-            Proposal proposal, Caller caller, Command command, Consumer<@Nullable Refusal> next) {
-        if (lacksSpace(command)) {
-            next.accept(Refusal.NO_SPACE);
-        } else if (!authorizer.isEnabled()) {
-            next.accept(null);
-        } else if (caller.name().isEmpty()) {
-            next.accept(Refusal.USER_EMPTY); // Also for a transaction that names no key.
-        } else if (!usesLease(command)) {
-            next.accept(authorizer.check(caller, command, replica.store()));
-        } else {
-            StoreReaders.<@Nullable Refusal>readThen(
-                    proposal.call,
-                    readers.executor(),
-                    () -> authorizer.check(caller, command, replica.store()),
-                    next,
-                    proposal::fail);
-        }
-    }
-
     private static boolean usesLease(Object request) {
         return switch (request) {
             case Put put -> put.lease() != 0;
@@ -343,30 +348,6 @@ public final class RequestExecutor {
                             || txn.failure().stream().anyMatch(RequestExecutor::usesLease);
             default -> request instanceof LeaseRevoke;
         };
-    }
-
-    /**
-     * Checks a write before proposing it, so that a client cannot fill every member's log with
-     * commands that are rejected on apply. A refusal is checked again after a linearizable read,
-     * because this member may not have applied a recent grant, compaction or disarm.
-     */
-    private void checkAndPropose(
-            Proposal proposal, Caller caller, WriteCheck check, Runnable submit) {
-        check.run(denied -> {
-            if (denied == null) {
-                submit.run();
-                return;
-            }
-            Consumer<@Nullable Refusal> decide =
-                    stillDenied -> {
-                        if (stillDenied == null) {
-                            submit.run();
-                        } else {
-                            reject(proposal, caller, stillDenied);
-                        }
-                    };
-            afterPinnedRead(proposal, () -> check.run(decide));
-        });
     }
 
     /** The linearizable read holds the request even if its client cancels the call. */
@@ -410,16 +391,19 @@ public final class RequestExecutor {
             out.onError(standby.refuse(call, command.getClass())); // A password has a new salt.
             return;
         }
-        Caller caller = call.caller();
-        Proposal proposal = withSmallResponse(call, out, body);
-        long stateBytes = StateCosts.ofChange(command);
-        checkAndPropose(
-                proposal,
-                caller,
-                next -> next.accept(authorizer.checkRoot(caller)),
-                () ->
-                        proposal.submit(
-                                caller, replica.encode(caller, command), Use.USERS, stateBytes));
+        authorize(withSmallResponse(call, out, body), call.caller(), command, false);
+    }
+
+    private void authorize(Proposal proposal, Caller caller, AuthCommand change, boolean hasRead) {
+        Refusal denied = authorizer.checkRoot(caller);
+        if (denied == null) {
+            proposal.submit(
+                    caller, replica.encode(caller, change), Use.USERS, StateCosts.ofChange(change));
+        } else if (hasRead) {
+            reject(proposal, caller, denied);
+        } else {
+            afterPinnedRead(proposal, () -> authorize(proposal, caller, change, true));
+        }
     }
 
     /** Rejects a change of users or roles, unless it is the retry of one that was applied. */
@@ -511,10 +495,7 @@ public final class RequestExecutor {
     /** Like {@link #withSource}, but passes the reason of a failure to {@code refuse}. */
     public Runnable afterSource(CallContext call, Consumer<String> refuse, Runnable ready) {
         Consumer<@Nullable String> resume =
-                failure -> {
-                    Runnable next = failure == null ? ready : () -> refuse.accept(failure);
-                    call.execute(() -> call.runInContext(next));
-                };
+                failure -> call.execute(failure == null ? ready : () -> refuse.accept(failure));
         return () -> {
             if (replica.standby().hasSource()) {
                 replica.standby().barrier().await(resume);

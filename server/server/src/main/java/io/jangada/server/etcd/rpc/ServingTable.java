@@ -11,7 +11,7 @@ import io.jangada.database.consistency.StoreTrust;
 import io.jangada.frontend.call.ClientKind;
 import io.jangada.node.Readiness;
 import io.jangada.node.Readiness.Cause;
-import io.jangada.server.etcd.rpc.MethodRules.Kind;
+import io.jangada.server.etcd.rpc.MethodRules.Trait;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.ServingState;
 import io.jangada.server.etcd.state.ServingState.Access;
@@ -51,8 +51,10 @@ final class ServingTable {
 
     /** Whether the call starts although the member is not ready. An operator needs these calls. */
     static boolean isExempt(ServingState state, MethodRules rules) {
-        return rules.isAlwaysServed
-                || (state.readiness().cause() == Cause.UNVERIFIED && rules.resolvesAlarm);
+        return rules.is(Trait.ALWAYS_SERVED)
+                || (state.readiness().cause() == Cause.UNVERIFIED
+                        && rules.is(Trait.RESOLVES_ALARM)
+                        && !rules.is(Trait.BACKUP));
     }
 
     /**
@@ -60,7 +62,7 @@ final class ServingTable {
      * fails over} is sent away. Another may repeat a refused call on the same member at once, and
      * leave only after a timeout, as Patroni does.
      *
-     * @param request the call's first request, if that {@linkplain MethodRules#isDecidedByRequest
+     * @param request the call's first request, if that {@linkplain Trait#DECIDED_BY_REQUEST
      *     decides}
      */
     static Action whileReadable(
@@ -70,7 +72,7 @@ final class ServingTable {
             boolean requiresLeader,
             @Nullable Object request) {
         // The leader renews a lease without this member's log and store.
-        if (!client.failsOver() || (rules.kind == Kind.KEEP_ALIVE && state.hasLeader())) {
+        if (!client.failsOver() || (rules.is(Trait.KEEP_ALIVE) && state.hasLeader())) {
             return Action.START;
         }
         if (isLocal(rules, request) && (state.hasLeader() || !requiresLeader)) {
@@ -89,14 +91,14 @@ final class ServingTable {
         // The node would keep the call until its timeout, but a held call can still be sent away.
         // Most elections are over sooner, and their calls need not be polled.
         boolean mayBeCutOff = state.unreadyNanos() >= state.electionTimeoutNanos() / 2;
-        return mayBeCutOff && !requiresLeader && rules.kind != Kind.WATCH
+        return mayBeCutOff && !requiresLeader && !rules.is(Trait.WATCH)
                 ? Action.HOLD
                 : Action.START;
     }
 
     private static boolean isLocal(MethodRules rules, @Nullable Object request) {
         return switch (request) {
-            case null -> rules.isLocal;
+            case null -> rules.is(Trait.LOCAL) || rules.is(Trait.BACKUP_OR_HASH);
             case RangeRequest range -> range.getSerializable();
             case TxnRequest txn -> RequestMapper.isSerializable(txn);
             case MemberListRequest list -> !list.getLinearizable();
@@ -122,7 +124,7 @@ final class ServingTable {
             return Action.START;
         }
         if (local.cause() == Cause.CATCHING_UP
-                || (rules.isBackupOrHash() && state.isAboutToServe())) {
+                || (rules.is(Trait.BACKUP_OR_HASH) && state.isAboutToServe())) {
             return heldNanos < LOCAL_LOAD_NANOS ? Action.HOLD : Action.REJECT;
         }
         long limitNanos = client == ClientKind.GO ? GO_HOLD_NANOS : state.graceNanos();
@@ -131,7 +133,7 @@ final class ServingTable {
 
     /** A backup reads a fixed image, which only the alarm discredits. */
     static boolean isBackupOfCorruptStore(ServingState state, MethodRules rules) {
-        return rules.kind == Kind.BACKUP
+        return rules.is(Trait.BACKUP)
                 && state.trust() != StoreTrust.TRUSTED
                 && state.trust() != StoreTrust.UNCHECKED;
     }
@@ -143,7 +145,7 @@ final class ServingTable {
     static boolean isStoppedByFence(ServingState state, String method, ClientKind client) {
         return state.access() == Access.FENCED
                 && client != ClientKind.STANDBY
-                && MethodRules.isForApplications(method);
+                && Trait.FOR_APPLICATIONS.includes(method);
     }
 
     /**
@@ -154,8 +156,8 @@ final class ServingTable {
     static boolean endsAsReadOnly(
             ServingState state, MethodRules rules, ClientKind client, boolean startedWritable) {
         return state.access() == Access.STANDBY
-                ? startedWritable && (rules.isUnary || rules.kind == Kind.KEEP_ALIVE)
-                : rules.waitsForEvents && isStoppedByFence(state, rules.name, client);
+                ? startedWritable && (rules.isUnary() || rules.is(Trait.KEEP_ALIVE))
+                : rules.is(Trait.WAITS_FOR_EVENTS) && isStoppedByFence(state, rules.name(), client);
     }
 
     /**
@@ -172,22 +174,22 @@ final class ServingTable {
             ClientKind client,
             boolean startedUnready,
             long ageNanos) {
-        if (rules.kind == Kind.BACKUP) {
+        if (rules.is(Trait.BACKUP)) {
             return isBackupOfCorruptStore(state, rules);
         }
         if (!state.isReadable()) {
             return true;
         }
-        if (state.isSoleMember() || !rules.waitsForEvents) {
+        if (state.isSoleMember() || !rules.is(Trait.WAITS_FOR_EVENTS)) {
             return false; // No store is newer than a sole member's.
         }
-        if (rules.kind == Kind.KEEP_ALIVE) {
+        if (rules.is(Trait.KEEP_ALIVE)) {
             // Otherwise its renewals succeed, or the stream notices that they do not.
             return client.failsOver() && !state.hasLeader() && state.hasOutlastedElection();
         }
         // Jangada's client also queues for a lock again, with a new lease.
         boolean isResumed =
-                client == ClientKind.JANGADA || (client.failsOver() && rules.kind == Kind.WATCH);
+                client == ClientKind.JANGADA || (client.failsOver() && rules.is(Trait.WATCH));
         if (isResumed && !startedUnready) {
             return state.hasOutlastedElection();
         }

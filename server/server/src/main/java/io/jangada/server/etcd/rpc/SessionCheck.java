@@ -6,6 +6,7 @@ import io.jangada.api.internal.SessionMetadata.Failure;
 import io.jangada.frontend.call.CallContext;
 import io.jangada.frontend.call.CallObserver;
 import io.jangada.node.session.RequestId;
+import io.jangada.server.etcd.rpc.MethodRules.Trait;
 
 /**
  * Turns a call's session headers into a {@link SessionRequest}, under which {@link RequestExecutor}
@@ -16,22 +17,22 @@ final class SessionCheck {
 
     /** Throws the call's status if its headers are malformed, or its method cannot honour them. */
     static void check(CallContext call, MethodRules rules) {
-        boolean isCheck = rules.kind == MethodRules.Kind.SESSION_CHECK;
+        boolean isCheck = rules.is(Trait.SESSION_CHECK);
         if (!isCheck && !SessionHeaderParser.arePresent(call.headers())) {
             return;
         }
         RequestId id = SessionHeaderParser.parse(call.headers(), isCheck);
-        if (rules.refusesSession) {
+        if (rules.is(Trait.CHANGES_CLUSTER) || rules.is(Trait.LOCK)) {
             throw Failure.UNSUPPORTED_CALL
-                    .status("send " + rules.name + " without the session headers")
+                    .status("send " + rules.name() + " without the session headers")
                     .asRuntimeException();
         }
-        if (rules.isUnary) {
+        if (rules.isUnary()) {
             call.observe(
                     new CallObserver() {
                         @Override
                         public void onRequest(Object request) {
-                            call.attach(SessionRequest.of(id, rules.name, (MessageLite) request));
+                            call.attach(SessionRequest.of(id, rules.name(), (MessageLite) request));
                         }
                     });
         }

@@ -4,7 +4,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.jangada.frontend.call.CallContext;
 import io.jangada.frontend.call.ClientKind;
-import io.jangada.server.etcd.rpc.MethodRules.Kind;
+import io.jangada.server.etcd.rpc.MethodRules.Trait;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.ServingState;
 import io.jangada.server.etcd.state.StandbyGate;
@@ -30,20 +30,21 @@ final class StandbyErrors {
     /** Throws the status of a call that a read-only cluster refuses, whatever its request. */
     void check(ServingState state, MethodRules rules, CallContext call) {
         ClientKind client = call.clientKind();
-        if (client == ClientKind.PATRONI && rules.kind == Kind.MEMBER_LIST) {
+        if (client == ClientKind.PATRONI && rules.is(Trait.MEMBER_LIST)) {
             // Patroni replaces its endpoints with the first member list that it gets.
             throw explain().asRuntimeException();
         }
-        if (rules.kind == Kind.KEEP_ALIVE) {
+        if (rules.is(Trait.KEEP_ALIVE)) {
             // Its dismissal is late, so not every attempt has waited for its connection.
-            throw refuse(call, rules.name, /* hasAwaitedConnection= */ true);
+            throw refuse(call, rules.name(), /* hasAwaitedConnection= */ true);
         }
         // Only the source's leader knows how long a lease has left.
-        if (ServingTable.isStoppedByFence(state, rules.name, client)
-                || (rules.kind == Kind.TIME_TO_LIVE && client != ClientKind.STANDBY)) {
-            throw refuse(call, rules.name);
+        if (ServingTable.isStoppedByFence(state, rules.name(), client)
+                || (rules.is(Trait.TIME_TO_LIVE) && client != ClientKind.STANDBY)) {
+            throw refuse(call, rules.name());
         }
-        String missing = rules.readsStore && !gate.isFenced() ? gate.missingCopy() : null;
+        String missing =
+                rules.is(Trait.READS_STORE) && !gate.isFenced() ? gate.missingCopy() : null;
         if (missing != null) {
             throw Status.UNAVAILABLE.withDescription("jangada: " + missing).asRuntimeException();
         }

@@ -5,6 +5,7 @@ import com.google.protobuf.MessageLite;
 import io.jangada.frontend.call.CallObserver;
 import io.jangada.frontend.call.ServiceCall;
 import io.jangada.kv.auth.AuthStore;
+import io.jangada.server.etcd.rpc.MethodRules.Trait;
 import io.jangada.server.etcd.state.EtcdError;
 
 import java.util.Map;
@@ -107,7 +108,7 @@ public final class UserRateLimiter {
             this.call = call;
             this.bucket = bucket;
             this.priority =
-                    call.method().name().equals(MethodRules.KEEP_ALIVE)
+                    Trait.KEEP_ALIVE.includes(call.method().name())
                             ? Priority.RENEWAL
                             : Priority.STREAM;
         }

@@ -61,13 +61,12 @@ public record ServingState(
         return access != Access.READ_WRITE;
     }
 
-    /** Whether no property of the member can refuse a valid write, whatever it is and who asks. */
-    public boolean takesAnyWrite() {
-        return access == Access.READ_WRITE
+    /** Whether the member is in ordinary service: ready, a voter, writable and not full. */
+    public boolean takesWrites() {
+        return readiness.cause() == Cause.NONE
+                && access == Access.READ_WRITE
                 && !isLearner
-                && !isAuthEnabled
-                && !isFull
-                && readiness.cause() == Cause.NONE;
+                && !isFull;
     }
 
     /** Whether another member may serve better. A short election is no reason. */
