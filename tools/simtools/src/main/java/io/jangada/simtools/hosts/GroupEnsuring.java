@@ -28,7 +28,8 @@ record GroupEnsuring(
      */
     void play() {
         create();
-        switch (world.choice.below(3)) {
+        // A stream of its own, so that a change to the members does not shift this draw.
+        switch (world.run.choice("ensure").below(3)) {
             case 0 -> loseOneFounder();
             case 1 -> replaceAllFounders();
             default -> delete();
