@@ -1,5 +1,6 @@
 package io.jangada.frontend.grpc;
 
+import io.netty.handler.codec.http.HttpMethod;
 import io.grpc.Decompressor;
 import io.grpc.DecompressorRegistry;
 import io.grpc.Metadata;
@@ -64,7 +65,7 @@ public final class GrpcHandler implements HttpHandler {
     @Override
     public void handle(HttpExchange exchange) {
         Route route = routes.get(exchange.target());
-        boolean isGrpc = GrpcHeaders.isGrpc(exchange.header(HttpHeaderNames.CONTENT_TYPE));
+        boolean isGrpc = GrpcHeaders.isGrpc(exchange.headers());
         if (route == null && isGrpc && exchange.isHttp2()) {
             String message = "unknown method %.128s".formatted(exchange.target());
             exchange.writeHeaders(unimplemented(message), true);
@@ -81,7 +82,7 @@ public final class GrpcHandler implements HttpHandler {
                     HttpResponseStatus.HTTP_VERSION_NOT_SUPPORTED,
                     HttpExchange.TEXT,
                     "gRPC requires HTTP/2; the JSON API is at /v3/");
-        } else if (!exchange.method().equals("POST")) {
+        } else if (!HttpMethod.POST.asciiName().contentEquals(exchange.headers().method())) {
             exchange.addResponseHeader(HttpHeaderNames.ALLOW, "POST");
             exchange.respond(HttpResponseStatus.METHOD_NOT_ALLOWED);
         } else {
@@ -92,7 +93,7 @@ public final class GrpcHandler implements HttpHandler {
     @Override
     public void refuse(HttpExchange exchange) {
         if (exchange.isHttp2()
-                && GrpcHeaders.isGrpc(exchange.header(HttpHeaderNames.CONTENT_TYPE))) {
+                && GrpcHeaders.isGrpc(exchange.headers())) {
             // After this read of the socket, which usually has the end of the request too.
             exchange.eventLoop().execute(() -> exchange.writeHeaders(TOO_MANY_REQUESTS, true));
         } else {
@@ -101,9 +102,9 @@ public final class GrpcHandler implements HttpHandler {
     }
 
     private void start(Http2Exchange exchange, Route route) {
-        String encoding = exchange.header(GrpcHeaders.ENCODING);
+        String encoding = exchange.headers().get(GrpcHeaders.ENCODING, "").toString();
         Decompressor decompressor = null;
-        if (encoding != null && !encoding.isEmpty() && !encoding.equals("identity")) {
+        if (!encoding.isEmpty() && !encoding.equals("identity")) {
             decompressor = DecompressorRegistry.getDefaultInstance().lookupDecompressor(encoding);
             if (decompressor == null) {
                 exchange.writeHeaders(unknownCompression(encoding), true);

@@ -40,8 +40,9 @@ final class GrpcHeaders {
     private GrpcHeaders() {}
 
     /** Every subtype, such as {@code application/grpc+json}, is served as protobuf. */
-    static boolean isGrpc(@Nullable String contentType) {
-        if (contentType == null || !contentType.startsWith(CONTENT_TYPE)) {
+    static boolean isGrpc(Http2Headers request) {
+        String contentType = request.get(HttpHeaderNames.CONTENT_TYPE, "").toString();
+        if (!contentType.startsWith(CONTENT_TYPE)) {
             return false;
         }
         int end = CONTENT_TYPE.length();

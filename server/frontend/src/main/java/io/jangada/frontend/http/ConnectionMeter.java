@@ -53,6 +53,11 @@ final class ConnectionMeter extends ChannelDuplexHandler {
         /** Returns whether the client has to send more, given whether some input is undecoded. */
         boolean awaitsInput(boolean hasUndecodedInput);
 
+        /** Returns true only if all input is decoded, and {@link #tableBytes} is as charged. */
+        default boolean isSettled(long chargedTableBytes) {
+            return false;
+        }
+
         /** Returns the memory of input that is decoded, but belongs to no call yet. */
         default long partialBytes() {
             return 0;
@@ -91,6 +96,9 @@ final class ConnectionMeter extends ChannelDuplexHandler {
     private boolean decoding;
     private boolean awaitsSocket;
     private boolean lagging;
+
+    /** Whether the last charge found no buffer and no wait, and only the protocol can add one. */
+    private boolean settled;
 
     ConnectionMeter(ClientConnection connection, CallSlot owner) {
         this.connection = connection;
@@ -165,7 +173,9 @@ final class ConnectionMeter extends ChannelDuplexHandler {
 
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
-        decodeWaitingInput();
+        if (!settled || !protocol.isSettled(tableBytes)) {
+            decodeWaitingInput();
+        }
         context.fireChannelReadComplete();
     }
 
@@ -268,6 +278,7 @@ final class ConnectionMeter extends ChannelDuplexHandler {
                 protocol.awaitsInput(undecodedBytes > 0)
                         || isClientLagging()
                         || (unsentBytes > 0 && !connection.entry.hasCalls());
+        settled = tls == null && bytes == 0 && !awaitsClient;
         if (awaitsClient && connection.channel.isActive()) {
             transfer.start();
         } else {

@@ -1,5 +1,6 @@
 package io.jangada.frontend.http;
 
+import io.netty.util.concurrent.GenericFutureListener;
 import io.jangada.frontend.http.codec.ResponseFormat;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.concurrent.TimeUnit;
 
 /** An exchange on one HTTP/2 stream. It ends when the stream closes. */
-public final class Http2Exchange extends HttpExchange implements ChannelFutureListener {
+public final class Http2Exchange extends HttpExchange implements GenericFutureListener<Future<? super Void>> {
     private final Http2Handler http2;
     private final ChannelHandlerContext context;
     private final Http2Stream stream;
@@ -109,7 +110,7 @@ public final class Http2Exchange extends HttpExchange implements ChannelFutureLi
 
     @Override
     Future<?> sendData(ByteBuf data, boolean last) {
-        noteWait(data.readableBytes());
+        hasLongResponse |= data.readableBytes() > WriteSlicer.SLICE_BYTES;
         return connection
                 .slicer()
                 .writeSliced(data, output(), (slice, end) -> sendSlice(slice, end && last));
@@ -136,24 +137,20 @@ public final class Http2Exchange extends HttpExchange implements ChannelFutureLi
 
     /** The socket has taken the short response, or never will. */
     @Override
-    public void operationComplete(ChannelFuture written) {
+    public void operationComplete(Future<? super Void> written) {
         if (written.isSuccess()) {
-            connection.slicer().addSentBytes(shortResponseBytes);
+            http2.slicer.sentBytes += shortResponseBytes;
         }
-        http2.closeStreamLocal(stream, written);
+        http2.closeStreamLocal(stream, (ChannelFuture) written);
         if (!requestEnded) {
             stopRequest(written);
         }
     }
 
-    private void noteWait(int bytes) {
-        hasLongResponse |= bytes > WriteSlicer.SLICE_BYTES;
-    }
-
     @Override
     protected boolean waitsForConnection() {
         return hasLongResponse
-                && connection.slicer().hasProgress(context.executor().ticker().nanoTime())
+                && http2.slicer.hasProgress(context.executor().ticker().nanoTime())
                 && http2.encoder().flowController().windowSize(stream) > 0;
     }
 
@@ -185,10 +182,10 @@ public final class Http2Exchange extends HttpExchange implements ChannelFutureLi
 
     /** The stream keeps its memory until the socket has taken the reset. */
     private void closeUnlessSocketIsRead() {
-        long sentBefore = connection.slicer().sentBytes();
+        long sentBefore = http2.slicer.sentBytes;
         Runnable check =
                 () -> {
-                    if (connection.slicer().sentBytes() == sentBefore) {
+                    if (http2.slicer.sentBytes == sentBefore) {
                         connection.closeNow();
                     } else {
                         closeUnlessSocketIsRead();

@@ -51,6 +51,7 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
     private static final long JUST_READY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     final ReadGate readGate;
+    final WriteSlicer slicer;
 
     private final FrameBatcher batcher;
     private final MeteredHeadersDecoder headersDecoder;
@@ -79,8 +80,9 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
         this.headersDecoder = codec.headers;
         this.steering = steering;
         this.client = client;
+        this.slicer = client.slicer();
         this.readGate = new ReadGate(client.meter);
-        this.pings = new PingAcknowledger(codec.encoder(), client);
+        this.pings = new PingAcknowledger(codec.encoder(), slicer);
         this.floodGuard = new FloodGuard(client, connection().remote(), readGate);
         this.frames = new Http2FrameScanner(floodGuard);
         gracefulShutdownTimeoutMillis(Http2CodecUtil.DEFAULT_GRACEFUL_SHUTDOWN_TIMEOUT_MILLIS);
@@ -120,6 +122,11 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
     @Override
     public boolean awaitsInput(boolean hasUndecodedInput) {
         return hasUndecodedInput || frames.isPartial();
+    }
+
+    @Override
+    public boolean isSettled(long chargedTableBytes) {
+        return !frames.isPartial() && headersDecoder.tableHeapBytes() == chargedTableBytes;
     }
 
     @Override

@@ -27,7 +27,7 @@ final class PingAcknowledger {
     static final int UNMEASURED_BYTES_MAX = 32 << 10;
 
     private final Http2ConnectionEncoder encoder;
-    private final ClientConnection client;
+    private final WriteSlicer slicer;
 
     /** Null unless the acknowledgement of {@link #delayedPayload} is delayed. */
     private @Nullable Future<?> timer;
@@ -35,9 +35,9 @@ final class PingAcknowledger {
     private long delayedPayload;
     private long sentBytesAtAck;
 
-    PingAcknowledger(Http2ConnectionEncoder encoder, ClientConnection client) {
+    PingAcknowledger(Http2ConnectionEncoder encoder, WriteSlicer slicer) {
         this.encoder = encoder;
-        this.client = client;
+        this.slicer = slicer;
     }
 
     /** The flush that follows each read sends what this writes. */
@@ -56,7 +56,7 @@ final class PingAcknowledger {
     }
 
     void beforeFlush(ChannelHandlerContext context) {
-        if (timer != null && client.slicer().sentBytes() - sentBytesAtAck >= UNMEASURED_BYTES_MAX) {
+        if (timer != null && slicer.sentBytes - sentBytesAtAck >= UNMEASURED_BYTES_MAX) {
             timer.cancel(false);
             endDelay(context);
         }
@@ -64,7 +64,7 @@ final class PingAcknowledger {
 
     private void endDelay(ChannelHandlerContext context) {
         timer = null;
-        sentBytesAtAck = client.slicer().sentBytes();
+        sentBytesAtAck = slicer.sentBytes;
         write(context, delayedPayload);
     }
 

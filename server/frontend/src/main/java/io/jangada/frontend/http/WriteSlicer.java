@@ -31,7 +31,10 @@ final class WriteSlicer extends ChannelOutboundHandlerAdapter {
     }
 
     private @Nullable ResponseOutput output;
-    private long sentBytes;
+
+    /** What the socket has taken, of all exchanges. */
+    long sentBytes;
+
     private long observedBytes = -1;
     private long observedNanos;
 
@@ -68,11 +71,6 @@ final class WriteSlicer extends ChannelOutboundHandlerAdapter {
         output = current;
     }
 
-    /** Returns what the socket has taken, of all exchanges. */
-    long sentBytes() {
-        return sentBytes;
-    }
-
     /** Returns false once calls of this method have seen no slice sent for a transfer's step. */
     boolean hasProgress(long nowNanos) {
         if (sentBytes != observedBytes) {
@@ -102,11 +100,6 @@ final class WriteSlicer extends ChannelOutboundHandlerAdapter {
                         owner.advance(bytes);
                     }
                 });
-    }
-
-    /** Counts a write that needed no slices. */
-    void addSentBytes(int bytes) {
-        sentBytes += bytes;
     }
 
     @Override

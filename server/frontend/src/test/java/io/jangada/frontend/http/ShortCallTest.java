@@ -126,6 +126,16 @@ final class ShortCallTest {
     }
 
     @Test
+    void partialFrameAfterWholeOnesLosesItsConnection() {
+        client.send(call(3));
+        client.send(call(5).substring(0, 10));
+        client.passSeconds(Transfer.IDLE_SECONDS_MAX);
+        assertThat(client.isKept()).isTrue();
+        client.passSeconds(2);
+        assertThat(client.isKept()).isFalse();
+    }
+
+    @Test
     void requestWhoseBodyNeverBeginsLosesItsCall() {
         client.send(frame(HEADERS, END_HEADERS, 3, GET_ROOT));
         client.passSeconds(Transfer.IDLE_SECONDS_MAX);
