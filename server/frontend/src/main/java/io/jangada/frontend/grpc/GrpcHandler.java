@@ -1,6 +1,5 @@
 package io.jangada.frontend.grpc;
 
-import io.netty.handler.codec.http.HttpMethod;
 import io.grpc.Decompressor;
 import io.grpc.DecompressorRegistry;
 import io.grpc.Metadata;
@@ -12,6 +11,7 @@ import io.jangada.frontend.http.Http2Exchange;
 import io.jangada.frontend.http.HttpExchange;
 import io.jangada.frontend.http.HttpHandler;
 import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http2.Http2Headers;
 
@@ -92,8 +92,7 @@ public final class GrpcHandler implements HttpHandler {
 
     @Override
     public void refuse(HttpExchange exchange) {
-        if (exchange.isHttp2()
-                && GrpcHeaders.isGrpc(exchange.headers())) {
+        if (exchange.isHttp2() && GrpcHeaders.isGrpc(exchange.headers())) {
             // After this read of the socket, which usually has the end of the request too.
             exchange.eventLoop().execute(() -> exchange.writeHeaders(TOO_MANY_REQUESTS, true));
         } else {

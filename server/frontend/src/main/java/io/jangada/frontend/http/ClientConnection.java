@@ -48,6 +48,7 @@ final class ClientConnection {
     final ConnectionTable.Entry entry;
     final ConnectionMeter meter;
     final RefusalListener refusals;
+    final YoungExchanges youngExchanges;
     final Http2Settings http2Settings;
 
     /** Whether it does without the state that only saves time: a header table and a TLS ticket. */
@@ -72,6 +73,8 @@ final class ClientConnection {
         this.compact = table.exceedsGuarantee();
         this.http2Settings = compact ? server.compactHttp2Settings : server.http2Settings;
         this.refusals = server.refusals;
+        this.youngExchanges =
+                server.youngExchanges.computeIfAbsent(channel.eventLoop(), YoungExchanges::new);
         this.memory = table.account().newClient();
         this.stalls = new StallMonitor(channel.eventLoop(), memory);
         this.channel = channel;

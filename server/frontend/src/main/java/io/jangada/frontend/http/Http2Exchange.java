@@ -1,26 +1,32 @@
 package io.jangada.frontend.http;
 
-import io.netty.util.concurrent.GenericFutureListener;
 import io.jangada.frontend.http.codec.ResponseFormat;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.util.concurrent.Future;
+import io.netty.util.concurrent.GenericFutureListener;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.concurrent.TimeUnit;
 
 /** An exchange on one HTTP/2 stream. It ends when the stream closes. */
-public final class Http2Exchange extends HttpExchange implements GenericFutureListener<Future<? super Void>> {
+public final class Http2Exchange extends HttpExchange
+        implements GenericFutureListener<Future<? super Void>> {
     private final Http2Handler http2;
     private final ChannelHandlerContext context;
     private final Http2Stream stream;
+
+    // Its place among the YoungExchanges, while it is young.
+    @Nullable Http2Exchange older;
+    @Nullable Http2Exchange newer;
+    boolean hasSeenTick;
+
     private boolean young = true;
     private boolean requestEnded;
 

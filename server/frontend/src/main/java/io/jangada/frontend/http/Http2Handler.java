@@ -68,7 +68,6 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
     private long settingsAckNanos = System.nanoTime() - JUST_READY_NANOS;
     private boolean dismissalScheduled;
     private long receivedBytes;
-    private boolean agingScheduled;
 
     private Http2Handler(
             Http2Codec codec,
@@ -204,38 +203,6 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
         }
         client.scheduleFlush();
         return written;
-    }
-
-    /** One timer serves all young exchanges, nearly all of which end before they would need one. */
-    private void scheduleAging() {
-        agingScheduled = true;
-        int newestId = connection().remote().lastStreamCreated();
-        client.runAfter(HttpExchange.YOUNG_MILLIS_MAX / 2, () -> ageUpTo(newestId));
-    }
-
-    private void ageUpTo(int newestId) {
-        agingScheduled = false;
-        try {
-            // Netty visits the streams in the order of their IDs.
-            Http2Stream younger =
-                    connection().forEachActiveStream(stream -> tryAge(stream, newestId));
-            if (younger != null) {
-                scheduleAging();
-            }
-        } catch (Http2Exception impossible) {
-            throw new IllegalStateException("the visitor of the streams has failed", impossible);
-        }
-    }
-
-    private boolean tryAge(Http2Stream stream, int newestId) {
-        if (stream.id() > newestId) {
-            return false;
-        }
-        if (stream.getProperty(exchangeKey) instanceof Http2Exchange exchange
-                && exchange.isYoung()) {
-            exchange.age();
-        }
-        return true;
     }
 
     /** A refused call has no memory in which to wait for a flow-control window. */
@@ -405,9 +372,7 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
                 exchange = new Http2Exchange(client, headers, Http2Handler.this, context, stream);
                 stream.setProperty(exchangeKey, exchange);
                 long refusedBefore = client.refusedBytes();
-                if (!agingScheduled) {
-                    scheduleAging();
-                }
+                client.youngExchanges.add(exchange);
                 exchange.start();
                 if (client.refusedBytes() > refusedBefore
                         && encoder().flowController().hasFlowControlled(stream)) {
@@ -447,6 +412,9 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
         @Override
         public void onStreamClosed(Http2Stream stream) {
             if (stream.getProperty(exchangeKey) instanceof Http2Exchange exchange) {
+                if (exchange.isYoung()) {
+                    client.youngExchanges.remove(exchange);
+                }
                 exchange.end();
                 client.entry.endCall();
             }

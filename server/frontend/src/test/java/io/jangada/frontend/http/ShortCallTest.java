@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /** Exchanges that bypass Netty's flow control, and that get their timers late. */
 final class ShortCallTest {
@@ -123,6 +124,25 @@ final class ShortCallTest {
         client.send(frame(HEADERS, END_HEADERS, 3, GET_ROOT));
         assertThat(tryRespond(1)).isTrue();
         assertThat(client.received()).endsWith(reset(3, Http2Error.NO_ERROR));
+    }
+
+    @Test
+    void onlyExchangesThatOutlastTwoTicksAge() {
+        client.send(call(3) + call(5) + call(7));
+        client.send(reset(3, Http2Error.CANCEL) + reset(7, Http2Error.CANCEL));
+        passOneTick();
+        client.send(call(9));
+        passOneTick();
+        assertThat(exchanges)
+                .map(HttpExchange::isYoung)
+                .containsExactly(false, true, false, true, true);
+        passOneTick();
+        assertThat(exchanges.getLast().isYoung()).isFalse();
+    }
+
+    private void passOneTick() {
+        client.advanceTimeBy(HttpExchange.YOUNG_MILLIS_MAX / 2, TimeUnit.MILLISECONDS);
+        client.runPendingTasks();
     }
 
     @Test
