@@ -199,7 +199,9 @@ final class ConnectionMeter extends ChannelDuplexHandler {
     @Override
     public void flush(ChannelHandlerContext context) {
         context.flush();
-        if (protocol.hasOwnOutput()) {
+        ChannelOutboundBuffer output = context.channel().unsafe().outboundBuffer();
+        boolean hasUnsent = unsentBytes > 0 || (output != null && !output.isEmpty());
+        if (hasUnsent && protocol.hasOwnOutput()) {
             measureOutput(context);
         }
     }
