@@ -62,7 +62,10 @@ final class MemberState {
     final ClusterEventHistory timeline;
     final ConsistencyChecker checker;
     final Signal checkerWork = new Signal();
+
+    /** Follows each batch that has more than puts. */
     final Signal applied = new Signal();
+
     final Signal removed = new Signal();
     final Clock clock;
     private final long clusterId;
@@ -73,7 +76,7 @@ final class MemberState {
     final @Nullable ChangeSpool spool;
 
     /** An event of the state machine, whose listener can exist only once the node runs. */
-    static final class Signal {
+    static final class Signal implements ServerStateMachine.ApplyListener {
         private volatile Runnable listener = () -> {};
 
         void connect(Runnable next) {
@@ -83,10 +86,20 @@ final class MemberState {
         void fire() {
             listener.run();
         }
+
+        @Override
+        public void batchApplied(long index) {
+            fire();
+        }
     }
 
     private record RecordingListener(ChangeRecorder recorder, StandbyRecorder standby)
             implements ServerStateMachine.ApplyListener {
+        @Override
+        public boolean recordsEveryCommand() {
+            return true;
+        }
+
         @Override
         public void commandApplied(long index, Bytes command, Result result) {
             recorder.commandApplied(index, command);
@@ -165,13 +178,11 @@ final class MemberState {
                         counters,
                         checker,
                         checkerWork::fire,
-                        () -> {
-                            watches.onBatchApplied();
-                            applied.fire();
-                        },
+                        watches::onBatchApplied,
                         spool == null
-                                ? List.of(events, new ClaimListener(claims))
+                                ? List.of(applied, events, new ClaimListener(claims))
                                 : List.of(
+                                        applied,
                                         events,
                                         new ClaimListener(claims),
                                         new RecordingListener(

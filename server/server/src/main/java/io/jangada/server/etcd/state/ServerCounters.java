@@ -78,6 +78,12 @@ public final class ServerCounters {
         }
     }
 
+    /** Records a put that succeeded. */
+    void recordPut(long nanos) {
+        recordApply("Put", true, nanos);
+        puts.increment();
+    }
+
     /** Records an applied store command and its result. */
     void recordApply(String operation, Result result, long nanos) {
         recordApply(operation, !(result instanceof Refusal), nanos);

@@ -22,7 +22,6 @@ import io.jangada.node.internal.buffer.PrefixedImage;
 import io.jangada.node.session.SessionStats;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
-import io.jangada.standby.state.StandbyCodec;
 import io.jangada.standby.state.StandbyMachine;
 
 import org.jspecify.annotations.Nullable;
@@ -55,12 +54,21 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
     private final Runnable onCheckerWork;
     private final Runnable onBatchApplied;
     private final List<ApplyListener> listeners;
+    private final List<ApplyListener> recorders;
     private volatile LongSupplier revisionPinnedByWatches = () -> Long.MAX_VALUE;
     private volatile LongSupplier lingerNanos = () -> 0;
     private volatile SnapshotListener snapshotListener = new SnapshotListener() {};
 
-    /** Observes what is applied, on the apply thread. It must not change replicated state. */
+    /**
+     * Observes what is applied, on the apply thread. It must not change replicated state. Most
+     * commands are puts that succeed, and change nothing but their keys. A listener hears neither
+     * of those nor of batches that have nothing else, unless it {@link #recordsEveryCommand}.
+     */
     public interface ApplyListener {
+        default boolean recordsEveryCommand() {
+            return false;
+        }
+
         default void commandApplied(long index, Bytes command, Result result) {}
 
         /** The {@link StandbyMachine} is about to apply a command. */
@@ -68,7 +76,7 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
 
         default void appliedToStandby(long index, Bytes command, Result result) {}
 
-        /** The store is about to commit the entries up to {@code index}. */
+        /** Tells a recorder that the store is about to commit the entries up to {@code index}. */
         default void committing(long index) {}
 
         default void batchApplied(long index) {}
@@ -95,6 +103,11 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
     }
 
     private volatile Runnable chargeState = () -> {};
+    private volatile @Nullable SessionStats sessions;
+    private boolean isStandby;
+
+    /** The index up to which the batch has only puts that succeeded. Any other entry stops it. */
+    private long onlyPutsUpTo = -1;
 
     /** Written by the apply thread. */
     private volatile long servingVersion;
@@ -127,9 +140,10 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
         this.checker = checker;
         this.onCheckerWork = onCheckerWork;
         this.listeners = List.copyOf(listeners);
+        this.recorders = listeners.stream().filter(ApplyListener::recordsEveryCommand).toList();
         this.database = database;
         this.standby = new StandbyMachine(database);
-
+        this.isStandby = standby.isStandby();
         this.budgets = budgets;
         this.attributes = attributes;
         this.tokens = tokens;
@@ -158,6 +172,7 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
     /** From now on, charges the state on the heap to {@code memory} after each batch. */
     public void chargeTo(StateMemory memory, SessionStats sessions) {
         chargeState = memory::refresh;
+        this.sessions = sessions;
         memory.track(Use.LEASES, () -> StateCosts.ofLeases(database.store()));
         memory.track(Use.SESSIONS, () -> StateCosts.ofSessions(sessions));
         memory.track(Use.RESPONSES, sessions::cachedBytes);
@@ -188,7 +203,9 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
 
     @Override
     public void commit(Position position) {
-        listeners.forEach(listener -> listener.committing(position.index()));
+        for (int i = 0; i < recorders.size(); i++) {
+            recorders.get(i).committing(position.index());
+        }
         database.commit(position);
     }
 
@@ -255,7 +272,9 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
      */
     @Override
     public Result apply(long index, Bytes command) {
-
+        if (Commands.isPutWithoutPrevious(command)) {
+            return apply(index, command, noResult); // Its result has no pair.
+        }
         ResultBudget budget = budgets.next();
         Result result = apply(index, command, budget);
         if (budget.isExceeded() && result instanceof Result.Answer incomplete) {
@@ -295,6 +314,36 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
     }
 
     private Result apply(long index, Bytes command, ResultBudget budget) {
+        // The database's formats are small numbers, and all other tags have the highest bit.
+        boolean isForDatabase = !isStandby && command.size() > 0 && command.at(0) > 0;
+        return isForDatabase
+                ? applyToDatabase(index, command, budget)
+                : applyToServer(index, command, budget);
+    }
+
+    private Result applyToDatabase(long index, Bytes command, ResultBudget budget) {
+        long startNanos = System.nanoTime();
+        Result result = database.apply(index, command, budget);
+        long nanos = System.nanoTime() - startNanos;
+        List<ApplyListener> told = recorders;
+        if (result instanceof Result.PutResult) {
+            counters.recordPut(nanos);
+            onlyPutsUpTo = onlyPutsUpTo == index - 1 ? index : -1;
+        } else {
+            if (!(result instanceof Result.TxnResult || result instanceof Result.DeleteResult)) {
+                raiseServingVersion();
+                tokens.dropInvalidated();
+            }
+            counters.recordApply(Commands.name(command), result, nanos);
+            told = listeners;
+        }
+        for (int i = 0; i < told.size(); i++) {
+            told.get(i).commandApplied(index, command, result);
+        }
+        return result;
+    }
+
+    private Result applyToServer(long index, Bytes command, ResultBudget budget) {
         long startNanos = System.nanoTime();
         if (AuthTokens.isLoginEntry(command)) {
             tokens.applyLogin(command, index);
@@ -310,28 +359,21 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
             onCheckerWork.run();
         } else if (RejectedRequest.matches(command)) {
             return RejectedRequest.decode(command);
-        } else if (StandbyCodec.matches(command) || standby.isStandby()) {
-            listeners.forEach(ApplyListener::applyingToStandby);
-            Result result = standby.apply(index, command, budget);
-            raiseServingVersion();
-            tokens.dropInvalidated();
-            listeners.forEach(listener -> listener.appliedToStandby(index, command, result));
-            return result;
         } else {
-            Result result = database.apply(index, command, budget);
-            if (!(result instanceof Result.PutResult
-                    || result instanceof Result.TxnResult
-                    || result instanceof Result.DeleteResult)) {
-                raiseServingVersion();
-            }
-            tokens.dropInvalidated();
-            counters.recordApply(Commands.name(command), result, System.nanoTime() - startNanos);
-            for (int i = 0; i < listeners.size(); i++) {
-                listeners.get(i).commandApplied(index, command, result);
-            }
-            return result;
+            return applyToStandby(index, command, budget);
         }
         return EMPTY_RESULT;
+    }
+
+    /** The standby leaves bytes that are no command at all to the database, which throws. */
+    private Result applyToStandby(long index, Bytes command, ResultBudget budget) {
+        listeners.forEach(ApplyListener::applyingToStandby);
+        Result result = standby.apply(index, command, budget);
+        isStandby = standby.isStandby();
+        raiseServingVersion();
+        tokens.dropInvalidated();
+        listeners.forEach(listener -> listener.appliedToStandby(index, command, result));
+        return result;
     }
 
     /**
@@ -364,12 +406,21 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
 
     @Override
     public void applied(long index) {
-        database.applied(index);
+        boolean hasOnlyPuts = onlyPutsUpTo == index;
+        onlyPutsUpTo = index;
         budgets.endBatch();
-        measureUsers();
-        chargeState.run();
+        if (!hasOnlyPuts) {
+            measureUsers();
+        }
+        SessionStats table = sessions;
+        if (!hasOnlyPuts || (table != null && table.sessions() > 0)) {
+            chargeState.run();
+        }
         onBatchApplied.run();
-        listeners.forEach(listener -> listener.batchApplied(index));
+        List<ApplyListener> told = hasOnlyPuts ? recorders : listeners;
+        for (int i = 0; i < told.size(); i++) {
+            told.get(i).batchApplied(index);
+        }
     }
 
     @Override
@@ -511,7 +562,6 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
 
     @Override
     public Loader restorer(int clusterVersion) {
-
         return restorer(database.restorer(clusterVersion));
     }
 
@@ -531,6 +581,8 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
             @Override
             public void end() {
                 whole.end();
+                isStandby = standby.isStandby();
+                onlyPutsUpTo = -1;
                 raiseServingVersion();
                 listeners.forEach(ApplyListener::storeRestored);
                 if (checker != null) {

@@ -10,10 +10,13 @@ import io.jangada.kv.Command;
 import io.jangada.kv.Compact;
 import io.jangada.kv.Key;
 import io.jangada.kv.Put;
+import io.jangada.kv.Result;
 import io.jangada.kv.Value;
+import io.jangada.kv.auth.Caller;
 import io.jangada.kv.watch.Watches;
 import io.jangada.node.DurableStateMachine.Position;
 import io.jangada.node.Image;
+import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
 import io.jangada.rocksdb.RocksDbDirectory;
 
@@ -24,6 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -41,7 +45,10 @@ final class ServerStateMachineTest {
         return database;
     }
 
-    private static ServerStateMachine machine(DurableDatabase database, long alarmIndex) {
+    private static ServerStateMachine machine(
+            DurableDatabase database,
+            long alarmIndex,
+            ServerStateMachine.ApplyListener... listeners) {
         return new ServerStateMachine(
                 database,
                 new WriteBudgets(64 << 20),
@@ -51,7 +58,7 @@ final class ServerStateMachineTest {
                 new ConsistencyChecker(new ServerId(1), CHECK_AT_START, alarmIndex, 0),
                 () -> {},
                 () -> {},
-                List.of());
+                List.of(listeners));
     }
 
     @ParameterizedTest
@@ -60,6 +67,62 @@ final class ServerStateMachineTest {
         try (DurableDatabase database = openDatabase();
                 Image snapshot = machine(database, alarmIndex).snapshotForFollower()) {
             assertThat(snapshot != null).isEqualTo(captures);
+        }
+    }
+
+    private record Heard(boolean recordsEveryCommand, List<String> calls)
+            implements ServerStateMachine.ApplyListener {
+        @Override
+        public void commandApplied(long index, Bytes command, Result result) {
+            calls.add("command " + index);
+        }
+
+        @Override
+        public void batchApplied(long index) {
+            calls.add("batch " + index);
+        }
+    }
+
+    @Test
+    void tellsOnlyRecordersOfBatchesThatHaveNothingButPuts() {
+        Heard listener = new Heard(false, new ArrayList<>());
+        Heard recorder = new Heard(true, new ArrayList<>());
+        Bytes put = Commands.encode(Put.of(Key.of("k"), Value.EMPTY), Long.MAX_VALUE);
+        try (DurableDatabase database = openDatabase()) {
+            ServerStateMachine machine = machine(database, 0, listener, recorder);
+            machine.applied(1);
+            machine.applyWithoutResult(2, put);
+            machine.applied(2);
+            machine.applyWithoutResult(4, put); // after an entry of the node
+            machine.applied(4);
+            machine.applyWithoutResult(5, put); // before one
+            machine.applied(6);
+            machine.applyWithoutResult(7, Commands.encode(new Compact(2), Long.MAX_VALUE));
+            machine.applyWithoutResult(8, put);
+            machine.applied(8);
+        }
+
+        assertThat(listener.calls)
+                .containsExactly("batch 1", "batch 4", "batch 6", "command 7", "batch 8");
+        assertThat(recorder.calls)
+                .containsAll(listener.calls)
+                .contains("command 2", "batch 2")
+                .hasSize(10);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1000, false", "1000, true", "9223372036854775807, true"})
+    void putReturnsThePreviousVersionIfItAsks(long quotaBytes, boolean asks) {
+        Put put = new Put(Key.of("k"), Value.of("v"), 0, asks, false, false);
+        Bytes command = Commands.encode(new Caller("user", 1), put, quotaBytes);
+        try (DurableDatabase database = openDatabase()) {
+            ServerStateMachine machine = machine(database, 0);
+            machine.applyWithoutResult(1, command);
+
+            var result = (Result.PutResult) machine.apply(2, command);
+
+            assertThat(result.revision()).isEqualTo(3);
+            assertThat(result.prev() != null).isEqualTo(asks);
         }
     }
 
