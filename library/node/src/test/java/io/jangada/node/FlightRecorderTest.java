@@ -1,5 +1,7 @@
 package io.jangada.node;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -407,8 +409,36 @@ class FlightRecorderTest {
         assertThat(end.status()).isEqualTo(raft.status());
     }
 
-    @Test
-    void recordedStateStaysSmallForLongLog() throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"event", "end of load", "broken invariant"})
+    void busyMemberRecordsItsLatestStepsOnlyAfter(String cause) throws IOException {
+        HeapDisk disk = new HeapDisk();
+        Settings settings = Settings.of(100, 1000);
+        FlightRecorder recorder = new FlightRecorder(disk, 2 << 20, new ServerId(1), settings);
+        Raft raft = follower(recorder, Entries.none(1), settings);
+        for (int index = 1; index <= 5_000; index++) {
+            Message append = new Message.AppendEntries(1, index - 1, index == 1 ? 0 : 1, 0, Entries.of(index, 1, Sizes.of(8)));
+            step(recorder, raft, new Input.Receive(new ServerId(2), append));
+            assertThat(recorder.doWork()).as("step %d is written", index).isEqualTo(index <= 1024);
+        }
+        switch (cause) {
+            case "event" -> recorder.recordHeldSteps();
+            case "end of load" -> step(recorder, raft, new Input.Tick(21 * settings.heartbeat()));
+            default -> assertThatThrownBy(() -> step(recorder, raft, new Input.Applied(9))).isInstanceOf(IllegalStateException.class);
+        }
+        recorder.doWork();
+
+        Recording.Found recording = readable(file(disk));
+        List<Recording.Step> latest = recording.halves().getLast().steps();
+        assertThat(latest).hasSizeGreaterThan(900);
+        assertThat(latest.getLast().broken()).isEqualTo(cause.equals("broken invariant"));
+        CollectingListener listener = new CollectingListener();
+        Replay.End end = Objects.requireNonNull(Replay.run(recording, listener));
+        assertThat(listener.differences).isEmpty();
+        assertThat(end.status()).isEqualTo(raft.status());
+    }
+
+    @Test void recordedStateStaysSmallForLongLog() throws IOException {
         HeapDisk disk = new HeapDisk();
         Settings settings = Settings.of(100, 1000);
         FlightRecorder recorder = new FlightRecorder(disk, 8192, new ServerId(1), settings);

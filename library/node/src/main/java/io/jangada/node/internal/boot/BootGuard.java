@@ -482,19 +482,40 @@ public final class BootGuard {
         return connection;
     }
 
+    /** What a connection has derived from this guard's values, which rarely change. */
+    private record Standing(BootState state, SortedMap<ServerId, Readmission> latest, Committed committed, boolean fenced, boolean partner) {}
+
     /** An accepted inbound connection. The transport checks it before it delivers frames. */
     public final class Connection {
         private final ServerId peer;
         private final long readmission;
+        private volatile Standing standing;
 
         private Connection(ServerId peer, BootClaim claim) {
             this.peer = peer;
             this.readmission = claim.readmission();
+this.standing = findStanding();
         }
 
         /** Whether a re-admission has superseded the hello. The transport ends the connection. */
         public boolean isFenced() {
-            return readmission < rules().readmissionInEffect(peer);
+            return standing().fenced();
+        }
+
+        @SuppressWarnings("ReferenceEquality") // Each change replaces the object.
+        private Standing standing() {
+            Standing last = standing;
+            if (last.state() != state || last.latest() != latest || last.committed() != committed) {
+                last = findStanding();
+                standing = last;
+            }
+            return last;
+        }
+
+        /** Reads the sources first, so that a concurrent change outdates the result. */
+        private Standing findStanding() {
+            BootState now = state;
+            return new Standing(now, latest, committed, readmission < rules().readmissionInEffect(peer), now.partners().contains(peer));
         }
 
         /**
@@ -502,6 +523,10 @@ public final class BootGuard {
          * then calls {@link #recordPartner} before it delivers the message.
          */
         public boolean isFirstSharedEntry(Message message) {
+            return !standing().partner() && sharesEntry(message);
+        }
+
+        private boolean sharesEntry(Message message) {
             return (message instanceof Message.AppendEntries
                             || message instanceof Message.AppendAccepted)
                     && isNewPartner(peer)

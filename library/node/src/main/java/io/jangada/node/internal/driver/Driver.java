@@ -789,14 +789,14 @@ public final class Driver<R> implements Agent, ProtocolRunner {
                 membership.changes().onRejected(ticket, why, raft.durableTerm());
             }
             case Output.Reconfigured(var next) -> {
-                published.publish(next);
+                recorder.recordHeldSteps(); published.publish(next);
                 membership.tracker().onReconfigured();
                 boots.onReconfigured(next);
             }
             case Output.ChangeEnded(var ticket, var done) ->
                     membership.changes().onEnded(ticket, done, raft.durableTerm());
             case Output.Changed changed -> {
-                published.onLeaderChanged(changed.leader());
+                recorder.recordHeldSteps(); published.onLeaderChanged(changed.leader());
                 monitor.onLeaderChanged();
                 membership.onLeaderChanged();
                 proposals.onLeaderChanged();
@@ -889,7 +889,7 @@ public final class Driver<R> implements Agent, ProtocolRunner {
         DriverInbox.failRequests(member.inbox().drain());
         requestQueues.forEach(RequestQueue::stop);
         member.budget().close();
-        published.listeners().stop();
+        published.listeners().stop(); recorder.recordHeldSteps();
     }
 
     @Override

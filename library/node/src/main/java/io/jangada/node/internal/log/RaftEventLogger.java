@@ -80,21 +80,25 @@ public final class RaftEventLogger implements Observer {
     @Override
     public void stepped(Raft raft, Input input, List<Payload> payloads, List<Output> outputs) {
         for (int i = 0; i < outputs.size(); i++) {
-            switch (outputs.get(i)) {
-                case Output.Changed next -> roleChanged(next, input);
-                case Output.Reconfigured(var next) -> reconfigured(next, raft.status());
-                case Output.FetchSnapshot fetch -> fetching(fetch, raft.status());
-                case Output.Restore restore -> installing = restore.snapshot();
-                default -> {}
+            Output output = outputs.get(i);
+            if (output instanceof Output.Changed next) {
+                roleChanged(next, input);
+            } else if (output instanceof Output.Reconfigured(var next)) {
+                reconfigured(next, raft.status());
+            } else if (output instanceof Output.FetchSnapshot fetch) {
+                fetching(fetch, raft.status());
+            } else if (output instanceof Output.Restore restore) {
+                installing = restore.snapshot();
             }
         }
-        switch (input) {
-            case Input.Tick(long now) -> checkLeader(now);
-            case Input.Applied(long index) -> applied(index);
-            case Input.SnapshotTaken(long index) ->
-                    info("saved a snapshot at index " + index + " in term " + role.term());
-            case Input.Compact ignored -> compacted(raft.status().firstLogIndex());
-            default -> {}
+        if (role.leader() == null && input instanceof Input.Tick(long now)) {
+            warnOfNoLeader(now);
+        } else if (installing != null && input instanceof Input.Applied(long index)) {
+            applied(index, installing.lastIncludedIndex());
+        } else if (input instanceof Input.SnapshotTaken(long index)) {
+            info("saved a snapshot at index " + index + " in term " + role.term());
+        } else if (input instanceof Input.Compact) {
+            compacted(raft.status().firstLogIndex());
         }
     }
 
@@ -183,10 +187,7 @@ public final class RaftEventLogger implements Observer {
         }
     }
 
-    private void applied(long index) {
-        if (installing != null && index >= installing.lastIncludedIndex()) {
-            long at = installing.lastIncludedIndex();
-            installing = null;
+    private void applied(long index, long at) { if (index >= at) { installing = null;
             info("installed a snapshot at index " + at + " in term " + role.term());
         }
     }
@@ -197,10 +198,7 @@ public final class RaftEventLogger implements Observer {
         }
     }
 
-    private void checkLeader(long nowNanos) {
-        if (role.leader() != null) {
-            return;
-        }
+    private void warnOfNoLeader(long nowNanos) {
         if (!leaderless) {
             leaderless = true;
             leaderlessSinceNanos = nowNanos;

@@ -1,5 +1,6 @@
 package io.jangada.node.internal.recorder;
 
+import java.util.Arrays;
 import io.jangada.node.internal.observe.Observer;
 import io.jangada.node.internal.runtime.Agent;
 import io.jangada.node.storage.Disk;
@@ -33,6 +34,10 @@ import java.util.List;
  * disk cannot keep up, inputs are skipped and recording resumes with a fresh copy of the core's
  * state.
  *
+  * <p>A busy member would fill the file with routine within seconds, at a cost to each request. It
+ * therefore only holds its latest steps, as they are, behind a copy of the state. They are recorded
+ * when something happens or the load ends.
+ *
  * <p>Each half of the file starts with the core's state, so it can be replayed by itself. For a
  * long log that state has the sizes of the newest entries only, which keeps it small and does not
  * stall the driver. A state that is still too large is omitted, and that half has only inputs.
@@ -45,12 +50,30 @@ public final class FlightRecorder implements Agent {
     private static final int FIRST_BUFFER_BYTES = 256;
 
     private static final int DRAWS_MAX = 16;
+private static final long[] NO_DRAWS = {};
 
     /** The pause between two writes while the member's state changes. */
     private static final long ACTIVE_PAUSE_NANOS = 50_000_000;
 
     /** An idle member records less than this in a second. */
     private static final int IDLE_BYTES_MAX = 16 << 10;
+
+    /** A member is busy if it takes this many steps within as many heartbeat intervals as follow. */
+    private static final int WINDOW_STEPS = 1024;
+
+    private static final int WINDOW_HEARTBEATS = 20;
+
+    /** A smaller half might not take the steps of a window, so such a file gets every step. */
+    private static final int HOLDING_HALF_BYTES_MIN = 1 << 20;
+
+    /** The number of entries whose sizes a held state has. A busy member copies it often. */
+    private static final int HELD_SIZES_MAX = 2048;
+
+    /** {@code outputs} is null if the step has thrown. */
+    private record Step(Input input, long[] draws, @Nullable List<Output> outputs) {}
+
+    /** The steps of the current window, and the state before them. */
+    private record Held(Bytes state, long lastIndex, List<Step> steps) {}
 
     /** Consecutive frames. The flag is set if the first of them starts a new half. */
     private record FrameBuffer(boolean startsHalf, ByteBuffer frames) {
@@ -85,6 +108,16 @@ public final class FlightRecorder implements Agent {
     private int steps = -1;
 
     private boolean overloaded;
+
+    /** Null unless the member is busy. */
+    private @Nullable Held held;
+
+    private @Nullable Input stepInput;
+    private int windowSteps;
+
+    // On the core's clock.
+    private long nowNanos;
+    private long windowStartNanos;
 
     // Guarded by the lock of this list.
     private final List<FrameBuffer> pending = new ArrayList<>();
@@ -134,35 +167,114 @@ public final class FlightRecorder implements Agent {
             @Override
             public void stepping(Raft raft, Input input) {
                 next.stepping(raft, input);
-                recordsStep = !disabled && prepare(raft, input);
+                if (input instanceof Input.Tick(long now)) {
+                    nowNanos = now;
+                }
+                if (++windowSteps > WINDOW_STEPS || nowNanos - windowStartNanos > WINDOW_HEARTBEATS * settings.heartbeat()) {
+                    startWindow(raft);
+                }
+                recordsStep = held == null && !disabled && prepare(raft, input);
+                stepInput = input;
                 drawCount = 0;
             }
 
             @Override
             public void stepped(
                     Raft raft, Input input, List<Payload> payloads, List<Output> outputs) {
-                record(FlightRecorderFormat.STEP, outputs);
+                if (held != null) {
+                    held.steps().add(new Step(input, copyDraws(), outputs));
+                } else if (recordsStep) {
+                    record(FlightRecorderFormat.STEP, outputs);
+                }
+                stepInput = null;
                 next.stepped(raft, input, payloads, outputs);
             }
 
             @Override
             public void repaired(Raft raft, RepairInput input, List<Output> outputs) {
-                interrupt();
-                next.repaired(raft, input, outputs);
+                recordHeldSteps(); interrupt(); next.repaired(raft, input, outputs);
             }
 
             @Override
             public void commitIndexRestored(Raft raft, List<Output> outputs) {
-                interrupt();
-                next.commitIndexRestored(raft, outputs);
+                recordHeldSteps(); interrupt(); next.commitIndexRestored(raft, outputs);
             }
         };
     }
 
     /** Writes at once: the process may halt next, and the last input explains why. */
     public void onStepFailed() {
+        if (held != null && stepInput != null) {
+            held.steps().add(new Step(stepInput, copyDraws(), null));
+        }
+        recordHeldSteps();
         record(FlightRecorderFormat.BROKEN, List.of());
         doWork();
+    }
+
+    private long[] copyDraws() {
+        return drawCount == 0 ? NO_DRAWS : Arrays.copyOf(draws, Math.min(drawCount, DRAWS_MAX));
+    }
+
+    private void startWindow(Raft raft) {
+        if (windowSteps > WINDOW_STEPS && halfBytes >= HOLDING_HALF_BYTES_MIN && !disabled) {
+            interrupt();
+            hold(raft);
+        } else {
+            recordHeldSteps();
+        }
+        windowSteps = 1;
+        windowStartNanos = nowNanos;
+    }
+
+    private void hold(Raft raft) {
+        try {
+            held = new Held(raft.encode(HELD_SIZES_MAX), raft.status().lastLogIndex(), new ArrayList<>(WINDOW_STEPS));
+        } catch (RuntimeException failed) {
+            held = null;
+            disable("the Raft state could not be recorded", failed);
+        }
+    }
+
+    /**
+     * Records what led to an event that is worth keeping, and at least a window of steps after it.
+     * Call it between two steps.
+     */
+    public void recordHeldSteps() {
+        Held last = held;
+        held = null;
+        windowSteps = 0;
+        if (last == null || disabled || checkOverloaded()) {
+            return;
+        }
+        try {
+            startHalf(last.state(), last.lastIndex());
+            for (Step step : last.steps()) {
+                if (!tryRecord(step)) {
+                    interrupt();
+                    return;
+                }
+            }
+        } catch (RuntimeException failed) {
+            disable("an input could not be recorded", failed);
+        }
+    }
+
+    /** Returns false if the half has no room for the step. */
+    private boolean tryRecord(Step step) {
+        input.encode(step.input());
+        drawCount = step.draws().length;
+        if (remainingBytes < frameBytes(input.size(), drawCount)) {
+            return false;
+        }
+        System.arraycopy(step.draws(), 0, draws, 0, drawCount);
+        recordsStep = true;
+        if (step.outputs() == null) {
+            record(FlightRecorderFormat.BROKEN, List.of());
+        } else {
+            record(FlightRecorderFormat.STEP, step.outputs());
+        }
+        return true;
     }
 
     /** After a repair or a skipped input, the next step starts from a copy of the state. */
@@ -183,7 +295,7 @@ public final class FlightRecorder implements Agent {
                 return false;
             }
             if (remainingBytes < neededBytes) {
-                startHalf(raft);
+                startHalf(raft.encode(FlightRecorderFormat.entrySizesMax(halfBytes)), raft.status().lastLogIndex());
             }
             if (remainingBytes < neededBytes) {
                 disable(
@@ -248,12 +360,8 @@ public final class FlightRecorder implements Agent {
                 + input;
     }
 
-    private void startHalf(Raft raft) {
-        long entries = raft.status().lastLogIndex();
-        Bytes state = raft.encode(FlightRecorderFormat.entrySizesMax(halfBytes));
-        if (state.size() > halfBytes / 2) {
-            state = Bytes.EMPTY;
-        }
+    private void startHalf(Bytes encoded, long entries) {
+Bytes state = encoded.size() > halfBytes / 2 ? Bytes.EMPTY : encoded;
         int size =
                 FlightRecorderFormat.FRAME_HEADER_BYTES
                         + FlightRecorderFormat.BEGIN_BYTES
