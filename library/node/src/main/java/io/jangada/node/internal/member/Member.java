@@ -1,5 +1,7 @@
 package io.jangada.node.internal.member;
 
+import io.jangada.node.internal.lineage.ReadmissionPlan;
+import io.jangada.node.internal.boot.Readmissions;
 import io.jangada.node.ChangeOutcome;
 import io.jangada.node.CloseSessionOutcome;
 import io.jangada.node.ClusterVersion;
@@ -93,14 +95,14 @@ import java.util.function.Supplier;
 
 /**
  * One Raft member without threads: a set of passive {@link Agent}s that do nothing until their
- * {@code doWork()} is called. {@link Node} runs each agent on its own thread, and the simulator
+ * {@code doWork()} is called. {@link NodeRuntime} runs each agent on its own thread, and the simulator
  * runs them one at a time on virtual time. Most applications should use {@link Node}.
  *
  * <p>The request methods are thread-safe. Each agent must be run by one thread at a time.
  *
  * @param <R> the result type of the state machine
  */
-public final class Member<R> {
+public sealed class Member<R> extends Node<R> permits NodeRuntime {
     /**
      * Callbacks that wake the thread of an {@link Agent} after work was queued for it. Any thread
      * may call them, and they must not block.
@@ -119,11 +121,12 @@ public final class Member<R> {
     /** How long a member applies commands, or runs queries, before it yields a shared thread. */
     private static final long SHARED_TURN_NANOS = 5_000_000;
 
-    // Node adds the agents that need real threads to these two.
+    // NodeRuntime adds the agents that need real threads to these two.
     public final MemberContext<R> context;
     public final Driver<R> driver;
 
     final CommandValidator commands;
+final CompletableFuture<Void> closed = new CompletableFuture<>();
 
     private final Config config;
     private final int unsplitBytesMax;
@@ -150,6 +153,7 @@ public final class Member<R> {
      *
      * @param hostBudget what the member shares with the others of its host, or null if it is alone
      */
+    @SuppressWarnings("this-escape") // The parts only keep the reference.
     public Member(
             Config config,
             RecoveryResult.Recovered storage,
@@ -272,7 +276,7 @@ public final class Member<R> {
                         driver,
                         startupGate,
                         hint,
-                        () -> read(ReadMode.READ_INDEX),
+                        () -> startRead(ReadMode.READ_INDEX, PendingReads.Kind.APPLIED),
                         budget.idle.hintPauseNanos());
         this.sessions = new SessionProposer<>(this, applier.entries().sessions().hasCodec());
         budget.open();
@@ -309,7 +313,7 @@ public final class Member<R> {
         }
     }
 
-    /** See {@link Node#propose(Bytes)}. */
+    @Override
     public CompletableFuture<Outcome<R>> propose(Bytes command) {
         CompletableFuture<Outcome<R>> outcome = new CompletableFuture<>();
         ProposalCompletion<R> completion = reply -> outcome.complete(reply.toOutcome());
@@ -324,33 +328,39 @@ public final class Member<R> {
         return outcome;
     }
 
-    /** See {@link Node#openSession}. */
+    @Override
     public CompletableFuture<OpenSessionOutcome> openSession(Duration idleTimeout) {
         return sessions.open(idleTimeout);
     }
 
-    /** See {@link Node#propose(RequestId, Bytes)}. */
-    public CompletableFuture<SessionOutcome<R>> propose(RequestId id, Bytes command) {
-        return propose(id, command, command);
-    }
 
-    /** See {@link Node#propose(RequestId, Bytes, Bytes)}. */
+
+    @Override
     public CompletableFuture<SessionOutcome<R>> propose(
             RequestId id, Bytes command, Bytes identity) {
         return sessions.propose(id, command, identity);
     }
 
-    /** See {@link NodeRuntime#proposeInOrder}. */
+    /**
+     * Like {@link #propose(RequestId, Bytes)}, for commands with consecutive numbers that have
+     * passed {@link NodeRuntime#admits}. Each fails with {@link Reason#BUSY} unless the session's previous
+     * request has run, or it is the first incomplete. A retry must therefore carry the current
+     * {@link RequestId#firstIncomplete}.
+     *
+     * <p>The request timeout starts again while the member is applying proposals of its own,
+     * because a request that times out behind slow predecessors would still run, and lose its
+     * result.
+     */
     public void proposeInOrder(RequestId first, List<Bytes> commands, OrderedListener<R> listener) {
         sessions.proposeInOrder(first, commands, listener);
     }
 
-    /** See {@link Node#closeSession}. */
+    @Override
     public CompletableFuture<CloseSessionOutcome> closeSession(SessionId id) {
         return sessions.close(id);
     }
 
-    /** See {@link Node#sessionStats}. */
+    @Override
     public SessionStats sessionStats() {
         return applier.entries().sessions().stats();
     }
@@ -369,8 +379,19 @@ public final class Member<R> {
         return ByteQueue.join(applier.state().sessions().encode());
     }
 
-    /** Queues the proposals, or fails them at once. All proposals enter the member here. */
-    void submit(List<PendingProposal<R>> batch) {
+    /** Called after a request was queued, on the caller's thread. */
+    void onRequest() {}
+
+    private <O> CompletableFuture<O> queued(CompletableFuture<O> request) {
+        onRequest();
+        return request;
+    }
+
+    /**
+     * Queues the proposals with one hand-off to the Raft thread, or fails them at once. All
+     * proposals enter the member here. It does not check them against a typed machine's codec.
+     */
+    public void submit(List<PendingProposal<R>> batch) {
         long deadline = clock.now() + config.requestTimeout();
         boolean diskFull = context.isDiskFull();
         Reason refused = driver.isBehind() ? Reason.BEHIND : isOverloaded() ? Reason.BUSY : null;
@@ -378,9 +399,7 @@ public final class Member<R> {
             batch.get(i).deadline = deadline;
             admit(batch.get(i), diskFull, refused);
         }
-        if (proposals.offerAll(batch)) {
-            wakes.driver().run();
-        }
+        if (proposals.offerAll(batch)) { wakes.driver().run(); } onRequest();
     }
 
     /** Prepares a proposal for the log, or answers it. */
@@ -420,19 +439,24 @@ public final class Member<R> {
                 || context.budget().isHostOverloaded();
     }
 
-    /** See {@link Node#isBusy}. */
+    @Override
     public boolean isBusy() {
         return isOverloaded() || proposals.isBusy();
     }
 
-    /** See {@link Node#read(ReadMode)}. */
+    @Override
     public CompletableFuture<ReadOutcome> read(ReadMode mode) {
-        return startRead(mode, PendingReads.Kind.APPLIED);
+        return queued(startRead(mode, PendingReads.Kind.APPLIED));
     }
 
-    /** See {@link NodeRuntime#readDirect}. */
+    /**
+     * Like {@link #read(ReadMode)}, with one thread hand-off less: if the read index is already
+     * applied, the Raft thread completes the future. A callback may therefore run while the apply
+     * thread applies a command, and delays heartbeats while it runs. It should only pass the read
+     * on to another thread.
+     */
     public CompletableFuture<ReadOutcome> readDirect(ReadMode mode) {
-        return startRead(mode, PendingReads.Kind.DIRECT);
+        return queued(startRead(mode, PendingReads.Kind.DIRECT));
     }
 
     private CompletableFuture<ReadOutcome> startRead(ReadMode mode, PendingReads.Kind kind) {
@@ -440,11 +464,10 @@ public final class Member<R> {
             return CompletableFuture.completedFuture(new ReadOutcome.Refused(Reason.BEHIND));
         }
         CompletableFuture<ReadOutcome> read = startupGate.track(reads.offer(mode, kind));
-        wakes.driver().run();
-        return read;
+        wakes.driver().run(); return read;
     }
 
-    /** See {@link Node#read(ReadMode, Supplier)}. */
+    @Override
     public <T extends @Nullable Object> CompletableFuture<QueryOutcome<T>> read(
             ReadMode mode, Supplier<T> query) {
         Objects.requireNonNull(query, "query");
@@ -458,19 +481,19 @@ public final class Member<R> {
                                 : queries.submit(query, deadline));
     }
 
-    /** See {@link Node#query}. */
+    @Override
     public <T extends @Nullable Object> CompletableFuture<QueryOutcome<T>> query(
             Supplier<T> query) {
         Objects.requireNonNull(query, "query");
-        return queries.submit(query, clock.now() + config.requestTimeout());
+        return queued(queries.submit(query, clock.now() + config.requestTimeout()));
     }
 
-    /** See {@link Node#awaitApplied(long)}. */
+    @Override
     public CompletableFuture<ReadOutcome> awaitApplied(long index) {
         return awaitApplied(index, Duration.ofNanos(config.requestTimeout()));
     }
 
-    /** See {@link Node#awaitApplied(long, Duration)}. */
+    @Override
     public CompletableFuture<ReadOutcome> awaitApplied(long index, Duration timeout) {
         if (index < 0) {
             throw new IllegalArgumentException("index must not be negative, was " + index);
@@ -478,19 +501,17 @@ public final class Member<R> {
         long deadline = deadlineAfter(timeout);
         return isStopped()
                 ? CompletableFuture.completedFuture(new ReadOutcome.Refused(Reason.STOPPED))
-                : indexWaiters.await(index, deadline);
+                : queued(indexWaiters.await(index, deadline));
     }
 
-    /** See {@link Node#saveSnapshot()}. */
+    @Override
     public CompletableFuture<SaveSnapshotOutcome> saveSnapshot() {
         return saveSnapshot(SAVE_SNAPSHOT_TIMEOUT);
     }
 
-    /** See {@link Node#saveSnapshot(Duration)}. */
+    @Override
     public CompletableFuture<SaveSnapshotOutcome> saveSnapshot(Duration timeout) {
-        return driver.snapshotSaver()
-                .requests()
-                .submit(applier.lastApplied(), deadlineAfter(timeout));
+        return queued(driver.snapshotSaver().requests().submit(applier.lastApplied(), deadlineAfter(timeout)));
     }
 
     private long deadlineAfter(Duration timeout) {
@@ -504,7 +525,7 @@ public final class Member<R> {
         return (timeout.compareTo(TIMEOUT_MAX) < 0 ? timeout : TIMEOUT_MAX).toNanos();
     }
 
-    /** See {@link Node#followers}. */
+    @Override
     public List<FollowerStatus> followers() {
         if (isStopped()) {
             return List.of();
@@ -526,27 +547,29 @@ public final class Member<R> {
                 view.commitIndex());
     }
 
-    /** See {@link Node#addListener}. */
+    @Override
     public void addListener(NodeListener listener) {
         driver.published().listeners().add(listener);
     }
 
-    /** See {@link Node#removeListener}. */
+    @Override
     public void removeListener(NodeListener listener) {
         driver.published().listeners().remove(listener);
     }
 
-    /** See {@link Node#hasCaughtUp}. */
+    @Override
     public boolean hasCaughtUp() {
         return startupGate.isOpen() && !driver.isRefused();
     }
 
-    /** See {@link Node#readiness}. It relies on the agent {@link #catchUpWorker}. */
+    /** It relies on the agent {@link #catchUpWorker}. */
+    @Override
     public Readiness readiness() {
         return readiness.current();
     }
 
-    /** See {@link Node#loadLocalState}. It relies on the agent {@link #catchUpWorker}. */
+    /** It relies on the agent {@link #catchUpWorker}. */
+    @Override
     public Readiness loadLocalState() {
         Readiness now = readiness();
         if (now.cause() == Readiness.Cause.STOPPED || now.cause() == Readiness.Cause.REPAIRING) {
@@ -555,13 +578,17 @@ public final class Member<R> {
         return startupGate.isOpen() ? Readiness.READY : driver.published().localState().load();
     }
 
-    /** See {@link NodeRuntime#confirmLeadership}. */
+    /**
+     * Completes with true if a majority confirmed, after this call, that this member is the leader;
+     * otherwise with false, at the latest after {@link Config#requestTimeout()}. Unlike {@link
+     * #read} it does not wait for the state machine, which may lack committed commands.
+     */
     public CompletableFuture<Boolean> confirmLeadership() {
         Status before = status();
         if (before.role() != Standing.LEADER) {
             return CompletableFuture.completedFuture(false);
         }
-        CompletableFuture<ReadOutcome> round = reads.offerWithoutApply();
+        CompletableFuture<ReadOutcome> round = queued(reads.offerWithoutApply());
         wakes.driver().run();
         return round.thenApply(outcome ->
                 outcome instanceof ReadOutcome.Ready
@@ -569,18 +596,17 @@ public final class Member<R> {
                         && status().currentTerm() == before.currentTerm());
     }
 
-    /** See {@link Node#snapshot}. */
+    @Override
     public CompletableFuture<ImageOutcome> snapshot() {
         return snapshot(SAVE_SNAPSHOT_TIMEOUT);
     }
 
-    /** See {@link Node#snapshot(Duration)}. */
-    CompletableFuture<ImageOutcome> snapshot(Duration captureTimeout) {
-        return applier.backups()
-                .submit(clock.now() + config.requestTimeout(), toNanos(captureTimeout));
+    @Override
+    public CompletableFuture<ImageOutcome> snapshot(Duration captureTimeout) {
+        return queued(applier.backups().submit(clock.now() + config.requestTimeout(), toNanos(captureTimeout)));
     }
 
-    /** See {@link Node#changeMembers}. */
+    @Override
     public CompletableFuture<ChangeOutcome> changeMembers(Members expected, Members next) {
         CompletableFuture<ChangeOutcome> done = new CompletableFuture<>();
         inbox.report(new DriverInbox.ChangeRequested(expected, next, done));
@@ -590,27 +616,40 @@ public final class Member<R> {
         return done;
     }
 
-    /** See {@link Node#members}. */
-    public Members members() {
+    @Override
+    public CompletableFuture<ChangeOutcome> readmit(ServerId id) {
+        return switch (inbox.bootGuard().planReadmission(id)) {
+            case ReadmissionPlan.Rejected(String reason) -> throw new IllegalStateException(reason);
+            case ReadmissionPlan.Ready(var readmission) -> {
+                Members current = members();
+                Members next = Readmissions.with(current, id, readmission);
+                yield next.equals(current)
+                        ? CompletableFuture.completedFuture(new ChangeOutcome.Changed())
+                        : changeMembers(current, next);
+            }
+        };
+    }
+
+    @Override public Members members() {
         return driver.published().members();
     }
 
-    /** See {@link Node#clusterVersion}. */
+    @Override
     public int clusterVersion() {
         return applier.state().clusterVersion();
     }
 
-    /** See {@link Node#memberVersions}. */
+    @Override
     public SortedMap<ServerId, VersionSupport> memberVersions() {
         return driver.versions().advertisedBy(members());
     }
 
-    /** See {@link Node#isRemoved}. */
+    @Override
     public boolean isRemoved(ServerId id) {
         return inbox.isRemoved(id) && !members().all().contains(id);
     }
 
-    /** See {@link Node#transferLeadership}. */
+    @Override
     public CompletableFuture<TransferOutcome> transferLeadership(@Nullable ServerId to) {
         CompletableFuture<TransferOutcome> done = new CompletableFuture<>();
         inbox.report(new DriverInbox.TransferRequested(to, done));
@@ -678,8 +717,8 @@ public final class Member<R> {
         return catchUp;
     }
 
-    /** See {@link Node#status}. */
-    public Status status() {
+    /** Its applied index may be one tick old. */
+@Override public Status status() {
         return driver.published().status();
     }
 
@@ -710,22 +749,22 @@ public final class Member<R> {
         return driver.isStopped();
     }
 
-    /** See {@link Node#isDiskFull}. */
+    @Override
     public boolean isDiskFull() {
         return context.isDiskFull();
     }
 
-    /** See {@link Node#setScrubPolicy}. */
+    @Override
     public void setScrubPolicy(ScrubPolicy policy) {
         wal.scrubber().setPolicy(Objects.requireNonNull(policy, "policy"));
     }
 
-    /** See {@link Node#metrics}. */
+    @Override
     public NodeMetrics metrics() {
         return metrics;
     }
 
-    /** See {@link Node#stats}. */
+    @Override
     public Stats stats() {
         return new Stats(
                 proposals.pending(),
@@ -766,7 +805,35 @@ public final class Member<R> {
      *
      * @throws UncheckedIOException if the write-ahead log cannot be closed
      */
+    @Override
     public void close() {
+        closeFiles();
+        closed.complete(null);
+    }
+
+    /** There is no thread to wait for. */
+    @Override
+    public void close(Duration timeout) {
+        close();
+    }
+
+    /** A hand-over would need turns, so the owner of the agents has to transfer leadership. */
+    @Override
+    public void stop() {
+        close();
+    }
+
+    @Override
+    public void stop(Duration closeTimeout) {
+        close();
+    }
+
+    @Override
+    public CompletableFuture<Void> whenClosed() {
+        return closed.copy();
+    }
+
+    final void closeFiles() {
         catchUp.writeHint();
         driver.stopAndFailRequests();
         applier.digests().close();

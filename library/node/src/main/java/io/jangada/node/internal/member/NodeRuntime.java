@@ -91,8 +91,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Runs the parts of a {@link Member} on threads. Thread-safe. */
-public final class NodeRuntime<R> extends Node<R> {
+/** A {@link Member} whose parts run on threads. Thread-safe. */
+public final class NodeRuntime<R> extends Member<R> {
     private static final System.Logger LOG = System.getLogger(Node.class.getName());
 
     /** Agents are woken for their work, or state their own deadlines. */
@@ -108,7 +108,7 @@ public final class NodeRuntime<R> extends Node<R> {
             "leadership transfer before shutdown %s; the remaining members will elect a leader";
 
     private final Config config;
-    private final Member<R> member;
+    
     private final Transport transport;
     private final AgentRunner threads;
     private final System.Logger logger;
@@ -119,7 +119,7 @@ public final class NodeRuntime<R> extends Node<R> {
     private final AgentRunner watchdogThread;
 
     private final AtomicBoolean closing = new AtomicBoolean();
-    private final CompletableFuture<Void> closed = new CompletableFuture<>();
+    
     private volatile boolean closeTimedOut;
 
     /** Starts the threads, but not the transport. */
@@ -133,13 +133,10 @@ public final class NodeRuntime<R> extends Node<R> {
             Stop stop,
             Function<ServerId, String> names,
             VersionSupport versions) {
-        this.config = config;
-        this.transport = transport;
         WakeSignal logSignal = new WakeSignal();
-        this.logger = scheduler.logger(LOG);
-        this.log = new AsyncLogger(logger::log, logSignal);
+        System.Logger logger = scheduler.logger(LOG); AsyncLogger log = new AsyncLogger(logger::log, logSignal);
         RaftEventLogger events = new RaftEventLogger(config.self(), new MemberNames(names), log);
-        WakeSignal driver = new WakeSignal();
+        WakeSignal raftSignal = new WakeSignal();
         WakeSignal apply = new WakeSignal();
         WakeSignal snapshot = new WakeSignal();
         EnumMap<Lane, WakeSignal> disk = new EnumMap<>(Lane.class);
@@ -147,8 +144,7 @@ public final class NodeRuntime<R> extends Node<R> {
             disk.put(lane, new WakeSignal());
         }
         Consumer<Lane> wakeDisk = lane -> Objects.requireNonNull(disk.get(lane)).run();
-        this.member =
-                new Member<>(
+        super(
                         config,
                         storage,
                         guard,
@@ -157,32 +153,33 @@ public final class NodeRuntime<R> extends Node<R> {
                         scheduler,
                         scheduler.newRandomSource(),
                         stop,
-                        new Member.Wakes(driver, apply, snapshot, wakeDisk),
+                        new Wakes(raftSignal, apply, snapshot, wakeDisk),
                         new Instruments(Probes.NONE, events),
                         versions,
                         scheduler.budget());
-        member.context.log().setWriter(log);
-        member.context.log().setNaming(scheduler::logger);
-        long idleNanos = member.context.budget().isShared() ? Long.MAX_VALUE : UNTIMED_IDLE_NANOS;
+        this.config = config; this.transport = transport; this.logger = logger; this.log = log;
+context.log().setWriter(log);
+        context.log().setNaming(scheduler::logger);
+        long idleNanos = context.budget().isShared() ? Long.MAX_VALUE : UNTIMED_IDLE_NANOS;
 
         this.threads =
-                scheduler.newRunner(config.self().toString(), member::fail, transport.eventLoop());
+                scheduler.newRunner(config.self().toString(), this::fail, transport.eventLoop());
         disk.forEach((lane, signal) ->
                 threads.start(
                         lane.name().toLowerCase(Locale.ROOT),
-                        member.disk(lane),
+                        disk(lane),
                         signal,
                         idleNanos));
         if (config.blackBoxBytes() > 0) {
             WakeSignal box = new WakeSignal();
-            threads.start("box", member.driver.recorder().paced(box), box, idleNanos);
+            threads.start("box", driver.recorder().paced(box), box, idleNanos);
         }
         WakeSignal catchUp = new WakeSignal();
-        threads.start("catchup", member.catchUpWorker(catchUp), catchUp, idleNanos);
+        threads.start("catchup", catchUpWorker(catchUp), catchUp, idleNanos);
         threads.start("log", log, logSignal, idleNanos);
-        threads.start("apply", member.applier(), apply, idleNanos);
+        threads.start("apply", applier(), apply, idleNanos);
 
-        threads.start("snapshot", member.snapshotWorker(), snapshot, idleNanos);
+        threads.start("snapshot", snapshotWorker(), snapshot, idleNanos);
 
         WakeSignal append = Objects.requireNonNull(disk.get(Lane.APPEND));
         WakeSignal watchdogSignal = new WakeSignal();
@@ -190,13 +187,13 @@ public final class NodeRuntime<R> extends Node<R> {
                 new RequestWatchdog(
                         scheduler,
                         config.requestTimeout(),
-                        member.context.proposals(),
-                        member.context.reads(),
-                        member.driver.requestQueues(),
+                        context.proposals(),
+                        context.reads(),
+                        driver.requestQueues(),
                         watchdogSignal);
         threads.setFailureSignal(watchdog::alert);
-        Agent raft = new RaftAgent(member.driver, member.context.applier(), append, watchdog);
-        threads.startNonBlocking("raft", raft, driver, idleNanos);
+        Agent raft = new RaftAgent(driver, context.applier(), append, watchdog);
+        threads.startNonBlocking("raft", raft, raftSignal, idleNanos);
         var stalls =
                 new StallLogger(
                         config.self(),
@@ -204,18 +201,16 @@ public final class NodeRuntime<R> extends Node<R> {
                         threads.stackOf("raft"),
                         threads.stackOf("apply"),
                         log);
-        member.driver.monitor().setListener(stalls);
-        this.watchdogThread = scheduler.newRunner(config.self().toString(), member::fail, null);
+        driver.monitor().setListener(stalls);
+        this.watchdogThread = scheduler.newRunner(config.self().toString(), this::fail, null);
         watchdogThread.start(
                 "watchdog", Agent.of(this::watch, watchdog::patience), watchdogSignal, idleNanos);
     }
 
-    /**
-     * Proposes a batch with one hand-off to the Raft thread. It does not check the commands against
-     * the codec of a typed state machine.
-     */
-    public void submit(List<PendingProposal<R>> batch) {
-        member.submit(batch);
+
+
+    @Override
+    void onRequest() {
         watchdog.alert();
     }
 
@@ -224,22 +219,22 @@ public final class NodeRuntime<R> extends Node<R> {
      * lost.
      */
     public void proposeTestEntry() {
-        member.context.inbox().report(new DriverInbox.TestEntryRequested());
+        context.inbox().report(new DriverInbox.TestEntryRequested());
     }
 
     /** Proposes an entry at which the members that expect it hash their state. It may be lost. */
     public void proposeMarker(Bytes marker) {
-        member.context.inbox().report(new DriverInbox.MarkerRequested(marker));
+        context.inbox().report(new DriverInbox.MarkerRequested(marker));
     }
 
     /** See {@link StateDigests#poll}. */
     public DigestProgress pollDigest(Bytes marker) {
-        return member.context.applier().digests().poll(marker);
+        return context.applier().digests().poll(marker);
     }
 
     /** Has the apply thread call {@link StateMachine#maintain} without delay. Any thread. */
     public void requestMaintenance() {
-        member.context.applier().wake();
+        context.applier().wake();
     }
 
     /**
@@ -247,55 +242,55 @@ public final class NodeRuntime<R> extends Node<R> {
      * and has yet to fire a timer that is due at {@code wallMillis}.
      */
     public boolean pollTimers(long wallMillis) {
-        member.context.requestTurn();
+        context.requestTurn();
         return status().role() == Standing.LEADER
-                && !member.isStopped()
-                && member.context.applier().state().timers().nextDeadlineMillis() <= wallMillis;
+                && !isStopped()
+                && context.applier().state().timers().nextDeadlineMillis() <= wallMillis;
     }
 
     /** Like {@link #status}, but its applied index may lag, which saves a copy. */
     public Status publishedStatus() {
-        return member.driver.published().status();
+        return super.status();
     }
 
     /** Within a {@link #query}, the exact index of the state that it sees. Any thread. */
     public long lastApplied() {
-        return member.context.applier().lastApplied();
+        return context.applier().lastApplied();
     }
 
     /** The index after which the state machine has applied every entry. Apply thread only. */
     public long restoredIndex() {
-        return member.context.applier().restoredIndex();
+        return context.applier().restoredIndex();
     }
 
     /** Differs between clusters that were founded under one id. {@code index} must be applied. */
     public long originNonceAt(long index) {
-        return member.context.applier().state().origin().nonceAt(index);
+        return context.applier().state().origin().nonceAt(index);
     }
 
     public BootGuard bootGuard() {
-        return member.context.inbox().bootGuard();
+        return context.inbox().bootGuard();
     }
 
     /** What the member and its peers can decode. */
     public PeerCodecs codecs() {
-        return member.context.inbox().codecs();
+        return context.inbox().codecs();
     }
 
     /** Whether another member gets work done that this one does not, or may do so unseen. */
     public boolean isOutpaced() {
-        return member.driver.monitor().isOutpaced();
+        return driver.monitor().isOutpaced();
     }
 
     /** Whether this member's disk is full, and another member's is not. */
     public boolean isFullAlone() {
-        return member.driver.monitor().isFullAlone();
+        return driver.monitor().isFullAlone();
     }
 
     private boolean watch() {
         if (!closing.get()) { // Closing the transport ends its event loops.
             threads.reportFailures();
-            member.driver.monitor().watchRaftThread();
+            driver.monitor().watchRaftThread();
         }
         return watchdog.doWork();
     }
@@ -375,7 +370,7 @@ public final class NodeRuntime<R> extends Node<R> {
                         config, storage, guard, machine, transport, scheduler, stop, names,
                         versions);
         try {
-            transport.start(node.member.receiver());
+            transport.start(node.receiver());
         } catch (RuntimeException failure) {
             node.close();
             throw failure;
@@ -407,177 +402,40 @@ public final class NodeRuntime<R> extends Node<R> {
         return CommandValidator.supportOf(machine, machine.resultCodec() != null);
     }
 
-    @Override
-    public CompletableFuture<ChangeOutcome> readmit(ServerId id) {
-        return switch (member.context.inbox().bootGuard().planReadmission(id)) {
-            case ReadmissionPlan.Rejected(String reason) -> throw new IllegalStateException(reason);
-            case ReadmissionPlan.Ready(var readmission) -> {
-                Members current = members();
-                Members next = Readmissions.with(current, id, readmission);
-                yield next.equals(current)
-                        ? CompletableFuture.completedFuture(new ChangeOutcome.Changed())
-                        : changeMembers(current, next);
-            }
-        };
-    }
+
 
     @Override
     public CompletableFuture<Outcome<R>> propose(Bytes command) {
         return admits(command, 1)
-                ? watchdog.cover(member.propose(command))
+                ? super.propose(command)
                 : CompletableFuture.completedFuture(new Outcome.Refused<>(Reason.NO_LEADER));
-    }
-
-    @Override
-    public CompletableFuture<OpenSessionOutcome> openSession(Duration idleTimeout) {
-        return watchdog.cover(member.openSession(idleTimeout));
     }
 
     @Override
     public CompletableFuture<SessionOutcome<R>> propose(
             RequestId id, Bytes command, Bytes identity) {
         return admits(command, 1)
-                ? watchdog.cover(member.propose(id, command, identity))
+                ? super.propose(id, command, identity)
                 : CompletableFuture.completedFuture(new SessionOutcome.Failed<>(Reason.NO_LEADER));
     }
 
-    /**
-     * Like {@link #propose(RequestId, Bytes)}, for commands with consecutive numbers that have
-     * passed {@link #admits}. Each fails with {@link Reason#BUSY} unless the session's previous
-     * request has run, or it is the first incomplete. A retry must therefore carry the current
-     * {@link RequestId#firstIncomplete}.
-     *
-     * <p>The request timeout starts again while the member is applying proposals of its own,
-     * because a request that times out behind slow predecessors would still run, and lose its
-     * result.
-     */
-    public void proposeInOrder(RequestId first, List<Bytes> batch, OrderedListener<R> listener) {
-        member.proposeInOrder(first, batch, listener);
-        watchdog.alert();
-    }
+
 
     /** See {@link CommandValidator#admit}. */
     public boolean admits(Bytes command, int declaredVersion) {
-        return member.commands.admit(command, declaredVersion);
+        return commands.admit(command, declaredVersion);
     }
 
-    @Override
-    public CompletableFuture<CloseSessionOutcome> closeSession(SessionId id) {
-        return watchdog.cover(member.closeSession(id));
-    }
 
-    @Override
-    public SessionStats sessionStats() {
-        return member.sessionStats();
-    }
-
-    @Override
-    public boolean isBusy() {
-        return member.isBusy();
-    }
-
-    @Override
-    public CompletableFuture<ReadOutcome> read(ReadMode mode) {
-        return watchdog.cover(member.read(mode));
-    }
-
-    /**
-     * Like {@link #read(ReadMode)}, with one thread hand-off less: if the read index is already
-     * applied, the Raft thread completes the future. A callback may therefore run while the apply
-     * thread applies a command, and delays heartbeats while it runs. It should only pass the read
-     * on to another thread.
-     */
-    public CompletableFuture<ReadOutcome> readDirect(ReadMode mode) {
-        return watchdog.cover(member.readDirect(mode));
-    }
-
-    @Override
-    public <T extends @Nullable Object> CompletableFuture<QueryOutcome<T>> read(
-            ReadMode mode, Supplier<T> query) {
-        return watchdog.cover(member.read(mode, query));
-    }
-
-    @Override
-    public <T extends @Nullable Object> CompletableFuture<QueryOutcome<T>> query(
-            Supplier<T> query) {
-        return watchdog.cover(member.query(query));
-    }
-
-    @Override
-    public CompletableFuture<ReadOutcome> awaitApplied(long index) {
-        return watchdog.cover(member.awaitApplied(index));
-    }
-
-    @Override
-    public CompletableFuture<ReadOutcome> awaitApplied(long index, Duration timeout) {
-        return watchdog.cover(member.awaitApplied(index, timeout));
-    }
-
-    @Override
-    public CompletableFuture<SaveSnapshotOutcome> saveSnapshot() {
-        return watchdog.cover(member.saveSnapshot());
-    }
-
-    @Override
-    public CompletableFuture<SaveSnapshotOutcome> saveSnapshot(Duration timeout) {
-        return watchdog.cover(member.saveSnapshot(timeout));
-    }
-
-    @Override
-    public List<FollowerStatus> followers() {
-        return member.followers();
-    }
-
-    @Override
-    public void addListener(NodeListener listener) {
-        member.addListener(listener);
-    }
-
-    @Override
-    public void removeListener(NodeListener listener) {
-        member.removeListener(listener);
-    }
-
-    @Override
-    public boolean hasCaughtUp() {
-        return member.hasCaughtUp();
-    }
-
-    @Override
-    public Readiness readiness() {
-        return member.readiness();
-    }
 
     /** The entries of the log, committed or not, that the state machine lacks. Any thread. */
     public long unappliedEntries() {
         Status status = status();
-        long applied = Math.max(status.lastApplied(), member.context.applier().stored().index());
+        long applied = Math.max(status.lastApplied(), context.applier().stored().index());
         return Math.max(0, status.lastLogIndex() - applied);
     }
 
-    @Override
-    public Readiness loadLocalState() {
-        return member.loadLocalState();
-    }
 
-    /**
-     * Completes with true if a majority confirmed, after this call, that this member is the leader;
-     * otherwise with false, at the latest after {@link Config#requestTimeout()}. Unlike {@link
-     * #read} it does not wait for the state machine, which may lack committed commands.
-     */
-    public CompletableFuture<Boolean> confirmLeadership() {
-        return watchdog.cover(member.confirmLeadership());
-    }
-
-    @Override
-    public CompletableFuture<ImageOutcome> snapshot() {
-        return watchdog.cover(member.snapshot());
-    }
-
-    @Override
-    public CompletableFuture<ImageOutcome> snapshot(Duration captureTimeout) {
-        return watchdog.cover(member.snapshot(captureTimeout));
-    }
 
     /**
      * Reports that reading or closing a result of {@link #snapshot()} has failed. The member logs
@@ -585,62 +443,22 @@ public final class NodeRuntime<R> extends Node<R> {
      */
     public void reportSnapshotFailure(long index, Throwable cause) {
         Objects.requireNonNull(cause, "cause");
-        member.context.snapshotWorker().guard().report(Step.BACKUP, index, cause);
-    }
-
-    @Override
-    public Members members() {
-        return member.members();
-    }
-
-    @Override
-    public int clusterVersion() {
-        return member.clusterVersion();
-    }
-
-    @Override
-    public SortedMap<ServerId, VersionSupport> memberVersions() {
-        return member.memberVersions();
-    }
-
-    @Override
-    public boolean isRemoved(ServerId id) {
-        return member.isRemoved(id);
+        context.snapshotWorker().guard().report(Step.BACKUP, index, cause);
     }
 
     @Override
     public CompletableFuture<ChangeOutcome> changeMembers(Members expected, Members next) {
-        return watchdog.track(member.changeMembers(expected, next), ChangeOutcome.Unknown::new);
+        return watchdog.track(super.changeMembers(expected, next), ChangeOutcome.Unknown::new);
     }
 
     @Override
     public CompletableFuture<TransferOutcome> transferLeadership(@Nullable ServerId to) {
-        return watchdog.track(member.transferLeadership(to), TransferOutcome.Failed::new);
+        return watchdog.track(super.transferLeadership(to), TransferOutcome.Failed::new);
     }
 
     @Override
     public Status status() {
-        return member.currentStatus();
-    }
-
-    @Override
-    public NodeMetrics metrics() {
-        return member.metrics();
-    }
-
-    @Override
-    public void setScrubPolicy(ScrubPolicy policy) {
-        member.setScrubPolicy(policy);
-    }
-
-    @Override
-    public Stats stats() {
-        return member.stats();
-    }
-
-    @Override
-    public boolean isDiskFull() {
-        return member.isDiskFull();
+        return currentStatus();
     }
 
     @Override
@@ -664,7 +482,7 @@ public final class NodeRuntime<R> extends Node<R> {
         try {
             // A member that has failed does not flush.
             BooleanSupplier flushed =
-                    member.isStopped() ? null : member.context.applier().flushMachine();
+                    isStopped() ? null : context.applier().flushMachine();
             long deadline = System.nanoTime() + CLOSE_FLUSH_NANOS;
             while (flushed != null && !flushed.getAsBoolean()) {
                 if (System.nanoTime() - deadline >= 0) {
@@ -693,7 +511,7 @@ public final class NodeRuntime<R> extends Node<R> {
 
     @Override
     public void close(Duration timeout) {
-        long timeoutNanos = Member.toNanos(timeout);
+        long timeoutNanos = toNanos(timeout);
         if (closing.getAndSet(true)) {
             return;
         }
@@ -719,10 +537,7 @@ public final class NodeRuntime<R> extends Node<R> {
         }
     }
 
-    @Override
-    public CompletableFuture<Void> whenClosed() {
-        return closed.copy();
-    }
+
 
     private void shutDown(Thread caller, FutureTask<Boolean> transportClosing) {
         try {
@@ -736,7 +551,7 @@ public final class NodeRuntime<R> extends Node<R> {
                 stopThreads(caller);
                 flushMachine();
                 stopThreads(caller);
-                member.close();
+                closeFiles();
                 log.flush();
             }
             closed.complete(null);

@@ -76,16 +76,12 @@ public final class RequestWatchdog implements Agent {
         Consumer<Reason> fail = why -> request.complete(failure.apply(why));
         tracked.add(fail);
         var _ = request.whenComplete((outcome, thrown) -> tracked.remove(fail));
-        return cover(request);
+        alert(); return request;
     }
 
-    /** Covers a request that is in one of the member's queues, and returns it. Any thread. */
-    public <O> CompletableFuture<O> cover(CompletableFuture<O> request) {
-        alert();
-        return request;
-    }
 
-    /** Asks for a turn within one period. It allocates nothing. Any thread. */
+
+    /** Asks for a turn within one period, after a request was queued. It allocates nothing. Any thread. */
     public void alert() {
         if (!alerted) {
             alerted = true;

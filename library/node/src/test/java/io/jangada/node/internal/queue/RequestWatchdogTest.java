@@ -36,7 +36,8 @@ final class RequestWatchdogTest {
     @Test
     void wakesByTimeOnlyWhileARequestIsPending() {
         assertThat(sleepAfterTurn()).isEqualTo(FOREVER);
-        var read = watchdog.cover(reads.offerWithoutApply());
+        var read = reads.offerWithoutApply();
+        watchdog.alert();
         assertThat(wakes).isOne();
         for (; now < 3 * PERIOD_NANOS; now += PERIOD_NANOS) {
             assertThat(sleepAfterTurn()).isEqualTo(PERIOD_NANOS);
@@ -62,7 +63,8 @@ final class RequestWatchdogTest {
         watchdog.onDriverSleeps(FOREVER);
         watchdog.doWork();
         now += 100 * PERIOD_NANOS;
-        var read = watchdog.cover(reads.offerWithoutApply());
+        var read = reads.offerWithoutApply();
+        watchdog.alert();
 
         watchdog.doWork();
         assertThat(read).isNotDone();
