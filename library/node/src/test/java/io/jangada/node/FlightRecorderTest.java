@@ -1,7 +1,5 @@
 package io.jangada.node;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -33,6 +31,8 @@ import io.jangada.raft.internal.RecoveredState;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -417,14 +417,18 @@ class FlightRecorderTest {
         FlightRecorder recorder = new FlightRecorder(disk, 2 << 20, new ServerId(1), settings);
         Raft raft = follower(recorder, Entries.none(1), settings);
         for (int index = 1; index <= 5_000; index++) {
-            Message append = new Message.AppendEntries(1, index - 1, index == 1 ? 0 : 1, 0, Entries.of(index, 1, Sizes.of(8)));
+            Message append =
+                    new Message.AppendEntries(
+                            1, index - 1, index == 1 ? 0 : 1, 0, Entries.of(index, 1, Sizes.of(8)));
             step(recorder, raft, new Input.Receive(new ServerId(2), append));
             assertThat(recorder.doWork()).as("step %d is written", index).isEqualTo(index <= 1024);
         }
         switch (cause) {
             case "event" -> recorder.recordHeldSteps();
             case "end of load" -> step(recorder, raft, new Input.Tick(21 * settings.heartbeat()));
-            default -> assertThatThrownBy(() -> step(recorder, raft, new Input.Applied(9))).isInstanceOf(IllegalStateException.class);
+            default ->
+                    assertThatThrownBy(() -> step(recorder, raft, new Input.Applied(9)))
+                            .isInstanceOf(IllegalStateException.class);
         }
         recorder.doWork();
 
@@ -438,7 +442,8 @@ class FlightRecorderTest {
         assertThat(end.status()).isEqualTo(raft.status());
     }
 
-    @Test void recordedStateStaysSmallForLongLog() throws IOException {
+    @Test
+    void recordedStateStaysSmallForLongLog() throws IOException {
         HeapDisk disk = new HeapDisk();
         Settings settings = Settings.of(100, 1000);
         FlightRecorder recorder = new FlightRecorder(disk, 8192, new ServerId(1), settings);

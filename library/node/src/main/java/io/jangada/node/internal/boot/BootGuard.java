@@ -483,7 +483,12 @@ public final class BootGuard {
     }
 
     /** What a connection has derived from this guard's values, which rarely change. */
-    private record Standing(BootState state, SortedMap<ServerId, Readmission> latest, Committed committed, boolean fenced, boolean partner) {}
+    private record Standing(
+            BootState state,
+            SortedMap<ServerId, Readmission> latest,
+            Committed committed,
+            boolean fenced,
+            boolean partner) {}
 
     /** An accepted inbound connection. The transport checks it before it delivers frames. */
     public final class Connection {
@@ -494,7 +499,7 @@ public final class BootGuard {
         private Connection(ServerId peer, BootClaim claim) {
             this.peer = peer;
             this.readmission = claim.readmission();
-this.standing = findStanding();
+            this.standing = findStanding();
         }
 
         /** Whether a re-admission has superseded the hello. The transport ends the connection. */
@@ -515,7 +520,12 @@ this.standing = findStanding();
         /** Reads the sources first, so that a concurrent change outdates the result. */
         private Standing findStanding() {
             BootState now = state;
-            return new Standing(now, latest, committed, readmission < rules().readmissionInEffect(peer), now.partners().contains(peer));
+            return new Standing(
+                    now,
+                    latest,
+                    committed,
+                    readmission < rules().readmissionInEffect(peer),
+                    now.partners().contains(peer));
         }
 
         /**

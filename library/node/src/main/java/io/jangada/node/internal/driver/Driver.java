@@ -789,14 +789,16 @@ public final class Driver<R> implements Agent, ProtocolRunner {
                 membership.changes().onRejected(ticket, why, raft.durableTerm());
             }
             case Output.Reconfigured(var next) -> {
-                recorder.recordHeldSteps(); published.publish(next);
+                recorder.recordHeldSteps();
+                published.publish(next);
                 membership.tracker().onReconfigured();
                 boots.onReconfigured(next);
             }
             case Output.ChangeEnded(var ticket, var done) ->
                     membership.changes().onEnded(ticket, done, raft.durableTerm());
             case Output.Changed changed -> {
-                recorder.recordHeldSteps(); published.onLeaderChanged(changed.leader());
+                recorder.recordHeldSteps();
+                published.onLeaderChanged(changed.leader());
                 monitor.onLeaderChanged();
                 membership.onLeaderChanged();
                 proposals.onLeaderChanged();
@@ -889,7 +891,8 @@ public final class Driver<R> implements Agent, ProtocolRunner {
         DriverInbox.failRequests(member.inbox().drain());
         requestQueues.forEach(RequestQueue::stop);
         member.budget().close();
-        published.listeners().stop(); recorder.recordHeldSteps();
+        published.listeners().stop();
+        recorder.recordHeldSteps();
     }
 
     @Override

@@ -9,7 +9,6 @@ import java.lang.System.Logger.Level;
 import java.util.ArrayDeque;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.ObjLongConsumer;
 
 /**
  * Measures commit latency, and passes it and the fsync latency to the {@link LatencyListener}s.
@@ -51,7 +50,7 @@ public final class LatencyReporter {
     /** Called when a write to the log has become durable. */
     public void onFsynced(long nanos) {
         if (!listeners.isEmpty()) {
-            report(LatencyListener::fsynced, nanos);
+            report(/* isCommit= */ false, nanos);
         }
     }
 
@@ -68,7 +67,7 @@ public final class LatencyReporter {
         }
         long now = clock.now();
         while (!uncommitted.isEmpty() && uncommitted.getFirst().lastIndex() <= index) {
-            report(LatencyListener::committed, now - uncommitted.removeFirst().appendedAtNanos());
+            report(/* isCommit= */ true, now - uncommitted.removeFirst().appendedAtNanos());
         }
     }
 
@@ -81,10 +80,14 @@ public final class LatencyReporter {
         return raft.status().role() == Standing.LEADER;
     }
 
-    private void report(ObjLongConsumer<LatencyListener> event, long nanos) {
+    private void report(boolean isCommit, long nanos) {
         for (LatencyListener listener : listeners) {
             try {
-                event.accept(listener, nanos);
+                if (isCommit) {
+                    listener.committed(nanos);
+                } else {
+                    listener.fsynced(nanos);
+                }
             } catch (Throwable thrown) { // It would otherwise be logged again for each batch.
                 remove(listener);
                 String name = listener.getClass().getName();

@@ -187,7 +187,9 @@ public final class RaftEventLogger implements Observer {
         }
     }
 
-    private void applied(long index, long at) { if (index >= at) { installing = null;
+    private void applied(long index, long at) {
+        if (index >= at) {
+            installing = null;
             info("installed a snapshot at index " + at + " in term " + role.term());
         }
     }

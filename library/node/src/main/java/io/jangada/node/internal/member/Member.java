@@ -1,7 +1,5 @@
 package io.jangada.node.internal.member;
 
-import io.jangada.node.internal.lineage.ReadmissionPlan;
-import io.jangada.node.internal.boot.Readmissions;
 import io.jangada.node.ChangeOutcome;
 import io.jangada.node.CloseSessionOutcome;
 import io.jangada.node.ClusterVersion;
@@ -34,6 +32,7 @@ import io.jangada.node.internal.apply.NodeState;
 import io.jangada.node.internal.apply.QueryRunner;
 import io.jangada.node.internal.apply.SnapshotGuard;
 import io.jangada.node.internal.boot.BootGuard;
+import io.jangada.node.internal.boot.Readmissions;
 import io.jangada.node.internal.budget.HostBudget;
 import io.jangada.node.internal.budget.MemberBudget;
 import io.jangada.node.internal.buffer.ByteQueue;
@@ -47,6 +46,7 @@ import io.jangada.node.internal.driver.LatencyReporter;
 import io.jangada.node.internal.driver.ReadinessRules;
 import io.jangada.node.internal.driver.StartupGate;
 import io.jangada.node.internal.driver.WalEvents;
+import io.jangada.node.internal.lineage.ReadmissionPlan;
 import io.jangada.node.internal.observe.Instruments;
 import io.jangada.node.internal.observe.QueueDepths;
 import io.jangada.node.internal.observe.SessionObserver;
@@ -95,8 +95,8 @@ import java.util.function.Supplier;
 
 /**
  * One Raft member without threads: a set of passive {@link Agent}s that do nothing until their
- * {@code doWork()} is called. {@link NodeRuntime} runs each agent on its own thread, and the simulator
- * runs them one at a time on virtual time. Most applications should use {@link Node}.
+ * {@code doWork()} is called. {@link NodeRuntime} runs each agent on its own thread, and the
+ * simulator runs them one at a time on virtual time. Most applications should use {@link Node}.
  *
  * <p>The request methods are thread-safe. Each agent must be run by one thread at a time.
  *
@@ -126,7 +126,7 @@ public sealed class Member<R> extends Node<R> permits NodeRuntime {
     public final Driver<R> driver;
 
     final CommandValidator commands;
-final CompletableFuture<Void> closed = new CompletableFuture<>();
+    final CompletableFuture<Void> closed = new CompletableFuture<>();
 
     private final Config config;
     private final int unsplitBytesMax;
@@ -333,8 +333,6 @@ final CompletableFuture<Void> closed = new CompletableFuture<>();
         return sessions.open(idleTimeout);
     }
 
-
-
     @Override
     public CompletableFuture<SessionOutcome<R>> propose(
             RequestId id, Bytes command, Bytes identity) {
@@ -343,9 +341,9 @@ final CompletableFuture<Void> closed = new CompletableFuture<>();
 
     /**
      * Like {@link #propose(RequestId, Bytes)}, for commands with consecutive numbers that have
-     * passed {@link NodeRuntime#admits}. Each fails with {@link Reason#BUSY} unless the session's previous
-     * request has run, or it is the first incomplete. A retry must therefore carry the current
-     * {@link RequestId#firstIncomplete}.
+     * passed {@link NodeRuntime#admits}. Each fails with {@link Reason#BUSY} unless the session's
+     * previous request has run, or it is the first incomplete. A retry must therefore carry the
+     * current {@link RequestId#firstIncomplete}.
      *
      * <p>The request timeout starts again while the member is applying proposals of its own,
      * because a request that times out behind slow predecessors would still run, and lose its
@@ -399,7 +397,10 @@ final CompletableFuture<Void> closed = new CompletableFuture<>();
             batch.get(i).deadline = deadline;
             admit(batch.get(i), diskFull, refused);
         }
-        if (proposals.offerAll(batch)) { wakes.driver().run(); } onRequest();
+        if (proposals.offerAll(batch)) {
+            wakes.driver().run();
+        }
+        onRequest();
     }
 
     /** Prepares a proposal for the log, or answers it. */
@@ -464,7 +465,8 @@ final CompletableFuture<Void> closed = new CompletableFuture<>();
             return CompletableFuture.completedFuture(new ReadOutcome.Refused(Reason.BEHIND));
         }
         CompletableFuture<ReadOutcome> read = startupGate.track(reads.offer(mode, kind));
-        wakes.driver().run(); return read;
+        wakes.driver().run();
+        return read;
     }
 
     @Override
@@ -511,7 +513,10 @@ final CompletableFuture<Void> closed = new CompletableFuture<>();
 
     @Override
     public CompletableFuture<SaveSnapshotOutcome> saveSnapshot(Duration timeout) {
-        return queued(driver.snapshotSaver().requests().submit(applier.lastApplied(), deadlineAfter(timeout)));
+        return queued(
+                driver.snapshotSaver()
+                        .requests()
+                        .submit(applier.lastApplied(), deadlineAfter(timeout)));
     }
 
     private long deadlineAfter(Duration timeout) {
@@ -603,7 +608,9 @@ final CompletableFuture<Void> closed = new CompletableFuture<>();
 
     @Override
     public CompletableFuture<ImageOutcome> snapshot(Duration captureTimeout) {
-        return queued(applier.backups().submit(clock.now() + config.requestTimeout(), toNanos(captureTimeout)));
+        return queued(
+                applier.backups()
+                        .submit(clock.now() + config.requestTimeout(), toNanos(captureTimeout)));
     }
 
     @Override
@@ -630,7 +637,8 @@ final CompletableFuture<Void> closed = new CompletableFuture<>();
         };
     }
 
-    @Override public Members members() {
+    @Override
+    public Members members() {
         return driver.published().members();
     }
 
@@ -718,7 +726,8 @@ final CompletableFuture<Void> closed = new CompletableFuture<>();
     }
 
     /** Its applied index may be one tick old. */
-@Override public Status status() {
+    @Override
+    public Status status() {
         return driver.published().status();
     }
 

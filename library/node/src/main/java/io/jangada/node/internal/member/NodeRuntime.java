@@ -1,26 +1,14 @@
 package io.jangada.node.internal.member;
 
 import io.jangada.node.ChangeOutcome;
-import io.jangada.node.CloseSessionOutcome;
 import io.jangada.node.ClusterVersion;
 import io.jangada.node.Config;
 import io.jangada.node.DurableStateMachine;
-import io.jangada.node.FollowerStatus;
-import io.jangada.node.ImageOutcome;
 import io.jangada.node.Node;
-import io.jangada.node.NodeListener;
-import io.jangada.node.NodeMetrics;
-import io.jangada.node.OpenSessionOutcome;
 import io.jangada.node.Outcome;
-import io.jangada.node.QueryOutcome;
-import io.jangada.node.ReadMode;
-import io.jangada.node.ReadOutcome;
-import io.jangada.node.Readiness;
 import io.jangada.node.Reason;
-import io.jangada.node.SaveSnapshotOutcome;
 import io.jangada.node.SessionOutcome;
 import io.jangada.node.StateMachine;
-import io.jangada.node.Stats;
 import io.jangada.node.Stop;
 import io.jangada.node.TransferOutcome;
 import io.jangada.node.Transport;
@@ -28,10 +16,8 @@ import io.jangada.node.VersionSupport;
 import io.jangada.node.internal.advice.NodeWording;
 import io.jangada.node.internal.apply.StateDigests;
 import io.jangada.node.internal.boot.BootGuard;
-import io.jangada.node.internal.boot.Readmissions;
 import io.jangada.node.internal.codec.CodecSupport;
 import io.jangada.node.internal.codec.PeerCodecs;
-import io.jangada.node.internal.lineage.ReadmissionPlan;
 import io.jangada.node.internal.log.AsyncLogger;
 import io.jangada.node.internal.log.MemberNames;
 import io.jangada.node.internal.log.RaftEventLogger;
@@ -39,7 +25,6 @@ import io.jangada.node.internal.log.StallLogger;
 import io.jangada.node.internal.observe.Instruments;
 import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.internal.queue.DriverInbox.SnapshotFailed.Step;
-import io.jangada.node.internal.queue.PendingProposal;
 import io.jangada.node.internal.queue.RequestWatchdog;
 import io.jangada.node.internal.runtime.Agent;
 import io.jangada.node.internal.runtime.DigestProgress;
@@ -53,13 +38,10 @@ import io.jangada.node.internal.thread.WakeSignal;
 import io.jangada.node.internal.timer.TimerApplier;
 import io.jangada.node.internal.wal.Lane;
 import io.jangada.node.session.RequestId;
-import io.jangada.node.session.SessionId;
-import io.jangada.node.session.SessionStats;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.FileDisk;
 import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Limits;
-import io.jangada.node.storage.ScrubPolicy;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
@@ -75,10 +57,8 @@ import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
@@ -89,7 +69,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /** A {@link Member} whose parts run on threads. Thread-safe. */
 public final class NodeRuntime<R> extends Member<R> {
@@ -108,7 +87,7 @@ public final class NodeRuntime<R> extends Member<R> {
             "leadership transfer before shutdown %s; the remaining members will elect a leader";
 
     private final Config config;
-    
+
     private final Transport transport;
     private final AgentRunner threads;
     private final System.Logger logger;
@@ -119,7 +98,7 @@ public final class NodeRuntime<R> extends Member<R> {
     private final AgentRunner watchdogThread;
 
     private final AtomicBoolean closing = new AtomicBoolean();
-    
+
     private volatile boolean closeTimedOut;
 
     /** Starts the threads, but not the transport. */
@@ -134,7 +113,8 @@ public final class NodeRuntime<R> extends Member<R> {
             Function<ServerId, String> names,
             VersionSupport versions) {
         WakeSignal logSignal = new WakeSignal();
-        System.Logger logger = scheduler.logger(LOG); AsyncLogger log = new AsyncLogger(logger::log, logSignal);
+        System.Logger logger = scheduler.logger(LOG);
+        AsyncLogger log = new AsyncLogger(logger::log, logSignal);
         RaftEventLogger events = new RaftEventLogger(config.self(), new MemberNames(names), log);
         WakeSignal raftSignal = new WakeSignal();
         WakeSignal apply = new WakeSignal();
@@ -145,31 +125,30 @@ public final class NodeRuntime<R> extends Member<R> {
         }
         Consumer<Lane> wakeDisk = lane -> Objects.requireNonNull(disk.get(lane)).run();
         super(
-                        config,
-                        storage,
-                        guard,
-                        machine,
-                        transport,
-                        scheduler,
-                        scheduler.newRandomSource(),
-                        stop,
-                        new Wakes(raftSignal, apply, snapshot, wakeDisk),
-                        new Instruments(Probes.NONE, events),
-                        versions,
-                        scheduler.budget());
-        this.config = config; this.transport = transport; this.logger = logger; this.log = log;
-context.log().setWriter(log);
+                config,
+                storage,
+                guard,
+                machine,
+                transport,
+                scheduler,
+                scheduler.newRandomSource(),
+                stop,
+                new Wakes(raftSignal, apply, snapshot, wakeDisk),
+                new Instruments(Probes.NONE, events),
+                versions,
+                scheduler.budget());
+        this.config = config;
+        this.transport = transport;
+        this.logger = logger;
+        this.log = log;
+        context.log().setWriter(log);
         context.log().setNaming(scheduler::logger);
         long idleNanos = context.budget().isShared() ? Long.MAX_VALUE : UNTIMED_IDLE_NANOS;
 
         this.threads =
                 scheduler.newRunner(config.self().toString(), this::fail, transport.eventLoop());
         disk.forEach((lane, signal) ->
-                threads.start(
-                        lane.name().toLowerCase(Locale.ROOT),
-                        disk(lane),
-                        signal,
-                        idleNanos));
+                threads.start(lane.name().toLowerCase(Locale.ROOT), disk(lane), signal, idleNanos));
         if (config.blackBoxBytes() > 0) {
             WakeSignal box = new WakeSignal();
             threads.start("box", driver.recorder().paced(box), box, idleNanos);
@@ -206,8 +185,6 @@ context.log().setWriter(log);
         watchdogThread.start(
                 "watchdog", Agent.of(this::watch, watchdog::patience), watchdogSignal, idleNanos);
     }
-
-
 
     @Override
     void onRequest() {
@@ -402,8 +379,6 @@ context.log().setWriter(log);
         return CommandValidator.supportOf(machine, machine.resultCodec() != null);
     }
 
-
-
     @Override
     public CompletableFuture<Outcome<R>> propose(Bytes command) {
         return admits(command, 1)
@@ -419,14 +394,10 @@ context.log().setWriter(log);
                 : CompletableFuture.completedFuture(new SessionOutcome.Failed<>(Reason.NO_LEADER));
     }
 
-
-
     /** See {@link CommandValidator#admit}. */
     public boolean admits(Bytes command, int declaredVersion) {
         return commands.admit(command, declaredVersion);
     }
-
-
 
     /** The entries of the log, committed or not, that the state machine lacks. Any thread. */
     public long unappliedEntries() {
@@ -434,8 +405,6 @@ context.log().setWriter(log);
         long applied = Math.max(status.lastApplied(), context.applier().stored().index());
         return Math.max(0, status.lastLogIndex() - applied);
     }
-
-
 
     /**
      * Reports that reading or closing a result of {@link #snapshot()} has failed. The member logs
@@ -481,8 +450,7 @@ context.log().setWriter(log);
     private void flushMachine() {
         try {
             // A member that has failed does not flush.
-            BooleanSupplier flushed =
-                    isStopped() ? null : context.applier().flushMachine();
+            BooleanSupplier flushed = isStopped() ? null : context.applier().flushMachine();
             long deadline = System.nanoTime() + CLOSE_FLUSH_NANOS;
             while (flushed != null && !flushed.getAsBoolean()) {
                 if (System.nanoTime() - deadline >= 0) {
@@ -536,8 +504,6 @@ context.log().setWriter(log);
                     : new IllegalStateException("closing the member failed", failure);
         }
     }
-
-
 
     private void shutDown(Thread caller, FutureTask<Boolean> transportClosing) {
         try {

@@ -235,8 +235,8 @@ public final class DriverInbox implements Transport.Receiver, Handshake.Source {
     public int receive(ServerId from, List<Frame> frames) {
         int rejected = 0;
         synchronized (this) {
-            for (Frame frame : frames) {
-                rejected += offer(new FrameReceived(from, frame)) ? 0 : 1;
+            for (int i = 0; i < frames.size(); i++) {
+                rejected += offer(new FrameReceived(from, frames.get(i))) ? 0 : 1;
             }
             dropped += rejected;
         }
@@ -247,14 +247,13 @@ public final class DriverInbox implements Transport.Receiver, Handshake.Source {
     }
 
     private boolean offer(FrameReceived received) {
-        return switch (received.frame().message()) {
-            case Message.AppendEntries _, Message.Forward _ -> appends.offer(received);
-            case Message.FetchSnapshot _, Message.SnapshotChunk _ -> chunks.offer(received);
-            default -> offerControl(received);
-        };
-    }
-
-    private boolean offerControl(FrameReceived received) {
+        Message message = received.frame().message();
+        if (message instanceof Message.AppendEntries || message instanceof Message.Forward) {
+            return appends.offer(received);
+        }
+        if (message instanceof Message.FetchSnapshot || message instanceof Message.SnapshotChunk) {
+            return chunks.offer(received);
+        }
         if (controlFrames >= framesMax) {
             return false;
         }

@@ -76,12 +76,14 @@ public final class RequestWatchdog implements Agent {
         Consumer<Reason> fail = why -> request.complete(failure.apply(why));
         tracked.add(fail);
         var _ = request.whenComplete((outcome, thrown) -> tracked.remove(fail));
-        alert(); return request;
+        alert();
+        return request;
     }
 
-
-
-    /** Asks for a turn within one period, after a request was queued. It allocates nothing. Any thread. */
+    /**
+     * Asks for a turn within one period, after a request was queued. It allocates nothing. Any
+     * thread.
+     */
     public void alert() {
         if (!alerted) {
             alerted = true;

@@ -1,6 +1,5 @@
 package io.jangada.node.internal.recorder;
 
-import java.util.Arrays;
 import io.jangada.node.internal.observe.Observer;
 import io.jangada.node.internal.runtime.Agent;
 import io.jangada.node.storage.Disk;
@@ -22,6 +21,7 @@ import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -34,7 +34,7 @@ import java.util.List;
  * disk cannot keep up, inputs are skipped and recording resumes with a fresh copy of the core's
  * state.
  *
-  * <p>A busy member would fill the file with routine within seconds, at a cost to each request. It
+ * <p>A busy member would fill the file with routine within seconds, at a cost to each request. It
  * therefore only holds its latest steps, as they are, behind a copy of the state. They are recorded
  * when something happens or the load ends.
  *
@@ -50,7 +50,7 @@ public final class FlightRecorder implements Agent {
     private static final int FIRST_BUFFER_BYTES = 256;
 
     private static final int DRAWS_MAX = 16;
-private static final long[] NO_DRAWS = {};
+    private static final long[] NO_DRAWS = {};
 
     /** The pause between two writes while the member's state changes. */
     private static final long ACTIVE_PAUSE_NANOS = 50_000_000;
@@ -58,7 +58,9 @@ private static final long[] NO_DRAWS = {};
     /** An idle member records less than this in a second. */
     private static final int IDLE_BYTES_MAX = 16 << 10;
 
-    /** A member is busy if it takes this many steps within as many heartbeat intervals as follow. */
+    /**
+     * A member is busy if it takes this many steps within as many heartbeat intervals as follow.
+     */
     private static final int WINDOW_STEPS = 1024;
 
     private static final int WINDOW_HEARTBEATS = 20;
@@ -70,6 +72,7 @@ private static final long[] NO_DRAWS = {};
     private static final int HELD_SIZES_MAX = 2048;
 
     /** {@code outputs} is null if the step has thrown. */
+    @SuppressWarnings("ArrayRecordComponent") // It is never compared.
     private record Step(Input input, long[] draws, @Nullable List<Output> outputs) {}
 
     /** The steps of the current window, and the state before them. */
@@ -170,7 +173,8 @@ private static final long[] NO_DRAWS = {};
                 if (input instanceof Input.Tick(long now)) {
                     nowNanos = now;
                 }
-                if (++windowSteps > WINDOW_STEPS || nowNanos - windowStartNanos > WINDOW_HEARTBEATS * settings.heartbeat()) {
+                if (++windowSteps > WINDOW_STEPS
+                        || nowNanos - windowStartNanos > WINDOW_HEARTBEATS * settings.heartbeat()) {
                     startWindow(raft);
                 }
                 recordsStep = held == null && !disabled && prepare(raft, input);
@@ -192,12 +196,16 @@ private static final long[] NO_DRAWS = {};
 
             @Override
             public void repaired(Raft raft, RepairInput input, List<Output> outputs) {
-                recordHeldSteps(); interrupt(); next.repaired(raft, input, outputs);
+                recordHeldSteps();
+                interrupt();
+                next.repaired(raft, input, outputs);
             }
 
             @Override
             public void commitIndexRestored(Raft raft, List<Output> outputs) {
-                recordHeldSteps(); interrupt(); next.commitIndexRestored(raft, outputs);
+                recordHeldSteps();
+                interrupt();
+                next.commitIndexRestored(raft, outputs);
             }
         };
     }
@@ -229,7 +237,11 @@ private static final long[] NO_DRAWS = {};
 
     private void hold(Raft raft) {
         try {
-            held = new Held(raft.encode(HELD_SIZES_MAX), raft.status().lastLogIndex(), new ArrayList<>(WINDOW_STEPS));
+            held =
+                    new Held(
+                            raft.encode(HELD_SIZES_MAX),
+                            raft.status().lastLogIndex(),
+                            new ArrayList<>(WINDOW_STEPS));
         } catch (RuntimeException failed) {
             held = null;
             disable("the Raft state could not be recorded", failed);
@@ -295,7 +307,9 @@ private static final long[] NO_DRAWS = {};
                 return false;
             }
             if (remainingBytes < neededBytes) {
-                startHalf(raft.encode(FlightRecorderFormat.entrySizesMax(halfBytes)), raft.status().lastLogIndex());
+                startHalf(
+                        raft.encode(FlightRecorderFormat.entrySizesMax(halfBytes)),
+                        raft.status().lastLogIndex());
             }
             if (remainingBytes < neededBytes) {
                 disable(
@@ -361,7 +375,7 @@ private static final long[] NO_DRAWS = {};
     }
 
     private void startHalf(Bytes encoded, long entries) {
-Bytes state = encoded.size() > halfBytes / 2 ? Bytes.EMPTY : encoded;
+        Bytes state = encoded.size() > halfBytes / 2 ? Bytes.EMPTY : encoded;
         int size =
                 FlightRecorderFormat.FRAME_HEADER_BYTES
                         + FlightRecorderFormat.BEGIN_BYTES

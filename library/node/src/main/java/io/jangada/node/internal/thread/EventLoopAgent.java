@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
  * but always before a newly scheduled task. An agent that stays busy therefore continues in a
  * scheduled task, so that a stream of requests cannot keep the loop from reading a heartbeat.
  */
-public final class EventLoopAgent implements PlacedAgent {
+public final class EventLoopAgent implements PlacedAgent, Runnable {
     /** The most tasks in a row that the signal may queue. Each has at most two turns. */
     public static final int WAKES_PER_POLL_MAX = 8;
 
@@ -31,7 +31,7 @@ public final class EventLoopAgent implements PlacedAgent {
     private final Agent agent;
     private final WakeSignal signal;
     private final Runnable wake = this::wake;
-    private final Runnable runTurns = this::runTurns;
+
     private final Runnable onTimer = this::onTimer;
     private final Runnable onPolled = this::onPolled;
 
@@ -67,7 +67,7 @@ public final class EventLoopAgent implements PlacedAgent {
     /** Queues a turn. On the loop itself that takes no system call. Any thread. */
     private void wake() {
         try {
-            loop.execute(runTurns);
+            loop.execute(this);
         } catch (RejectedExecutionException ignored) {
             // The member is closing, or reportFailure will find that the loop has ended.
             spec.failureSignal().run();
@@ -77,16 +77,18 @@ public final class EventLoopAgent implements PlacedAgent {
     private void onTimer() {
         timer = null;
         wakesSincePoll = 0;
-        runTurns();
+        run();
     }
 
     private void onPolled() {
         awaitsPoll = false;
         wakesSincePoll = 0;
-        runTurns();
+        run();
     }
 
-    private synchronized void runTurns() {
+    /** The task of the loop, which runs one or two turns. */
+    @Override
+    public synchronized void run() {
         if (stopped || failure != null) {
             return;
         }

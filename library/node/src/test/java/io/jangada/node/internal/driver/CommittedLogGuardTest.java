@@ -91,6 +91,18 @@ class CommittedLogGuardTest {
     }
 
     @Test
+    void letsOnlyMessagesBypassItThatItWouldAdmit() {
+        peerKeepsTerms = true;
+        CommittedLogGuard guard = guard(new LogPosition(5, 3), NONE);
+        assertThat(guard.mayConflict(append(4, 5, 3, 5))).isFalse();
+        assertThat(admit(guard, append(4, 5, 3, 5))).isTrue();
+
+        assertThat(List.of(append(4, 4, 3, 5), append(4, 5, 4, 5), append(4, 5, 3, 6), offer(9, 4)))
+                .allMatch(guard::mayConflict)
+                .noneMatch(message -> admit(guard, message));
+    }
+
+    @Test
     void findsAConflictInEntriesPreviousTermsAndOffers() {
         CommittedLogGuard guard = guard(FOURTH, NONE);
         assertThat(List.of(append(4, 2, 1, 0), append(4, 4, 4, 0), offer(3, 4), offer(9, 2)))
