@@ -9,7 +9,8 @@ public record Count(CountedOperation operation, Unit unit, double value) {
     enum Unit {
         BYTES("allocated", "bytes", 1.07),
         CALLS("system calls for I/O", "calls", 1.12),
-        RECORDS("written to the engine", "records", 1.02);
+        RECORDS("written to the engine", "records", 1.02),
+        METHODS("optimized by the JVM", "methods", 1.07);
 
         final String description;
         final String symbol;

@@ -45,14 +45,17 @@ import java.util.stream.Stream;
  * meets a heartbeat.
  */
 final class CountedMembers {
-    /** Answered with a {@link Leader}. */
-    static final String LEADER = "leader";
+    /** Answered with a {@link Ports}. */
+    static final String PORTS = "ports";
 
     /** Answered with an {@link Allocated}. */
     static final String BYTES = "bytes";
 
     /** Answered with the records that the three engines have received. It flushes the stores. */
     static final String RECORDS = "records";
+
+    /** Answered with the count of {@link CompiledMethods}. */
+    static final String METHODS = "methods";
 
     private static final Duration HEARTBEAT = Duration.ofSeconds(4);
     private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(50);
@@ -70,7 +73,7 @@ final class CountedMembers {
                     Limits.DEFAULT.recentBytesMax(),
                     Limits.DEFAULT.fetchesMax());
 
-    record Leader(long pid, int clientPort) {}
+    record Ports(long pid, int leader, int follower) {}
 
     /** The bytes that the apply threads, and the others on the path of requests, have allocated. */
     record Allocated(long apply, long others) {}
@@ -81,6 +84,13 @@ final class CountedMembers {
 
     private CountedMembers(Path directory) {
         this.directory = directory;
+    }
+
+    /** Starts the process behind the command prefix {@code wrapper}. */
+    static ChildJvm launch(Path directory, List<String> wrapper, List<String> options)
+            throws IOException {
+        return new ChildJvm(
+                "members", directory, wrapper, options, CountedMembers.class, directory.toString());
     }
 
     /** Takes the directory for the members' data. */
@@ -151,14 +161,21 @@ final class CountedMembers {
 
     private Object respond(String command) throws IOException {
         return switch (command) {
-            case LEADER ->
-                    new Leader(
-                            ProcessHandle.current().pid(),
-                            findLeader().orElseThrow().addresses().getFirst().getPort());
+            case PORTS -> ports();
+            case METHODS -> CompiledMethods.countInThisJvm();
             case BYTES -> allocated();
             case RECORDS -> engineRecords();
             default -> throw new IllegalArgumentException("unknown command " + command);
         };
+    }
+
+    private Ports ports() {
+        MemberServer leader = findLeader().orElseThrow();
+        MemberServer follower = members.get((members.indexOf(leader) + 1) % members.size());
+        return new Ports(
+                ProcessHandle.current().pid(),
+                leader.addresses().getFirst().getPort(),
+                follower.addresses().getFirst().getPort());
     }
 
     private static Allocated allocated() {

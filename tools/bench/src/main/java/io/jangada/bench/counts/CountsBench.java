@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -57,20 +58,23 @@ public final class CountsBench {
 
     /** Needs Linux with taskset, chrt and strace. */
     public static List<Count> run(Path directory) throws IOException, InterruptedException {
+        List<Count> counts = countCosts(Files.createDirectory(directory.resolve("costs")));
+        Path compiled = Files.createDirectory(directory.resolve("compiled"));
+        counts.add(CompiledMethods.measure(compiled, onOneCpu()));
+        counts.sort(Comparator.comparing(Count::operation));
+        return counts;
+    }
+
+    private static List<Count> countCosts(Path directory) throws IOException, InterruptedException {
         Path traceFile = directory.resolve("system-calls");
-        try (ChildJvm members =
-                        new ChildJvm(
-                                "members",
-                                directory,
-                                wrapper(traceFile),
-                                JVM_OPTIONS,
-                                CountedMembers.class,
-                                directory.toString());
+        List<String> wrapper = new ArrayList<>(onOneCpu());
+        wrapper.addAll(strace(traceFile));
+        try (ChildJvm members = CountedMembers.launch(directory, wrapper, JVM_OPTIONS);
                 BufferedReader trace = Files.newBufferedReader(traceFile)) {
-            var leader = members.ask(CountedMembers.LEADER, CountedMembers.Leader.class);
-            CountsBench bench = new CountsBench(members, leader.pid(), trace);
+            var ports = members.ask(CountedMembers.PORTS, CountedMembers.Ports.class);
+            CountsBench bench = new CountsBench(members, ports.pid(), trace);
             List<Count> counts = new ArrayList<>();
-            try (var client = new BatchClient(leader.clientPort(), WARM_UP_BATCHES + BATCHES)) {
+            try (var client = new BatchClient(ports.leader(), WARM_UP_BATCHES + BATCHES)) {
                 for (CountedOperation operation : CountedOperation.values()) {
                     counts.addAll(bench.measure(client, operation));
                 }
@@ -81,17 +85,16 @@ public final class CountsBench {
 
     /**
      * On one CPU and under SCHED_BATCH, a thread that wakes another one keeps running, so a batch
-     * stays whole from stage to stage. strace must not stop it there either, so the kernel filters
-     * the calls.
+     * stays whole from stage to stage.
      */
-    private static List<String> wrapper(Path traceFile) throws IOException {
+    private static List<String> onOneCpu() throws IOException {
+        String cpu = ProcessCounters.lastAllowedCpu();
+        return List.of("taskset", "--cpu-list", cpu, "chrt", "--batch", "0");
+    }
+
+    /** strace must not stop a thread that wakes another one, so the kernel filters the calls. */
+    private static List<String> strace(Path traceFile) {
         return List.of(
-                "taskset",
-                "--cpu-list",
-                ProcessCounters.lastAllowedCpu(),
-                "chrt",
-                "--batch",
-                "0",
                 "strace",
                 "--follow-forks",
                 "--quiet=all",
