@@ -60,12 +60,14 @@ func (s *session) closedLoop(newClient func(context.Context, *clientv3.Client) f
 	for i := 0; i < members && i < s.Clients || i < s.Clients/clientsPerConnection; i++ {
 		connections = append(connections, s.connect((i+1)%members))
 	}
-	ctx := s.deadline(time.Minute)
+	ctx := s.deadline(time.Minute + time.Duration(s.Operations)*time.Millisecond)
 	operations, taken := make([]func(), s.Clients), make([]latencies, s.Clients)
 	inParallel(s.Clients, func(i int) { operations[i] = newClient(ctx, connections[i%len(connections)]) })
+	var left atomic.Int64
+	left.Store(int64(s.Operations - s.Clients))
 	began, end := s.start()
 	inParallel(s.Clients, func(i int) {
-		for len(taken[i]) == 0 || time.Now().Before(end) {
+		for len(taken[i]) == 0 || left.Add(-1) >= 0 || time.Now().Before(end) {
 			taken[i] = append(taken[i], timed(operations[i]))
 		}
 	})

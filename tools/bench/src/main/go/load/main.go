@@ -29,6 +29,8 @@ type request struct {
 	// For the closed loops.
 	Keys, ValueBytes, Clients int
 	LeaderOnly                bool
+	// The loop also goes on until the clients together have done this many operations.
+	Operations int
 
 	// For the calls. Program is the product's command line.
 	Call    string

@@ -66,7 +66,7 @@ a failed operation or a lost write fails the run.\
                             List.copyOf(EnumSet.range(Row.IDLE, Row.BACKUP)),
                             withComparison(
                                     Flag.START_SECONDS.seconds(
-                                            10, "Duration of the load after a restart in seconds"),
+                                            10, "Duration of the load after a start in seconds"),
                                     Flag.IDLE_SECONDS.seconds(
                                             10,
                                             "Seconds for which idle members settle, and then are"
@@ -114,8 +114,8 @@ marked in the table.\
 """
 Reports what a put, a linearizable get and a Kubernetes update cost.
 The CPU time by stage is measured under load, beside etcd. The bytes allocated,
-system calls and engine records are counted in fixed batches, and compared with
-tools/bench/ceilings.properties. That needs strace and util-linux.\
+system calls, engine records and hot methods are counted in fixed batches, and
+compared with tools/bench/ceilings.properties. That needs strace and util-linux.\
 """,
                     List.of(Row.PUT_100, Row.GET_100, Row.KUBERNETES, Row.COUNTS),
                     withComparison(

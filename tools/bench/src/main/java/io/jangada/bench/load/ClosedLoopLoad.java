@@ -60,6 +60,11 @@ public record ClosedLoopLoad(BenchCluster cluster, int keys, int valueBytes) {
                 .load();
     }
 
+    /** Has {@code clients} clients on all members make {@code puts} puts together. */
+    public void put(int clients, int puts) throws IOException, InterruptedException {
+        var _ = ask(OperationKind.PUT.label, Map.of("clients", clients, "operations", puts));
+    }
+
     /**
      * Compacts overwritten revisions, so that growing history distorts neither product's results.
      */

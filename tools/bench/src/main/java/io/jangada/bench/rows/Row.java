@@ -32,6 +32,7 @@ public enum Row {
             run -> run.shared().rollingRestart()),
     START("100 writers after a restart, and the CPU time until ready", run -> run.shared().start()),
     FAILOVER("the pause in writes when the leader is killed", run -> run.shared().failover()),
+    NEW_CLUSTER("100 writers on new members, after a pause and without one", Scenarios::newCluster),
     FIRST_CALLS("a new member's first transaction and first watch", Scenarios::firstCalls),
     LIBRARY("the Raft library with 1, 100 and 1,000 entries in flight", Scenarios::library),
     KUBERNETES(
@@ -53,7 +54,9 @@ public enum Row {
             run -> run.compare(1, false, Comparison::largeRange)),
     BACKUP("100 writers with a continuous backup, beside none", Scenarios::backup),
     CALLS("each call and command by one client, small and large", Scenarios::calls),
-    COUNTS("bytes, system calls and engine records, in fixed batches", Scenarios::counts),
+    COUNTS(
+            "bytes, system calls, engine records and hot methods, in fixed batches",
+            Scenarios::counts),
     WORKLOADS("puts, gets, leases and watches of 1 to 10,000 clients", Scenarios::workloads),
     RAFT_NODE(
             "commands through RaftNode, beside jraft",

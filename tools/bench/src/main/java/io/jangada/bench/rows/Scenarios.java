@@ -11,6 +11,7 @@ import static io.jangada.bench.rows.Flag.WARMUP;
 
 import io.jangada.bench.cluster.BenchCluster;
 import io.jangada.bench.cluster.ExternalCommands;
+import io.jangada.bench.cluster.GoPrograms;
 import io.jangada.bench.cluster.ServerProduct;
 import io.jangada.bench.counts.Ceilings;
 import io.jangada.bench.counts.Count;
@@ -41,9 +42,11 @@ import io.jangada.bench.scenario.StandbyBench;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The rows that start their own processes. Those whose results are no pairs of numbers print them,
@@ -64,6 +67,9 @@ final class Scenarios {
 
     private static final int GROUPS_MAX = 10_000;
 
+    /** From the start of a new cluster's processes to its load. */
+    private static final Duration NEW_CLUSTER_PAUSE = Duration.ofSeconds(8);
+
     private interface ProductRun<T> {
         T take(ServerProduct product, Path directory) throws IOException, InterruptedException;
     }
@@ -73,11 +79,41 @@ final class Scenarios {
     /** Measures Jangada and then etcd. */
     private static <T> Paired<T> inTurn(BenchRun run, ProductRun<T> bench)
             throws IOException, InterruptedException {
+        return inTurn(1, run, bench);
+    }
+
+    private static <T> Paired<T> inTurn(int pairs, BenchRun run, ProductRun<T> bench)
+            throws IOException, InterruptedException {
         return Paired.measure(
-                1,
+                pairs,
                 ServerProduct.JANGADA,
                 ServerProduct.ETCD,
                 product -> run.folder.use(data -> bench.take(product, data)));
+    }
+
+    static List<Figure> newCluster(BenchRun run) throws IOException, InterruptedException {
+        var _ = GoPrograms.build("load"); // The build must not count.
+        int keys = run.settings.count(KEYS);
+        double seconds = run.settings.seconds(Flag.START_SECONDS);
+        ProductRun<LoadMeasurement> afterPause =
+                (product, data) -> {
+                    long loadNanos = System.nanoTime() + NEW_CLUSTER_PAUSE.toNanos();
+                    try (var cluster = BenchCluster.start(product, data, List.of())) {
+                        TimeUnit.NANOSECONDS.sleep(loadNanos - System.nanoTime());
+                        return new ClosedLoopLoad(cluster, keys).run(PUT, 100, false, seconds);
+                    }
+                };
+        ProductRun<Double> atOnce =
+                (product, data) -> {
+                    long startNanos = System.nanoTime();
+                    try (var cluster = BenchCluster.start(product, data, List.of())) {
+                        new ClosedLoopLoad(cluster, keys).put(100, keys);
+                        return (System.nanoTime() - startNanos) / 1e9;
+                    }
+                };
+        int pairs = run.settings.count(Flag.PAIRS);
+        return TargetFigures.newCluster(
+                inTurn(pairs, run, afterPause), keys, inTurn(pairs, run, atOnce));
     }
 
     static List<Figure> firstCalls(BenchRun run) throws IOException, InterruptedException {

@@ -67,6 +67,16 @@ final class TargetFigures {
                 .list();
     }
 
+    static List<Figure> newCluster(
+            Paired<LoadMeasurement> afterPause, int puts, Paired<Double> seconds) {
+        return of("A new cluster that was idle, 100 writers")
+                .rate("puts/s", afterPause, AT_LEAST.ratio(1.2))
+                .p99("p99", afterPause, AT_MOST.ratio(1))
+                .of("A new cluster that is loaded at once")
+                .cost(format("from its start to %,d puts", puts), "s", seconds, AT_MOST.ratio(1))
+                .list();
+    }
+
     /**
      * Counts the puts that succeed, because a ratio of failures has no value when there are none.
      */
@@ -106,7 +116,7 @@ final class TargetFigures {
 
         double getCpu = clients < 1000 ? 0.45 : 0.35;
         return of(TargetTable.number(clients) + " clients, " + kind.label)
-                .rate(kind.label + "s/s", load, AT_LEAST.ratio(isPut ? 2.2 : 2))
+                .rate(kind.label + "s/s", load, AT_LEAST.ratio(isPut || clients < 1000 ? 2.2 : 2))
                 .p99("p99", load, null)
                 .cpu(kind.label, load, AT_MOST.ratio(isPut ? 0.4 : getCpu))
                 .list();
@@ -188,11 +198,11 @@ final class TargetFigures {
     }
 
     static List<Figure> fiveMembers(Paired<LoadMeasurement> load) {
-        return puts(of("Five members, 100 writers"), load, 1.4);
+        return puts(of("Five members, 100 writers"), load, 1.5);
     }
 
     static List<Figure> largeValues(Paired<LoadMeasurement> load) {
-        return puts(of("64 KiB values, 10 writers"), load, 1.1);
+        return puts(of("64 KiB values, 10 writers"), load, 1.5);
     }
 
     static List<Figure> backup(Paired<LoadMeasurement> load) {

@@ -60,7 +60,7 @@ final class TargetFiguresTest {
                                 100,
                                 Paired.of(new LoadMeasurement(2000, 2, 120_000, 1, 1000), PEER)));
 
-        assertThat(lines.getFirst()).endsWith("| 1.00 |  | ratio at least 2 | **missed** |");
+        assertThat(lines.getFirst()).endsWith("| 1.00 |  | ratio at least 2.2 | **missed** |");
         assertThat(lines.getLast()).endsWith("| 0.15 |  | ratio at most 0.45 | met |");
     }
 
