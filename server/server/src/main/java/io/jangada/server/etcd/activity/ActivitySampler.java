@@ -51,6 +51,10 @@ public final class ActivitySampler {
         this.clock = clock;
     }
 
+    public boolean isSampling() {
+        return current != null;
+    }
+
     /** Returns the window that counts now, or null while sampling is off. */
     @Nullable ActivityWindow current() {
         return current;

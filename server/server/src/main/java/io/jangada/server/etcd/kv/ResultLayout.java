@@ -4,7 +4,6 @@ import io.jangada.api.etcdserverpb.DeleteRangeResponse;
 import io.jangada.api.etcdserverpb.PutResponse;
 import io.jangada.api.etcdserverpb.RangeResponse;
 import io.jangada.api.etcdserverpb.RangeStreamResponse;
-import io.jangada.api.etcdserverpb.ResponseHeader;
 import io.jangada.api.etcdserverpb.ResponseOp;
 import io.jangada.api.etcdserverpb.TxnResponse;
 import io.jangada.frontend.encoding.Field;
@@ -64,10 +63,6 @@ public final class ResultLayout {
         ResultLayout response = new ResultLayout();
         response.addResult(header, result);
         return response.layout;
-    }
-
-    public static MessageLayout of(ResponseHeader header, Result.Answer result) {
-        return of(HeaderField.of(header), result);
     }
 
     /** Returns the response to a range that has exactly this pair, whose value is loaded. */

@@ -98,10 +98,12 @@ public final class CallChecks {
                     || !state.takesWrites()
                     || SessionHeaderParser.arePresent(call.headers())) {
                 checkHeaders(call, rules);
-            } else if (state.isAuthEnabled() || !servesAnonymousCalls || hasToken(call.headers())) {
+            } else if (state.isAuthEnabled()
+                    || !servesAnonymousCalls
+                    || activity.isSampling()
+                    || hasToken(call.headers())) {
                 authenticate(call, rules);
             } else {
-                CallActivity.count(activity, call);
                 call.serve();
             }
         });
@@ -113,7 +115,9 @@ public final class CallChecks {
     }
 
     private void checkHeaders(ServiceCall call, MethodRules rules) {
-        SessionCheck.check(call, rules);
+        if (rules.is(Trait.SESSION_CHECK) || SessionHeaderParser.arePresent(call.headers())) {
+            SessionRequest.attachTo(call, rules);
+        }
         if (rules.is(Trait.MEMBER_LIST)
                 && patroniDiscovery
                 && call.clientKind() == ClientKind.PATRONI) {

@@ -98,14 +98,13 @@ public final class RequestExecutor {
 
     Proposal.Queues writeQueuesOf(Executor eventLoop) {
         Proposal.Queues known = writeQueues.get(eventLoop);
-        return known != null
-                ? known
-                : writeQueues.computeIfAbsent(
-                        eventLoop,
-                        loop ->
-                                new Proposal.Queues(
-                                        new LoopQueue<>(loop, proposals::submit),
-                                        new LoopQueue<>(loop, LoopQueue::runEach)));
+        return known != null ? known : writeQueues.computeIfAbsent(eventLoop, this::newWriteQueues);
+    }
+
+    private Proposal.Queues newWriteQueues(Executor eventLoop) {
+        return new Proposal.Queues(
+                new LoopQueue<>(eventLoop, proposals::submit),
+                new LoopQueue<>(eventLoop, LoopQueue::runEach));
     }
 
     public Replica replica() {

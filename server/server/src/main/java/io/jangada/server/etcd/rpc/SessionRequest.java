@@ -16,10 +16,12 @@ import io.jangada.api.internal.SessionMetadata.Failure;
 import io.jangada.database.DatabaseResultCodec;
 import io.jangada.embedded.internal.backup.Sha256;
 import io.jangada.frontend.call.CallContext;
+import io.jangada.frontend.call.CallObserver;
 import io.jangada.kv.Result;
 import io.jangada.kv.auth.Caller;
 import io.jangada.node.session.RequestId;
 import io.jangada.raft.Bytes;
+import io.jangada.server.etcd.rpc.MethodRules.Trait;
 
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +47,30 @@ public final class SessionRequest {
         this.isTxn = request instanceof TxnRequest;
         this.changesCaller =
                 request instanceof AuthEnableRequest || request instanceof AuthDisableRequest;
+    }
+
+    /**
+     * Turns a call's session headers into the request under which its command is proposed. A call
+     * that proposes no command ignores it.
+     *
+     * @throws StatusRuntimeException if they are malformed, or the method cannot honour them
+     */
+    static void attachTo(CallContext call, MethodRules rules) {
+        RequestId id = SessionHeaderParser.parse(call.headers(), rules.is(Trait.SESSION_CHECK));
+        if (rules.is(Trait.CHANGES_CLUSTER) || rules.is(Trait.LOCK)) {
+            throw Failure.UNSUPPORTED_CALL
+                    .status("send " + rules.name() + " without the session headers")
+                    .asRuntimeException();
+        }
+        if (rules.isUnary()) {
+            call.observe(
+                    new CallObserver() {
+                        @Override
+                        public void onRequest(Object request) {
+                            call.attach(of(id, rules.name(), (MessageLite) request));
+                        }
+                    });
+        }
     }
 
     static SessionRequest of(RequestId id, String method, MessageLite request) {

@@ -89,7 +89,7 @@ public record SessionService(RequestExecutor executor) implements SessionGrpc.As
         }
     }
 
-    /** {@code SessionCheck} has rejected the call unless it has all three headers. */
+    /** {@code CallChecks} has rejected the call unless it has all three headers. */
     @Override
     public void check(SessionCheckRequest request, StreamObserver<SessionCheckResponse> out) {
         out.onNext(SessionCheckResponse.getDefaultInstance());
