@@ -398,7 +398,11 @@ public final class Driver<R> implements Agent, ProtocolRunner {
         lastTickNanos = now;
         proposals.tick(now, commits.commitIndex());
         membership.changes().expire(now);
-        requestQueues.forEach(queue -> queue.expire(now));
+        for (RequestQueue<?> queue : requestQueues) {
+            if (queue.size() > 0) {
+                queue.expire(now);
+            }
+        }
         reads.expireUnapplied(now);
         monitor.update(now);
         leadership.review(snapshots.strategy().exportStatus(now), repairs.isWorthWaiting());

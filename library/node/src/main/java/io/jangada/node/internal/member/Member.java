@@ -695,16 +695,7 @@ public sealed class Member<R> extends Node<R> permits NodeRuntime {
      * Returns the agent that applies committed entries. It makes all calls to the state machine.
      */
     public Agent applier() {
-        return Agent.of(
-                () -> {
-                    driver.monitor().apply().onTurnStarted();
-                    boolean worked = applier.doWork();
-                    indexWaiters.completeApplied();
-                    worked |= queries.runQueued();
-                    driver.onApplierTurnEnded();
-                    return worked;
-                },
-                applier::patience);
+        return new ApplyAgent(driver, applier, indexWaiters, queries);
     }
 
     /**

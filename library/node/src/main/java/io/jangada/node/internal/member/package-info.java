@@ -1,6 +1,6 @@
 /**
  * Wires the agents into a member. {@link Member} has no threads, so that the simulator can run it,
- * and {@link NodeRuntime} gives it threads.
+ * and its subclass {@link NodeRuntime} gives it threads.
  *
  * <p>Internal to Jangada: not exported, and outside the compatibility promise.
  */

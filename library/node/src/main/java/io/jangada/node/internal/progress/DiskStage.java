@@ -31,7 +31,7 @@ public final class DiskStage implements Timeouts {
     private final long electionTimeoutNanos;
     private long lastTickNanos;
     private long slowAtNanos;
-    private boolean everSlow;
+    private boolean slowLately;
 
     /**
      * When the oldest write in progress began; the next field has the last log index at that time.
@@ -71,8 +71,9 @@ public final class DiskStage implements Timeouts {
         boolean slow = writeAgeNanos >= electionTimeoutNanos / 2;
         if (slow) {
             slowAtNanos = lastTickNanos;
-            everSlow = true;
+            slowLately = true;
         }
+        slowLately &= nowNanos - slowAtNanos < SLOW_FOR_ELECTION_TIMEOUTS * electionTimeoutNanos;
         if (nowNanos - writeAgeNanos != writeStartNanos) {
             writeStartNanos = nowNanos - writeAgeNanos;
             lastIndexAtWriteStart = status.lastLogIndex();
@@ -100,7 +101,7 @@ public final class DiskStage implements Timeouts {
         handshakeNanos = Math.min(handshakeNanos + elapsedNanos, waitNanos);
         if (isHandshakeStalled()) {
             slowAtNanos = lastTickNanos;
-            everSlow = true;
+            slowLately = true;
             behind = true;
         }
     }
@@ -148,8 +149,7 @@ public final class DiskStage implements Timeouts {
 
     /** Whether a write was slow recently. */
     public boolean isSlow() {
-        return everSlow
-                && lastTickNanos - slowAtNanos < SLOW_FOR_ELECTION_TIMEOUTS * electionTimeoutNanos;
+        return slowLately;
     }
 
     /**

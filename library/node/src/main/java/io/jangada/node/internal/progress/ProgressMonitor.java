@@ -60,6 +60,7 @@ public final class ProgressMonitor {
     private long leaderCommit;
 
     private boolean needsSnapshot;
+    private Activity activity = Activity.WORKING;
 
     private volatile Listener listener = new Listener() {};
     private volatile @Nullable Stall stall;
@@ -113,6 +114,7 @@ public final class ProgressMonitor {
         member.budget().setStalled(apply.isBacklogStalled());
         // A busy host slows its members' timers, and so their messages.
         updateReplication(elapsedNanos / protocol.slowdown(), status, termDurable);
+        activity = judgeActivity();
         publish(status);
     }
 
@@ -166,7 +168,11 @@ public final class ProgressMonitor {
         othersHaveSpace =
                 status.leader() != null && status.role() != Standing.LEADER && peers.hasAnySpace();
         hasPeers = protocol.core().members().all().size() > 1;
+        boolean wasStalled = stall != null;
         stall = first(ofDisk, first(ofApply, ofReplication));
+        if (stall == null && !wasStalled) {
+            return;
+        }
         // A follower that restores a large snapshot, chunk by chunk, is no cause for a warning.
         boolean applyWarns = status.role() == Standing.LEADER || apply.isTurnStuck();
         diskReporter.update(ofDisk, listener);
@@ -288,7 +294,12 @@ public final class ProgressMonitor {
         return commit.waiting();
     }
 
+    /** The result of the last tick. */
     public Activity activity() {
+        return activity;
+    }
+
+    private Activity judgeActivity() {
         if (disk.isStalled()) {
             return Activity.UNABLE;
         }

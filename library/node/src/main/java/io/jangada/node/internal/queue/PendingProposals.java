@@ -297,6 +297,7 @@ public final class PendingProposals<R> {
                 completedSingles = completedSingles() + 1;
             }
             undelivered.add(pending);
+            dropIfOldest(pending);
         }
         appliedSequence = Math.max(appliedSequence, sequence);
         while (lowestPendingSequence <= appliedSequence && find(lowestPendingSequence) == null) {
@@ -304,6 +305,15 @@ public final class PendingProposals<R> {
         }
         overtaken |= lowestPendingSequence < appliedSequence;
         return pending;
+    }
+
+    /** Proposals complete in order, so that none of them has to stay in memory until a tick. */
+    @SuppressWarnings("ReferenceEquality")
+    private void dropIfOldest(PendingProposal<R> done) {
+        if (byAge.peek() == done) {
+            byAge.remove();
+            byAgeBytes -= done.command.size();
+        }
     }
 
     /** Records that the callers of all applied proposals have their results. */

@@ -114,10 +114,8 @@ public final class RequestQueue<T extends RequestQueue.Request<?>> {
 
     /** Fails the requests whose deadline has passed, and drops those that were cancelled. */
     public void expire(long now) {
-        if (size > 0) {
-            removeIf(request -> now - request.deadline >= 0 || request.future.isDone())
-                    .forEach(request -> request.fail(Reason.TIMED_OUT));
-        }
+        removeIf(request -> now - request.deadline >= 0 || request.future.isDone())
+                .forEach(request -> request.fail(Reason.TIMED_OUT));
     }
 
     /** Fails all pending and future requests with {@link Reason#STOPPED}. */

@@ -3,7 +3,6 @@ package io.jangada.node.internal.thread;
 import io.jangada.node.internal.runtime.Agent;
 import io.jangada.node.internal.runtime.Clock;
 
-import java.util.Comparator;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
@@ -17,10 +16,7 @@ final class TimerQueue implements Agent {
     private final Runnable wake;
 
     // Guarded by this.
-    private final TreeSet<Deadline> pending =
-            new TreeSet<>(
-                    Comparator.<Deadline>comparingLong(each -> each.dueNanos)
-                            .thenComparingLong(each -> each.sequence));
+    private final TreeSet<Deadline> pending = new TreeSet<>();
     private long lastSequence;
 
     TimerQueue(Clock clock, Runnable wake) {
@@ -30,7 +26,7 @@ final class TimerQueue implements Agent {
     }
 
     /** A reusable timer, whose task must not block. */
-    final class Deadline {
+    final class Deadline implements Comparable<Deadline> {
         private final Runnable task;
 
         /** Since the queue's origin; {@link Long#MAX_VALUE} while the timer is not set. */
@@ -50,6 +46,12 @@ final class TimerQueue implements Agent {
                     wake.run();
                 }
             }
+        }
+
+        @Override
+        public int compareTo(Deadline other) {
+            int order = Long.compare(dueNanos, other.dueNanos);
+            return order != 0 ? order : Long.compare(sequence, other.sequence);
         }
 
         void cancel() {
