@@ -15,7 +15,7 @@ import java.util.function.BooleanSupplier;
 /**
  * Sheds load: rejects key-value calls before their requests are parsed when more arrive than the
  * member can serve. All other calls, such as health, maintenance and membership, are always
- * admitted. Connections with few calls in flight have headroom beyond the limits.
+ * admitted. Connections with few calls in flight share a reserve beyond the limits.
  */
 public final class AdmissionController {
     /** How the calls of a method are limited. */
@@ -47,7 +47,7 @@ public final class AdmissionController {
     static final int SMALL_CALLS = 1024;
 
     /** The most calls beyond the limits; see {@link CallSlot#shareOf}. */
-    static final int HEADROOM_CALLS = 64;
+    static final int RESERVE_CALLS = 64;
 
     private static final long UPDATE_INTERVAL_MILLIS = 100;
 
@@ -96,17 +96,14 @@ public final class AdmissionController {
         if (kind == Kind.UNLIMITED) {
             return true;
         }
-        boolean full =
-                inFlight.calls() >= currentLimit
-                        && inFlight.requestBytes() >= SMALL_CALLS * CallSlot.SMALL_REQUEST_BYTES;
-        if (!full && (kind == Kind.READ || !writesRejected.getAsBoolean())) {
-            inFlight.add(call);
-        } else if (!inFlight.tryAddToReserve(call, HEADROOM_CALLS)) {
+        boolean open = kind == Kind.READ || !writesRejected.getAsBoolean();
+        if (!(open && inFlight.tryAdd(call, currentLimit, SMALL_CALLS))
+                && !inFlight.tryAddToReserve(call, RESERVE_CALLS)) {
             rejected.increment();
             return false;
         }
         LagSampler lag = sampler;
-        if (lag != null) {
+        if (lag != null && !lag.busy) {
             lag.markBusy();
         }
         return true;

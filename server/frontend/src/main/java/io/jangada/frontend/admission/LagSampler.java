@@ -21,7 +21,7 @@ final class LagSampler implements Agent, AutoCloseable {
     private @Nullable EventLoopLag probes;
 
     /** Whether a call has arrived since the last sample. */
-    private volatile boolean busy;
+    volatile boolean busy;
 
     /**
      * @param listener receives each sample in nanoseconds, and returns whether it needs another one
@@ -38,12 +38,10 @@ final class LagSampler implements Agent, AutoCloseable {
         this.timer = new CoalescingTimer(clock, interval, wake, this::sample);
     }
 
-    /** Called for each call, on any thread. */
+    /** Called for a call that finds it not {@link #busy}, on any thread. */
     void markBusy() {
-        if (!busy) {
-            busy = true;
-            timer.request();
-        }
+        busy = true;
+        timer.request();
     }
 
     @Override

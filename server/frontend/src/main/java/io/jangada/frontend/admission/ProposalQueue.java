@@ -64,7 +64,9 @@ public final class ProposalQueue<W extends ProposalQueue.Write> {
 
     /** Proposes new writes together, except those that wait. */
     public void submit(List<W> writes) {
-        advance();
+        if (hasWaiters) {
+            advance();
+        }
         long nowNanos = nanoClock.getAsLong();
         for (W write : writes) {
             write.startNanos = nowNanos;

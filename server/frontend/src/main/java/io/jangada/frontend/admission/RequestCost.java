@@ -28,6 +28,9 @@ public final class RequestCost {
      */
     static final int ELEMENT_BYTES = 384;
 
+    /** The longest request without elements that its call's slot covers. */
+    public static final int INCLUDED_LENGTH_MAX = (int) CallMemory.INCLUDED_BYTES / COPIES;
+
     /** The heap's headroom holds elements of this fraction of the account. */
     private static final int ACCOUNT_DIVISOR = 3;
 

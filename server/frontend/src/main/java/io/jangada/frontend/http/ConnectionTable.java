@@ -55,6 +55,10 @@ public final class ConnectionTable {
         private volatile long usedUntilNanos = System.nanoTime();
         private boolean served;
 
+        // Written under the table's lock.
+        private volatile boolean evicted;
+        private volatile boolean inReserve;
+
         // Guarded by the table.
         private long fixedBytes;
         private long bufferBytes;
@@ -85,11 +89,11 @@ public final class ConnectionTable {
         }
 
         boolean isEvicted() {
-            return calls.get() < 0;
+            return evicted;
         }
 
         boolean isInReserve() {
-            return reserve.bytes() > 0;
+            return inReserve;
         }
     }
 
@@ -121,6 +125,7 @@ public final class ConnectionTable {
 
     synchronized void remove(Entry entry) {
         entry.calls.set(EVICTED);
+        entry.evicted = true;
         regular.remove(entry);
         inReserve.remove(entry);
         setBufferBytes(entry, 0);
@@ -181,6 +186,7 @@ public final class ConnectionTable {
             }
         }
         if (inReserve.remove(entry)) {
+            entry.inReserve = false;
             entry.reserve.clear();
             regular.add(entry);
         }
@@ -216,6 +222,7 @@ public final class ConnectionTable {
         entry.ordinary.clear();
         regular.remove(entry);
         inReserve.add(entry);
+        entry.inReserve = true;
         while (inReserve.stream().mapToLong(each -> each.reserve.bytes()).sum() > bytesMax) {
             if (!evictIdle(inReserve, _ -> true)) {
                 evict(inReserve.iterator().next());

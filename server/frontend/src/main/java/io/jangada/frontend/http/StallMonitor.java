@@ -21,9 +21,7 @@ final class StallMonitor {
 
     private final ClientMemory memory;
 
-    /** The end of the running transfers' list. A set would hash two new objects for each call. */
-    private @Nullable Transfer newest;
-
+    private final ArrayList<Transfer> running = new ArrayList<>();
     private boolean scheduled;
     private long uploadStepBytes;
     private long uploadStepSeconds;
@@ -44,29 +42,16 @@ final class StallMonitor {
     }
 
     void add(Transfer transfer) {
-        transfer.older = newest;
-        if (newest != null) {
-            newest.newer = transfer;
-        }
-        newest = transfer;
+        running.add(transfer);
         schedule();
     }
 
     void remove(Transfer transfer) {
-        if (transfer.older != null) {
-            transfer.older.newer = transfer.newer;
-        }
-        if (transfer.newer != null) {
-            transfer.newer.older = transfer.older;
-        } else {
-            newest = transfer.older;
-        }
-        transfer.older = null;
-        transfer.newer = null;
+        running.remove(transfer);
     }
 
     private void schedule() {
-        if (!scheduled && newest != null) {
+        if (!scheduled && !running.isEmpty()) {
             scheduled = true;
             Future<?> _ = eventLoop.schedule(this::check, 1, TimeUnit.SECONDS);
         }
@@ -81,10 +66,7 @@ final class StallMonitor {
             uploadStepSeconds = 0;
         }
         uploadStepSeconds++;
-        List<Transfer> running = new ArrayList<>();
-        for (Transfer each = newest; each != null; each = each.older) {
-            running.add(each);
-        }
-        running.reversed().forEach(Transfer::onSecondPassed);
+        running.trimToSize();
+        List.copyOf(running).forEach(Transfer::onSecondPassed);
     }
 }

@@ -38,10 +38,6 @@ public final class Transfer {
     private int stepSeconds;
     private long stepBytes;
 
-    // Its neighbours in the list of the monitor, while it runs.
-    @Nullable Transfer older;
-    @Nullable Transfer newer;
-
     Transfer(StallMonitor monitor, CallSlot call, Owner owner) {
         this.monitor = monitor;
         this.call = call;

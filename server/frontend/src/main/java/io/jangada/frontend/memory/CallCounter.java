@@ -18,25 +18,30 @@ public final class CallCounter {
         return calls.get();
     }
 
-    /** Returns the length of the requests, of which none counts less than a small one. */
-    public long requestBytes() {
-        return (long) calls.get() * CallSlot.SMALL_REQUEST_BYTES + excessBytes.get();
-    }
-
-    /** Call this on the call's event loop. */
-    public void add(CallSlot call) {
+    /**
+     * Adds a call on its event loop, unless {@code limit} is reached.
+     *
+     * @param smallCalls how many small requests, or as many bytes in longer ones, always fit
+     */
+    public boolean tryAdd(CallSlot call, int limit, int smallCalls) {
+        int count = calls.get();
+        if (count >= limit && count + excessBytes.get() / CallSlot.SMALL_REQUEST_BYTES >= smallCalls) {
+            return false;
+        }
         calls.incrementAndGet();
         call.counter = this;
+        return true;
     }
 
-    /** Like {@link #add}, if the call's {@link CallSlot#shareOf share} of the reserve has room. */
+    /** Adds a call beyond the limit, if its {@link CallSlot#shareOf share} of the reserve has room. */
     public boolean tryAddToReserve(CallSlot call, int reserveCalls) {
         long level = call.shareOf(reserveCalls);
         if (callsInReserve.getAndUpdate(used -> used < level ? used + 1 : used) >= level) {
             return false;
         }
         call.countedInReserve = true;
-        add(call);
+        calls.incrementAndGet();
+        call.counter = this;
         return true;
     }
 }

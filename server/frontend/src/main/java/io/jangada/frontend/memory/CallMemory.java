@@ -354,6 +354,7 @@ public final class CallMemory {
     public synchronized boolean isContended() {
         return yieldsToOthers
                 && (reservations.stream().anyMatch(this::isContended)
+                        || (slot.slotBytes > 0 && client().account().lacksSlots())
                         || (shared != null && shared.isContended()));
     }
 

@@ -260,113 +260,86 @@ public final class MemoryAccount {
     /**
      * @param onGranted null if the reservation does not wait
      */
-    boolean resize(
+    synchronized boolean resize(
             Reservation reservation, MemoryKind kind, long bytes, @Nullable Runnable onGranted) {
-        boolean resized;
-        List<Runnable> granted;
-        synchronized (this) {
-            if (reservation.closed) {
-                return true;
-            }
-            endWait(reservation);
-            Quota quota = quotaFor(kind, bytes);
-            boolean shrinks = bytes <= reservation.bytesIn(quotaFor(kind, reservation.bytes));
-            boolean isNext =
-                    quota.waiters.size() == 0
-                            || (!quota.large && isLight(reservation, quota, bytes));
-            resized = shrinks || (isNext && fits(reservation, quota, bytes));
-            if (resized) {
-                move(reservation, quota, bytes);
-            } else if (onGranted == null) {
-                quota.onDenied(reservation.client, nanoClock.getAsLong());
-            } else {
-                reservation.waiter = quota.waiters.add(quota, reservation, bytes, onGranted);
-                waiterCount++;
-            }
-            granted = serveWaiters();
+        if (reservation.closed) {
+            return true;
         }
-        granted.forEach(Runnable::run);
-        return resized;
+        endWait(reservation);
+        Quota quota = quotaFor(kind, bytes);
+        boolean shrinks = bytes <= reservation.bytesIn(quotaFor(kind, reservation.bytes));
+        boolean isNext =
+                quota.waiters.size() == 0 || (!quota.large && isLight(reservation, quota, bytes));
+        if (shrinks || (isNext && fits(reservation, quota, bytes))) {
+            set(reservation, quota, bytes);
+            return true;
+        }
+        if (onGranted == null) {
+            quota.onDenied(reservation.client, nanoClock.getAsLong());
+        } else {
+            reservation.waiter = quota.waiters.add(quota, reservation, bytes, onGranted);
+            waiterCount++;
+        }
+        serveWaiters();
+        return false;
     }
 
     /** Half of the overdraft is for clients that hold little else. */
-    boolean overdraw(Reservation reservation, long bytes) {
-        List<Runnable> granted;
-        synchronized (this) {
-            MemoryKind kind = reservation.quota.kind;
-            Quota quota = quotaFor(kind, bytes);
-            long allowed = partBytes * OVERDRAFT_PARTS / (isLight(reservation, quota, 0) ? 1 : 2);
-            long overdrawn = Math.clamp(-roomBytes(kind), 0, pooledBytes(kind));
-            if (!reservation.closed
-                    && bytes > reservation.bytes
-                    && !fits(reservation, quota, bytes)
-                    && bytes - reservation.bytesIn(quota)
-                            > freeBytes(quota) + allowed - overdrawn) {
-                quota.onDenied(reservation.client, nanoClock.getAsLong());
-                return false;
-            }
-            granted = set(reservation, quota, bytes);
+    synchronized boolean overdraw(Reservation reservation, long bytes) {
+        MemoryKind kind = reservation.quota.kind;
+        Quota quota = quotaFor(kind, bytes);
+        long allowed = partBytes * OVERDRAFT_PARTS / (isLight(reservation, quota, 0) ? 1 : 2);
+        long overdrawn = Math.clamp(-roomBytes(kind), 0, pooledBytes(kind));
+        if (reservation.closed
+                || bytes <= reservation.bytes
+                || fits(reservation, quota, bytes)
+                || bytes - reservation.bytesIn(quota) <= freeBytes(quota) + allowed - overdrawn) {
+            set(reservation, quota, bytes);
+            return true;
         }
-        granted.forEach(Runnable::run);
-        return true;
+        quota.onDenied(reservation.client, nanoClock.getAsLong());
+        return false;
     }
 
     /** Moves a small reservation to the quiet reserve, if that stays within {@code level}. */
-    boolean resizeInQuietReserve(Reservation reservation, long bytes, long level) {
+    synchronized boolean resizeInQuietReserve(Reservation reservation, long bytes, long level) {
         // Large backlogs get only part of the reserve, so that the rest still admits calls.
         long limit =
                 bytes > SMALL_BYTES_MAX / 4 ? Math.min(level, quietReserveBytes() / 8 * 5) : level;
-        List<Runnable> granted;
-        synchronized (this) {
-            long growth = bytes - reservation.bytesIn(quietReserve);
-            if (bytes > SMALL_BYTES_MAX
-                    || (growth > 0 && quietReserve.usedBytes + growth > limit)) {
-                return false;
-            }
-            granted = set(reservation, quietReserve, bytes);
+        long growth = bytes - reservation.bytesIn(quietReserve);
+        if (bytes > SMALL_BYTES_MAX || (growth > 0 && quietReserve.usedBytes + growth > limit)) {
+            return false;
         }
-        granted.forEach(Runnable::run);
+        set(reservation, quietReserve, bytes);
         return true;
     }
 
-    void force(Reservation reservation, long bytes, boolean close) {
-        List<Runnable> granted;
-        synchronized (this) {
-            granted = set(reservation, quotaFor(reservation.quota.kind, bytes), bytes);
-            reservation.closed |= close;
-        }
-        granted.forEach(Runnable::run);
+    synchronized void force(Reservation reservation, long bytes, boolean close) {
+        set(reservation, quotaFor(reservation.quota.kind, bytes), bytes);
+        reservation.closed |= close;
     }
 
-    void expedite(Reservation reservation) {
-        List<Runnable> granted;
-        synchronized (this) {
-            Waiter waiter = reservation.waiter;
-            if (waiter != null) {
-                waiter.quota().waiters.expedite(waiter);
-            }
-            granted = serveWaiters();
+    synchronized void expedite(Reservation reservation) {
+        Waiter waiter = reservation.waiter;
+        if (waiter != null) {
+            waiter.quota().waiters.expedite(waiter);
+            serveWaiters();
         }
-        granted.forEach(Runnable::run);
     }
 
-    boolean cancelWait(Reservation reservation) {
-        List<Runnable> granted;
-        synchronized (this) {
-            Waiter waiter = reservation.waiter;
-            if (waiter == null) {
-                return false;
-            }
-            waiter.quota().onDenied(reservation.client, nanoClock.getAsLong());
-            endWait(reservation);
-            granted = serveWaiters();
+    synchronized boolean cancelWait(Reservation reservation) {
+        Waiter waiter = reservation.waiter;
+        if (waiter == null) {
+            return false;
         }
-        granted.forEach(Runnable::run);
+        waiter.quota().onDenied(reservation.client, nanoClock.getAsLong());
+        endWait(reservation);
+        serveWaiters();
         return true;
     }
 
     /**
-     * A quota that takes from the pool holds memory that any other could use.
+     * What comes from the pool or from the quiet reserve is memory that other kinds could use.
      *
      * @param ignored a client whose needs in the reservation's own quota do not count
      */
@@ -374,10 +347,15 @@ public final class MemoryAccount {
         Quota own = reservation.quota;
         long nowNanos = nanoClock.getAsLong();
         return own.lacksMemory(ignored, nowNanos)
-                || (own.pooledBytes() > 0
+                || ((own.pooledBytes() > 0 || own.equals(quietReserve))
                         && quotas.stream()
                                 .anyMatch(each ->
                                         !each.equals(own) && each.lacksMemory(null, nowNanos)));
+    }
+
+    /** Returns whether a call has recently found neither a slot nor a reservation. */
+    synchronized boolean lacksSlots() {
+        return quota(MemoryKind.CALLS, false).lacksMemory(null, nanoClock.getAsLong());
     }
 
     synchronized boolean hasUrgentWaiterBehind(Reservation holder) {
@@ -393,14 +371,12 @@ public final class MemoryAccount {
         }
     }
 
-    /** Returns the callbacks of the waiters that the change serves. Run them without the lock. */
-    private List<Runnable> set(Reservation reservation, Quota quota, long bytes) {
-        if (reservation.closed) {
-            return List.of();
+    private void set(Reservation reservation, Quota quota, long bytes) {
+        if (!reservation.closed) {
+            endWait(reservation);
+            move(reservation, quota, bytes);
+            serveWaiters();
         }
-        endWait(reservation);
-        move(reservation, quota, bytes);
-        return serveWaiters();
     }
 
     private void move(Reservation reservation, Quota quota, long bytes) {
@@ -432,19 +408,14 @@ public final class MemoryAccount {
         }
     }
 
-    private List<Runnable> serveWaiters() {
-        if (waiterCount == 0) {
-            return List.of();
-        }
-        List<Runnable> granted = new ArrayList<>();
+    private void serveWaiters() {
         for (Order order = nextThatFits(); order != null; order = nextThatFits()) {
             Waiter next = order.waiters.getFirst();
             endWait(next.reservation());
             move(next.reservation(), next.quota(), next.bytes());
             next.quota().waiters.onServed(order, next.reservation());
-            granted.add(next.onGranted());
+            next.onGranted().run();
         }
-        return granted;
     }
 
     /**
@@ -453,6 +424,9 @@ public final class MemoryAccount {
      * the earlier ones.
      */
     private @Nullable Order nextThatFits() {
+        if (waiterCount == 0) {
+            return null;
+        }
         Order best = null;
         long leastBytes = Long.MAX_VALUE;
         for (Quota quota : quotas) {

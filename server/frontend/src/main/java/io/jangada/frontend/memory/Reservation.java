@@ -52,8 +52,8 @@ public final class Reservation implements AutoCloseable {
     /**
      * Returns true if the size has changed at once. Otherwise it changes when there is room.
      *
-     * @param onGranted runs after a wait, on the thread that has made room; it must only hand over
-     *     to another thread, and take no lock
+     * @param onGranted runs after a wait, on the thread that has made room and under the account's
+     *     lock; it must only hand over to another thread
      */
     public boolean resizeOrWait(long newBytes, Runnable onGranted) {
         return client.account().resize(this, quota.kind, newBytes, onGranted);

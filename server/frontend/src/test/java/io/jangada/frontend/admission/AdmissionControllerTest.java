@@ -102,7 +102,7 @@ class AdmissionControllerTest {
     @Test
     void admitsAConnectionWithFewCallsWhileWritesAreRejected() throws Exception {
         compactions.forEach(Runnable::run);
-        for (int i = 0; i < 2 * AdmissionController.HEADROOM_CALLS; i++) {
+        for (int i = 0; i < 2 * AdmissionController.RESERVE_CALLS; i++) {
             CompletableFuture<String> put = put(1);
             nextAdmitted().run();
             assertThat(put.join()).isEqualTo("done");

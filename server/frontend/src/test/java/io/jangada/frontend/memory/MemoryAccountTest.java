@@ -63,7 +63,7 @@ final class MemoryAccountTest {
 
     @ParameterizedTest
     @CsvSource({"RESPONSES, REQUESTS", "EVENTS, REQUESTS"})
-    void freedMemoryGoesToTheKindThatHasBorrowedLess(MemoryKind more, MemoryKind less) {
+    void freedMemoryGoesToTheKindThatHoldsLessOfThePool(MemoryKind more, MemoryKind less) {
         Reservation holder = hold(more, MIB);
         for (MemoryKind kind : List.of(more, less)) {
             fill(kind, MIB);

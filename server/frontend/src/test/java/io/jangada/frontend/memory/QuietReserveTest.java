@@ -11,8 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** The account's headroom, while the kinds that cannot wait are full. */
-final class FairShareTest {
+/** The reserve for quiet connections, while the kinds that cannot wait are full. */
+final class QuietReserveTest {
     private final MemoryAccount account = new MemoryAccount(24 << 20, "", () -> 0);
     private final EmbeddedChannel loop = new EmbeddedChannel();
     private final ClientMemory client = account.newClient();
@@ -50,7 +50,19 @@ final class FairShareTest {
     }
 
     @Test
-    void newConnectionsTakeHalfOfTheHeadroomAndReturnIt() {
+    void callsInSlotsAndInTheReserveAreContendedOnlyOnceAnotherIsRefused() {
+        account.freeSlotBytes.set(CallMemory.CALL_BYTES);
+        CallMemory inSlot = newCall(client);
+        assertThat(inSlot.slot().tryTakeSlot(0)).isTrue();
+        assertThat(inSlot.isContended()).isFalse();
+
+        List<CallMemory> inReserve = admitUntilRefused(account::newClient);
+        assertThat(inSlot.isContended()).isTrue();
+        assertThat(inReserve).isNotEmpty().allMatch(CallMemory::isContended);
+    }
+
+    @Test
+    void newConnectionsTakeHalfOfTheReserveAndReturnIt() {
         for (int round = 0; round < 2; round++) {
             List<CallMemory> flood = admitUntilRefused(account::newClient);
             assertThat(flood.size() * CallMemory.CALL_BYTES)
@@ -62,7 +74,7 @@ final class FairShareTest {
     @Test
     void backlogsOfEstablishedConnectionsLeaveRoomForACall() {
         admitUntilRefused(() -> client).forEach(call -> call.slot().releaseSlot());
-        // These calls with their backlogs are as large as the headroom.
+        // These calls with their backlogs are as large as the reserve.
         for (long used = 0;
                 used < account.quietReserveBytes();
                 used += MemoryAccount.SMALL_BYTES_MAX) {
