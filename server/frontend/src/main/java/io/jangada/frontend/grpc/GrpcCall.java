@@ -84,7 +84,10 @@ final class GrpcCall extends ServiceCall implements CallSlot.Compactable {
         if (earlyDemand == 0 || !method().hasSingleRequest() || !parser.isShort(data)) {
             return false;
         }
-        exchange.countRequest(data.readableBytes() - MessageDeframer.PREFIX_BYTES);
+        int length = data.readableBytes() - MessageDeframer.PREFIX_BYTES;
+        if (length > CallSlot.SMALL_REQUEST_BYTES) {
+            exchange.countRequest(length);
+        }
         if (tryServeUnparsed(data, MessageDeframer.PREFIX_BYTES)) {
             return true;
         }

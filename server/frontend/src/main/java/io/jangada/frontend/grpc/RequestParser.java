@@ -74,7 +74,7 @@ final class RequestParser {
         int length = body.readableBytes() - MessageDeframer.PREFIX_BYTES;
         return length >= 0
                 && length <= messageBytesMax
-                && RequestCost.of(length, 0) <= CallMemory.INCLUDED_BYTES
+                && length <= RequestCost.INCLUDED_LENGTH_MAX
                 && body.getByte(start) == 0
                 && body.getInt(start + 1) == length;
     }

@@ -22,8 +22,11 @@ public final class MeteredHeadersDecoder extends DefaultHttp2HeadersDecoder {
     /** Netty's array has a slot for each entry that the table could hold. */
     private static final int SLOT_HEAP_BYTES = 4;
 
-    /** The estimate has steps, so that a full table does not change its charge with every call. */
+    /** Each change of the estimate takes the account's lock, so it grows in steps. */
     private static final int STEP_BYTES = 64;
+
+    /** A table that has grown beyond a few steps, such as with deadlines, will soon be full. */
+    private static final int LONG_STEP_BYTES = 4 * STEP_BYTES;
 
     private int tableSizeMax = Http2CodecUtil.DEFAULT_HEADER_TABLE_SIZE;
     private long tableSize;
@@ -75,6 +78,7 @@ public final class MeteredHeadersDecoder extends DefaultHttp2HeadersDecoder {
         } else if (first >= 0x20 && first < 0x40) { // a new size of the table
             tableSizeMax =
                     Math.min(readInteger(block, 0x1f), Http2CodecUtil.DEFAULT_HEADER_TABLE_SIZE);
+            tableHeapBytes = 0;
             resize(0, 0);
         } else {
             boolean inserted = first >= 0x40;
@@ -88,7 +92,10 @@ public final class MeteredHeadersDecoder extends DefaultHttp2HeadersDecoder {
         }
     }
 
-    /** Adds to the table. A full table evicts entries, which are taken to be average ones. */
+    /**
+     * Adds to the table. A full table evicts entries, which are taken to be average ones. That does
+     * not lower the estimate, which would otherwise change with every few calls.
+     */
     private void resize(long addedSize, long addedHeapBytes) {
         tableSize += addedSize;
         entriesHeapBytes += addedHeapBytes;
@@ -96,9 +103,11 @@ public final class MeteredHeadersDecoder extends DefaultHttp2HeadersDecoder {
             entriesHeapBytes = entriesHeapBytes * tableSizeMax / tableSize;
             tableSize = tableSizeMax;
         }
-        tableHeapBytes =
-                Math.ceilDiv(entriesHeapBytes, STEP_BYTES) * STEP_BYTES
+        int step = entriesHeapBytes > 4 * LONG_STEP_BYTES ? LONG_STEP_BYTES : STEP_BYTES;
+        long estimate =
+                Math.ceilDiv(entriesHeapBytes, step) * step
                         + (long) SLOT_HEAP_BYTES * (tableSizeMax / ENTRY_SIZE);
+        tableHeapBytes = Math.max(tableHeapBytes, estimate);
     }
 
     /** Returns the most that the string takes when decoded. No Huffman code is below five bits. */
