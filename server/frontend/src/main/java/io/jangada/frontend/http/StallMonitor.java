@@ -4,8 +4,6 @@ import io.jangada.frontend.memory.ClientMemory;
 import io.jangada.frontend.memory.MemoryAccount;
 import io.jangada.frontend.memory.MemoryKind;
 
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Future;

@@ -3,8 +3,6 @@ package io.jangada.frontend.http;
 import io.jangada.frontend.memory.CallMemory;
 import io.jangada.frontend.memory.CallSlot;
 
-import org.jspecify.annotations.Nullable;
-
 /**
  * The progress of a request or a response, while it is the client's turn to move it. A transfer
  * that stalls loses its call. Owned by the connection's event loop.

@@ -25,7 +25,8 @@ public final class CallCounter {
      */
     public boolean tryAdd(CallSlot call, int limit, int smallCalls) {
         int count = calls.get();
-        if (count >= limit && count + excessBytes.get() / CallSlot.SMALL_REQUEST_BYTES >= smallCalls) {
+        if (count >= limit
+                && count + excessBytes.get() / CallSlot.SMALL_REQUEST_BYTES >= smallCalls) {
             return false;
         }
         calls.incrementAndGet();
@@ -33,7 +34,9 @@ public final class CallCounter {
         return true;
     }
 
-    /** Adds a call beyond the limit, if its {@link CallSlot#shareOf share} of the reserve has room. */
+    /**
+     * Adds a call beyond the limit, if its {@link CallSlot#shareOf share} of the reserve has room.
+     */
     public boolean tryAddToReserve(CallSlot call, int reserveCalls) {
         long level = call.shareOf(reserveCalls);
         if (callsInReserve.getAndUpdate(used -> used < level ? used + 1 : used) >= level) {

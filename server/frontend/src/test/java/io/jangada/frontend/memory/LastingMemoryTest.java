@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.channel.embedded.EmbeddedChannel;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -73,6 +75,22 @@ final class LastingMemoryTest {
                         MemoryBudget.of(256 * MIB, 0, 64 * MIB, MemoryBudget.HeapSource.BUDGET)
                                 .loanBytes(2 * MIB))
                 .isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"512, 95", "1024, 230", "2048, 490"})
+    void clientsAndStateHaveTheRoomThatTheManualPromises(long mib, long roomMib) {
+        long total = mib * MIB;
+        MemoryBudget budget =
+                MemoryBudget.of(
+                        total, 0, MemoryBudget.heapShare(total), MemoryBudget.HeapSource.BUDGET);
+        MemoryAccount usual = MemoryAccount.of(budget, 2 * MIB);
+        assertThat(usual.freeBytes(MemoryKind.STREAMS)).isGreaterThan(roomMib * MIB);
+        assertThat(usual.freeBytes(MemoryKind.STATE)).isEqualTo(usual.totalBytes() / 16 * 11);
+
+        MemoryAccount withLongRequests = MemoryAccount.of(budget, budget.heapBytes() / 20);
+        assertThat(withLongRequests.freeBytes(MemoryKind.STREAMS))
+                .isGreaterThan(roomMib * MIB / 6 * 5);
     }
 
     @Test

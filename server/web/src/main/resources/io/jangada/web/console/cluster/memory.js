@@ -19,5 +19,5 @@ export function memoryKinds({ memory }) {
       ${waitingCalls > 0 ? badge('warning', `${formatInteger(waitingCalls)} waiting`) : nothing}
       <progress aria-label="Use of ${kind}" max=${maxBytes} value=${usedBytes}></progress></dd>
   </div>`)}</dl>
-  <p class="footnote">The kinds borrow from a common share, so they cannot all reach their limits at once.</p>`;
+  <p class="footnote">The kinds share one pool, so they cannot all reach their limits at once.</p>`;
 }
